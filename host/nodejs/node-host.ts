@@ -4,6 +4,7 @@ import { UnknownMountError, type Host, type LocalHost, type StopSignal, type Tas
 import type { Network } from "../network.ts";
 import type { RandomStream } from "../random.ts";
 import type { TraceEvent } from "../trace.ts";
+import { countStart } from "./count-start.ts";
 import { CryptoRandom } from "./crypto-random.ts";
 import { Lifetime, never } from "./lifetime.ts";
 import { NodeClock } from "./node-clock.ts";
@@ -28,7 +29,7 @@ export interface NodeCrash {
 export interface NodeHostOptions {
   /** Default: "localhost". */
   readonly name?: string;
-  /** Default: 1. */
+  /** Default: 1, or for a host with a network and a mount "local", one more than at the last start with that directory. */
   readonly incarnation?: number;
   readonly mounts: NodeMounts;
   /**
@@ -182,10 +183,14 @@ class LocalNodeHost implements NodeHost {
 }
 
 class NetworkedHost extends LocalNodeHost implements NetworkedNodeHost {
+  override readonly incarnation: number;
   readonly net: Network;
 
   constructor(options: NodeHostOptions, addresses: NodeAddresses) {
     super(options);
+    const { incarnation, mounts } = options;
+    const { local } = mounts;
+    this.incarnation = incarnation ?? (local === undefined ? 1 : countStart(local));
     this.net = new NodeNetwork(this, addresses, this.lifetime, (error) => this.fatal(error));
   }
 }

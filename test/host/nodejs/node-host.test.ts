@@ -1,13 +1,21 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "vite";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { UnknownMountError } from "../../../host/host.ts";
-import { createNodeHost, type NodeCrash, type NodeHost } from "../../../host/nodejs/node-host.ts";
+import {
+  createNetworkedNodeHost,
+  createNodeHost,
+  type NodeCrash,
+  type NodeHost,
+} from "../../../host/nodejs/node-host.ts";
+import { SystemPorts } from "../../../host/nodejs/system-ports.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { TraceEvent } from "../../../host/trace.ts";
+
+const ADDRESSES = { node: { address: "127.0.0.1", ports: new SystemPorts() } };
 
 let directory: string;
 let crashes: NodeCrash[];
@@ -199,6 +207,26 @@ describe("tasks and the end", () => {
     expect(host.stop.requested).toBe(true);
     await host.stop.whenRequested;
     expect([host.name, host.incarnation]).toEqual(["primary", 3]);
+  });
+
+  it("has a higher incarnation at each start with the same disk, and a new disk begins again", async () => {
+    const start = async (): Promise<number> => {
+      const started = createNetworkedNodeHost({ name: "node", mounts: { local: directory } }, ADDRESSES);
+      await started.end();
+      return started.incarnation;
+    };
+    const incarnations: number[] = [];
+    for (let starts = 0; starts < 11; starts++) incarnations.push(await start());
+    expect(incarnations).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]);
+    for (const name of readdirSync(directory)) rmSync(join(directory, name));
+    expect(await start()).toBe(1);
+  });
+
+  it("does not take a disk for new that a node used before its starts were counted", async () => {
+    mkdirSync(join(directory, "raft"));
+    const started = createNetworkedNodeHost({ name: "node", mounts: { local: directory } }, ADDRESSES);
+    await started.end();
+    expect(started.incarnation).toBe(2);
   });
 
   it("by default, prints the error and exits with code 1", async () => {

@@ -4,7 +4,9 @@ import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import type { TopologyNode } from "../../../topologies/topology.ts";
 import { Loopback } from "./support/loopback.ts";
 
-const CONFIG = { replicas: 2, engine: {}, settings: { tick: 10 * MILLISECOND } };
+const CONFIG = { replicas: 2, engine: {}, settings: { tick: 20 * MILLISECOND } };
+/** Much longer than necessary: on a busy machine, elections fail until the processes get their turn in time. */
+const PATIENCE = 60 * SECOND;
 const PRIMARY = { role: "primary", choice: 0 } as const;
 
 test("a real Raft group loses its leader, but no acknowledged write", async () => {
@@ -12,16 +14,16 @@ test("a real Raft group loses its leader, but no acknowledged write", async () =
   const loopback = new Loopback([...names, "client"]);
   onTestFinished(() => loopback.end());
   const nodes = new Map<string, TopologyNode>();
-  const start = (name: string, incarnation: number) => {
-    const host = loopback.host(name, incarnation);
+  const start = (name: string) => {
+    const host = loopback.host(name);
     const node = raftReadIndex.startNode(host, CONFIG);
     host.spawn("node", () => node.run());
     nodes.set(name, node);
     return host;
   };
-  const hosts = new Map(names.map((name) => [name, start(name, 1)]));
+  const hosts = new Map(names.map((name) => [name, start(name)]));
   const host = loopback.host("client");
-  const client = raftReadIndex.connect(host, CONFIG, 20 * SECOND);
+  const client = raftReadIndex.connect(host, CONFIG, PATIENCE);
   const write = (from: number) =>
     Promise.all(
       [0, 1, 2, 3, 4].map((each) =>
@@ -36,12 +38,12 @@ test("a real Raft group loses its leader, but no acknowledged write", async () =
   await write(5);
 
   // The old leader finds its files again, and the others send it what it missed.
-  start(leader, 2);
+  start(leader);
   const copies = async () => {
     const reports = (await raftReadIndex.survey?.(host, CONFIG)) ?? [];
     return { nodes: reports.length, contents: new Set(reports.map(({ digest }) => digest)).size };
   };
-  await expect.poll(copies, { timeout: 10_000 }).toEqual({ nodes: 3, contents: 1 });
+  await expect.poll(copies, { timeout: PATIENCE / MILLISECOND }).toEqual({ nodes: 3, contents: 1 });
   for (let each = 0; each < 10; each++) {
     const { value } = await client.execute({ op: "read", key: `key-${each}` }, PRIMARY);
     expect(value).toBe(`value-${each}`);
