@@ -20,6 +20,7 @@ export class FileHistory {
   take({ index, data }: TraceRecord): boolean {
     const { path, to } = data;
     if (data.kind === "disk-wiped" || data.kind === "host-wiped") return this.wipe(index);
+    if (data.kind === "disk-crashed") return this.crash(index, namesIn(data["namesLost"]), namesIn(data["namesBack"]));
     if (typeof path !== "string") return false;
     switch (data.kind) {
       case "file-created":
@@ -80,9 +81,23 @@ export class FileHistory {
     return this.files.size > 0;
   }
 
+  /** Whatever a power loss has left is durable. */
+  private crash(rank: number, lost: readonly string[], back: readonly string[]): boolean {
+    let changed = false;
+    for (const path of lost) changed = this.set(rank, path, "gone") || changed;
+    for (const path of back) changed = this.set(rank, path, "synced") || changed;
+    for (const track of this.files.values()) if (track.latest === "new") changed = track.set(rank, "synced") || changed;
+    return changed;
+  }
+
   private wipe(rank: number): boolean {
     let changed = false;
     for (const track of this.files.values()) changed = track.set(rank, "gone") || changed;
     return changed;
   }
+}
+
+/** Splits a list of paths in a trace. */
+function namesIn(list: unknown): string[] {
+  return typeof list === "string" ? list.split(" ").filter((path) => path !== "") : [];
 }

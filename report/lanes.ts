@@ -43,12 +43,23 @@ interface Span {
 }
 
 const LSM_SPANS: ReadonlyMap<string, Span & { readonly row: number }> = new Map([
-  ["flush-started", { ends: new Set(["flush-finished"]), same: ["database", "file"], kind: "flush", row: FLUSH_ROW }],
+  [
+    "flush-started",
+    { ends: new Set(["flush-finished"]), same: ["group", "database", "file"], kind: "flush", row: FLUSH_ROW },
+  ],
   [
     "compaction-started",
-    { ends: new Set(["compaction-finished"]), same: ["database", "inputs"], kind: "compaction", row: COMPACTION_ROW },
+    {
+      ends: new Set(["compaction-finished"]),
+      same: ["group", "database", "inputs"],
+      kind: "compaction",
+      row: COMPACTION_ROW,
+    },
   ],
-  ["write-stall", { ends: new Set(["write-resumed"]), same: ["database", "reason"], kind: "stall", row: FLUSH_ROW }],
+  [
+    "write-stall",
+    { ends: new Set(["write-resumed"]), same: ["group", "database", "reason"], kind: "stall", row: FLUSH_ROW },
+  ],
 ]);
 
 const ENDS: ReadonlyMap<string, Span> = new Map(

@@ -1,20 +1,25 @@
+import type { TraceValue } from "../host/trace.ts";
 import type { TraceRecord } from "../sim/trace.ts";
 import { Track } from "./track.ts";
 
 /** The numbers of the tables on one level, newest last. */
 export type Level = readonly number[];
 
-/**
- * The tables on each level of a node's database, derived from its engine's events. A read-only instance reports only the
- * tables of its version, not their levels. Those are known from the node that created the tables.
- */
+interface LevelAt {
+  readonly level: number;
+  readonly tables: Level;
+  readonly before: Level;
+  /** The rank of the last change. */
+  readonly since: number;
+}
+
+/** Events after which a machine's disk is empty. */
+const WIPES: ReadonlySet<string> = new Set(["disk-wiped", "host-wiped"]);
+
+/** The tables on each level of a machine's databases: one for each of its groups, or a single one in most designs. */
 export class LevelHistory {
-  private readonly levels = new Map<number, Track<string>>();
-  /** The output level of each running compaction, by its inputs. */
-  private readonly compactions = new Map<string, number>();
+  private readonly groups = new Map<TraceValue, GroupLevels>();
   private readonly places: TablePlaces;
-  private live = new Set<number>();
-  private database: unknown;
 
   /** @param places the known levels of tables, shared by all nodes that share a disk */
   constructor(places: TablePlaces) {
@@ -22,8 +27,45 @@ export class LevelHistory {
   }
 
   /** @returns whether levels changed */
+  take(record: TraceRecord): boolean {
+    const { kind, group } = record.data;
+    if (WIPES.has(kind)) {
+      let changed = false;
+      for (const levels of this.groups.values()) changed = levels.empty(record.index) || changed;
+      return changed;
+    }
+    let levels = this.groups.get(group);
+    if (levels === undefined) this.groups.set(group, (levels = new GroupLevels(this.places)));
+    return levels.take(record);
+  }
+
+  /** Returns each level that has, or had, tables at `rank`, in order. */
+  at(rank: number): (LevelAt & { readonly group: TraceValue })[] {
+    return [...this.groups]
+      .sort(([one], [other]) => Number(one ?? -1) - Number(other ?? -1))
+      .flatMap(([group, levels]) => levels.at(rank).map((level) => ({ ...level, group })));
+  }
+}
+
+/**
+ * The levels of a single database, derived from its engine's events. A read-only instance reports only the tables of its version,
+ * not their levels. Those are known from the node that created the tables.
+ */
+class GroupLevels {
+  private readonly levels = new Map<number, Track<string>>();
+  /** The output level of each running compaction, by its inputs. */
+  private readonly compactions = new Map<string, number>();
+  private readonly places: TablePlaces;
+  private live = new Set<number>();
+  private database: unknown;
+
+  constructor(places: TablePlaces) {
+    this.places = places;
+  }
+
   take({ index, data }: TraceRecord): boolean {
-    const { database } = data;
+    // Groups name their databases alike.
+    const database = data["group"] === undefined ? data["database"] : `${data["group"]} ${data["database"]}`;
     switch (data.kind) {
       case "flush-finished":
         this.places.put(database, Number(data["file"]), 0);
@@ -45,6 +87,8 @@ export class LevelHistory {
         for (const file of added) kept.add(file);
         return this.show(index, database, kept);
       }
+      case "replica-ended":
+        return this.empty(index);
       case "manifest-read":
         return this.show(index, database, new Set(numbersOf(data["files"])));
       default:
@@ -52,10 +96,12 @@ export class LevelHistory {
     }
   }
 
-  /** Returns each level that has, or had, tables at `rank`, in order, with its tables and the rank of their last change. */
-  at(
-    rank: number,
-  ): { readonly level: number; readonly tables: Level; readonly before: Level; readonly since: number }[] {
+  /** Forgets all tables, because their files are gone. */
+  empty(rank: number): boolean {
+    return this.show(rank, this.database, new Set());
+  }
+
+  at(rank: number): LevelAt[] {
     return [...this.levels]
       .sort(([one], [other]) => one - other)
       .flatMap(([level, track]) => {

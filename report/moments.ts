@@ -26,6 +26,8 @@ export interface FieldMoment {
 }
 
 export interface LevelMoment {
+  /** The group whose data it is; undefined in designs with a single one. */
+  readonly group: TraceValue;
   readonly level: number;
   /** The numbers of the tables in the current version, in order. */
   readonly tables: readonly TableMoment[];
@@ -241,7 +243,8 @@ class MachineHistory {
         if (value === undefined && !changed) return [];
         return [{ name, value, before: track.at(since - 1), changed }];
       }),
-      levels: levels.at(rank).map(({ level, tables, before, since }) => ({
+      levels: levels.at(rank).map(({ group, level, tables, before, since }) => ({
+        group,
         level,
         tables: tablesOf(tables, recent(since) ? before : tables),
       })),

@@ -17,7 +17,7 @@ export class Incarnation {
   /** Crashes the node. Set by the machine. */
   onFailure: (task: Task, error: unknown) => void = () => undefined;
   private readonly kernel: Kernel;
-  private living = true;
+  private end_: EndOfLife | undefined;
   private frozen = false;
   private deferred: { task: Task; action: () => void }[] = [];
 
@@ -30,7 +30,12 @@ export class Incarnation {
   }
 
   get alive(): boolean {
-    return this.living;
+    return this.end_ === undefined;
+  }
+
+  /** How it ended; undefined while it lives. */
+  get ended(): EndOfLife | undefined {
+    return this.end_;
   }
 
   get paused(): boolean {
@@ -50,7 +55,7 @@ export class Incarnation {
    * @param action usually settles a promise; must not throw
    */
   deliver(task: Task, action: () => void): void {
-    if (!this.living) return;
+    if (!this.alive) return;
     if (this.frozen) {
       this.deferred.push({ task, action });
       return;
@@ -61,12 +66,12 @@ export class Incarnation {
 
   /** Crashes the node, because one of its functions threw when a device called it as part of `task`. */
   fail(task: Task, error: unknown): void {
-    if (this.living) this.onFailure(task, error);
+    if (this.alive) this.onFailure(task, error);
   }
 
   /** Ends the incarnation. Calls that its code still makes before it returns have no effect. */
-  end(): void {
-    this.living = false;
+  end(how: EndOfLife): void {
+    this.end_ = how;
     this.deferred = [];
     this.tasks.clear();
   }

@@ -195,7 +195,7 @@ export class Machine {
     const life = this.life;
     if (life === undefined) return;
     // End the incarnation first, so that abandoning its operations cannot run its code.
-    life.end();
+    life.end(how);
     this.life = undefined;
     this.host = undefined;
     this.kernel.abandonAll(life);

@@ -22,9 +22,10 @@ export function Moment({ view }: { readonly view: RunView }) {
     if (to !== undefined) view.select(to);
   };
   const steps = useSteps(() => {
-    const next = moments.after(view.cursor.peek());
+    // A run without a violation opens at its end: from there, it plays from the beginning.
+    const next = moments.after(view.cursor.peek()) ?? moments.first;
     go(next);
-    return next !== undefined;
+    return next !== moments.last;
   });
   if (record === undefined || moments.first === undefined) return <p class="run-empty">{view.say("moment-nothing")}</p>;
   const { machines, faults } = moments.at(rank);
@@ -210,9 +211,13 @@ function Levels({
       {levels.every(({ tables }) => tables.length === 0) ? (
         <p class="machine-none">{view.say("moment-no-tables")}</p>
       ) : (
-        levels.map(({ level, tables }) => (
-          <div key={level} class="machine-level">
-            <span class="machine-level-name">{view.say("moment-level", { level })}</span>
+        levels.map(({ group, level, tables }) => (
+          <div key={`${String(group)} ${level}`} class="machine-level">
+            <span class="machine-level-name">
+              {group === undefined
+                ? view.say("moment-level", { level })
+                : view.say("moment-group-level", { group: String(group), level })}
+            </span>
             <ul>
               {tables.length === 0 ? <li class="machine-none">–</li> : null}
               {tables.map(({ file, change }) => (

@@ -66,6 +66,9 @@ export type DiskEvent =
       readonly pagesLost: number;
       readonly pagesTorn: number;
       readonly filesLost: number;
+      /** The paths of files that are no longer there, and of deleted ones that are again, separated by spaces. */
+      readonly namesLost: string;
+      readonly namesBack: string;
     }
   | { readonly kind: "disk-wiped"; readonly disk: string }
   | { readonly kind: "disk-stalled"; readonly disk: string }

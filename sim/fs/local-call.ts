@@ -312,7 +312,7 @@ export class WriteCall extends LocalCall<number> {
   protected override checkCaller(): void {
     const { buffer, offset, length, start } = this;
     if (sameBytes(this.slab as Slab, start, buffer, offset, length)) return;
-    const position = this.position < 0 ? this.file.size : this.position;
+    const position = this.at;
     const { disk, life } = this.mount;
     if (disk.kernel.tracing) {
       traceDisk(disk.kernel, life.host, { kind: "buffer-changed-in-flight", path: this.path, position });
@@ -331,9 +331,12 @@ export class WriteCall extends LocalCall<number> {
 
   /** A direct write that is interrupted is treated like a cached one: a crash may keep, lose or tear it. */
   override abandon(): void {
-    if (this.mount.disk.completesWithoutCaller()) {
+    const { disk, life } = this.mount;
+    if (disk.completesWithoutCaller()) {
+      // After a power loss, the crash model decides which pages are on the disk.
+      const cuts = !this.direct && life.ended !== "power-loss";
       try {
-        this.write(false);
+        this.write(false, undefined, cuts ? disk.keptOfWrite(this.at, this.length) : this.length);
       } catch (thrown) {
         if (!(thrown instanceof Errno)) throw thrown;
       }
@@ -341,14 +344,19 @@ export class WriteCall extends LocalCall<number> {
     this.over();
   }
 
-  private write(direct: boolean, strike?: ActiveFault): number {
+  /** The position of the first byte, if the write takes effect now. */
+  private get at(): number {
+    return this.position < 0 ? this.file.size : this.position;
+  }
+
+  /** @param most the number of bytes to write, unless a fault shortens the write */
+  private write(direct: boolean, strike?: ActiveFault, most = this.length): number {
     const { kernel, volume } = this.mount.disk;
-    const { file, start } = this;
+    const { file, start, at: position } = this;
     const slab = this.slab as Slab;
-    const position = this.position < 0 ? file.size : this.position;
     // The position of an appending direct write is known only now.
     if (this.direct && position % DIRECT_ALIGNMENT !== 0) throw new Errno("EINVAL");
-    const length = strike === undefined ? this.length : this.effects.moved(strike, "pwrite", this.path, this.length);
+    const length = strike === undefined ? most : this.effects.moved(strike, "pwrite", this.path, most);
     const fate = strike === undefined ? undefined : this.effects.fateOf(strike, file, this.path);
     const count = volume.write(file, slab, start, length, position, direct, fate);
     this.slab = undefined;

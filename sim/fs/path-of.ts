@@ -24,3 +24,24 @@ export function pathOfInode(volume: Volume, wanted: AnyInode): string {
   }
   return `inode ${wanted.number}`;
 }
+
+/** Returns the paths of all files on a disk. */
+export function pathsOfFiles({ root }: Volume): ReadonlySet<string> {
+  const pathsIn = (directory: DirectoryInode, path: string): string[] =>
+    [...directory.entries].flatMap(([name, { inode }]) =>
+      inode.type === "directory" ? pathsIn(inode, `${path}/${name}`) : [`${path}/${name}`],
+    );
+  return new Set(pathsIn(root, ""));
+}
+
+/** Says for a trace which names of files a crash has taken from a disk, and which deleted ones it has brought back. */
+export function changedNames(
+  before: ReadonlySet<string>,
+  volume: Volume,
+): { readonly namesLost: string; readonly namesBack: string } {
+  const now = pathsOfFiles(volume);
+  return {
+    namesLost: [...before].filter((path) => !now.has(path)).join(" "),
+    namesBack: [...now].filter((path) => !before.has(path)).join(" "),
+  };
+}

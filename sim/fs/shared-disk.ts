@@ -5,8 +5,9 @@ import type { MountableDisk, PacketCarrier, Wait } from "../device.ts";
 import { EventKind } from "../event-kind.ts";
 import type { EndOfLife, Incarnation } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
-import { applyCrash, type CrashReport } from "./crash.ts";
-import { crashChoices, drawOutcome, type CrashChoice } from "./crash-choice.ts";
+import type { CrashReport } from "./crash.ts";
+import { crashChoices, type CrashChoice } from "./crash-choice.ts";
+import { cutPower } from "./cut-power.ts";
 import { DeviceQueue } from "./device-queue.ts";
 import { DiskCounters } from "./disk-counters.ts";
 import { traceDisk, type DiskEvent } from "./disk-events.ts";
@@ -188,14 +189,11 @@ export class SharedDisk implements MountableDisk {
    * @param outcome one number for each of {@link crashChoices}; drawn if omitted
    */
   crashServer(outcome?: readonly number[]): CrashReport {
-    const { kernel, name, volume, server } = this;
+    const { name, server } = this;
     server.crash();
-    const choices = crashChoices(volume);
-    const chosen = outcome ?? drawOutcome(choices, this.crashRandom);
-    for (const option of chosen) kernel.fingerprint.mix(option);
-    const report = applyCrash(volume, choices, chosen);
+    const { report, event } = cutPower(this, this.crashRandom, outcome);
     this.report(server.host, { kind: "disk-server-crashed", disk: name });
-    this.report(server.host, { kind: "disk-crashed", disk: name, model: volume.options.crashModel, ...report });
+    if (event !== undefined) this.report(server.host, event);
     return report;
   }
 

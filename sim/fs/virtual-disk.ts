@@ -4,8 +4,9 @@ import type { RandomStream } from "../../host/random.ts";
 import type { MountableDisk, Wait } from "../device.ts";
 import type { EndOfLife, Incarnation } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
-import { applyCrash, settleEverything, type CrashReport } from "./crash.ts";
-import { crashChoices, drawOutcome, type CrashChoice } from "./crash-choice.ts";
+import { settleEverything, type CrashReport } from "./crash.ts";
+import { crashChoices, type CrashChoice } from "./crash-choice.ts";
+import { cutPower } from "./cut-power.ts";
 import { DeviceQueue } from "./device-queue.ts";
 import { DiskCounters } from "./disk-counters.ts";
 import { traceDisk, type DiskEvent } from "./disk-events.ts";
@@ -17,6 +18,7 @@ import { LocalFileSystem } from "./local-file-system.ts";
 import { LockTable } from "./lock-table.ts";
 import type { FileLock } from "../../host/file-system.ts";
 import { Media } from "./media.ts";
+import { PAGE_BYTES, pagesOf } from "./page.ts";
 import type { SlabPool } from "./slab.ts";
 import { StallGate } from "./stall-gate.ts";
 import { Volume, type CrashModel, type VolumeOptions } from "./volume.ts";
@@ -76,6 +78,7 @@ export class VirtualDisk implements MountableDisk {
   private readonly options: VirtualDiskOptions;
   private readonly crashRandom: RandomStream;
   private readonly killRandom: RandomStream;
+  private readonly cutRandom: RandomStream;
   private readonly writeBackRandom: RandomStream;
   private readonly watchers: Watchers<DirectoryInode>;
   private readonly mounts = new Map<Incarnation, LocalFileSystem>();
@@ -96,6 +99,7 @@ export class VirtualDisk implements MountableDisk {
     this.watchers = new Watchers(kernel);
     this.crashRandom = kernel.random(`disk/${name}/crash`);
     this.killRandom = kernel.random(`disk/${name}/kill`);
+    this.cutRandom = kernel.random(`disk/${name}/cut-write`);
     this.writeBackRandom = kernel.random(`disk/${name}/write-back`);
     this.volume = this.format();
   }
@@ -143,15 +147,8 @@ export class VirtualDisk implements MountableDisk {
    * @param outcome one number for each of {@link crashChoices}; drawn if omitted
    */
   crash(outcome?: readonly number[]): CrashReport {
-    const { kernel, name, volume } = this;
-    const choices = crashChoices(volume);
-    const chosen = outcome ?? drawOutcome(choices, this.crashRandom);
-    for (const option of chosen) kernel.fingerprint.mix(option);
-    const report = applyCrash(volume, choices, chosen);
-    if (kernel.tracing) {
-      const model = volume.options.crashModel;
-      for (const host of this.hosts) traceDisk(kernel, host, { kind: "disk-crashed", disk: name, model, ...report });
-    }
+    const { report, event } = cutPower(this, this.crashRandom, outcome);
+    if (event !== undefined) for (const host of this.hosts) traceDisk(this.kernel, host, event);
     return report;
   }
 
@@ -186,6 +183,18 @@ export class VirtualDisk implements MountableDisk {
   /** Draws whether an operation takes effect although its caller died while it was in progress. */
   completesWithoutCaller(): boolean {
     return this.killRandom.chance(1, 2);
+  }
+
+  /**
+   * Draws how many bytes of a write stay in the page cache when its process is killed in the middle of it. Linux copies one page after the
+   * other, and stops between two of them if the process has been killed.
+   */
+  keptOfWrite(position: number, length: number): number {
+    const first = PAGE_BYTES - (position % PAGE_BYTES);
+    // The number of places between two pages at which it can stop.
+    const places = pagesOf(length - first);
+    if (places <= 0 || this.cutRandom.chance(1, 2)) return length;
+    return first + this.cutRandom.below(places) * PAGE_BYTES;
   }
 
   get watched(): boolean {

@@ -81,6 +81,40 @@ describe("a moment in a run", () => {
     expect(of(moments, 6).busy).toEqual([]);
   });
 
+  test("shows the tables of each group separately, although their files have the same names", () => {
+    const of4 = (group: number, added: string, removed: string): Told => [
+      "n1",
+      "version-installed",
+      { version: 1, added, removed, flushed: 0, database: "/db", group },
+    ];
+    const moments = new Moments(
+      traceOf([
+        ["n1", "compaction-started", { inputs: "3", outputLevel: 1, database: "/db", group: 2 }],
+        of4(2, "4", "3"),
+        of4(1, "4", ""),
+        of4(1, "5", "4"),
+        ["n1", "replica-ended", { group: 1 }],
+      ]),
+      ALONE,
+    );
+    const groups = (rank: number): string[] =>
+      of(moments, rank).levels.map(({ group, level, tables }) => {
+        const now = tables.filter(({ change }) => change !== "removed");
+        return `${String(group)} L${level} ${now.map(({ file }) => file).join()}`;
+      });
+    expect(groups(3)).toEqual(["1 L0 5", "2 L1 4"]);
+    expect(groups(4)).toEqual(["1 L0 ", "2 L1 4"]);
+  });
+
+  test("shows no tables after a machine has lost its disk", () => {
+    const moments = new Moments(
+      traceOf([install(1, "4,5", ""), ["n1", "disk-wiped", { disk: "d" }], install(1, "3", "")]),
+      ALONE,
+    );
+    expect(levels(of(moments, 1))).toEqual(["L0 -4 -5"]);
+    expect(levels(of(moments, 2))).toEqual(["L0 +3"]);
+  });
+
   test("shows on which level the tables of a node are that reads another's files", () => {
     const moments = new Moments(
       traceOf([
@@ -111,6 +145,22 @@ describe("a moment in a run", () => {
     expect(files(2)).toEqual(["/db/2.tmp gone now", "/db/CURRENT synced now"]);
     expect(files(3)).toEqual(["/db/CURRENT gone now"]);
     expect(files(4)).toEqual([]);
+  });
+
+  test("shows after a power loss the files that are left, and those whose deletion was lost", () => {
+    const moments = new Moments(
+      traceOf([
+        ["n1", "file-created", { path: "/a" }],
+        ["n1", "file-created", { path: "/b" }],
+        ["n1", "file-created", { path: "/c" }],
+        ["n1", "file-unlinked", { path: "/c" }],
+        ["n1", "disk-crashed", { namesLost: "/b", namesBack: "/c" }],
+        ["n1", "host-started", { incarnation: 2 }],
+      ]),
+      ALONE,
+    );
+    const files = (of(moments, 5).files ?? []).map(({ path, state }) => `${path} ${state}`);
+    expect(files).toEqual(["/a synced", "/c synced"]);
   });
 
   test("shows files in their new place after their directory was renamed", () => {

@@ -446,7 +446,12 @@ describe("different ends lose different data", () => {
     world.simulation.at(4_000_000_000, () => machine.restart());
     await world.run();
     expect(seen).toEqual(["", "synced-1", ""]);
-    expect(world.traced("disk-crashed")[0]).toMatchObject({ directoryOperationsLost: 1, filesLost: 1 });
+    expect(world.traced("disk-crashed")[0]).toMatchObject({
+      directoryOperationsLost: 1,
+      filesLost: 1,
+      namesLost: "/lost-1",
+      namesBack: "",
+    });
   });
 
   it("data that was written back in the background survives without a sync", async () => {

@@ -297,6 +297,35 @@ describe("the faults of a virtual disk", () => {
     }
     expect(outcomes).toEqual(new Set([true, false]));
   });
+
+  it("if a node is killed during a large write, the file may get only the first pages of it", async () => {
+    const sizes = new Set<number>();
+    for (let seed = 0; seed < 40; seed++) {
+      const world = new World(`cut-${seed}`);
+      const disk = world.disk();
+      const machine = world.simulation.host(
+        "node",
+        async (host) => {
+          const handle = await host.fs("local").open("/a", CREATE);
+          if (host.incarnation === 2) {
+            sizes.add((await handle.stat()).size);
+            return;
+          }
+          disk.stall();
+          await handle.write(new Uint8Array(10_000), 0, 10_000, 1_000);
+          expect.unreachable();
+        },
+        { mounts: { local: disk } },
+      );
+      world.simulation.at(1_000_000_000, () => machine.kill());
+      world.simulation.at(2_000_000_000, () => {
+        disk.release();
+        machine.restart();
+      });
+      await world.run();
+    }
+    expect([...sizes].sort((a, b) => a - b)).toEqual([0, 4_096, 8_192, 11_000]);
+  });
 });
 
 describe("the time of a virtual disk", () => {
