@@ -2,7 +2,7 @@ import type { Topology } from "../topologies/topology.ts";
 import { said } from "../checkers/said.ts";
 import { PlanError } from "./cluster.ts";
 import { LOAD_CLIENTS } from "./load/load.ts";
-import type { Plan } from "./plan.ts";
+import { clientsByMachine, type Plan } from "./plan.ts";
 
 /** The machine on which the verifier runs. */
 export const VERIFIER = "verifier";
@@ -24,7 +24,7 @@ export function disksOf(topology: Topology, plan: Plan): string[] {
 /** Names the machines that are neither nodes nor disks: the clients, the verifier and the person on call. */
 export function clientsOf(plan: Plan): string[] {
   return [
-    ...(plan.load === undefined ? plan.clients.map((client) => client.name) : LOAD_CLIENTS),
+    ...(plan.load === undefined ? clientsByMachine(plan).keys() : LOAD_CLIENTS),
     ...(plan.healing === undefined ? [] : [VERIFIER]),
     ...(plan.onCall === undefined ? [] : [OPERATOR]),
   ];

@@ -15,6 +15,7 @@ import { VERIFIER } from "./machine-names.ts";
 import { SHARD_CHANGES } from "./shard-changes.ts";
 import {
   asWritten,
+  clientsByMachine,
   LARGEST_VALUE,
   PLAN_SCHEMA,
   WORKLOAD_KINDS,
@@ -81,16 +82,19 @@ const step = v.strictObject({
   sync: v.exactOptional(v.picklist(["async", "semi", "full"])),
 });
 
-const client = v.strictObject({
-  name: v.pipe(
-    name,
-    v.check(
-      (text) => text !== VERIFIER && !/^operator(-\d+)?$/.test(text),
-      `A client cannot be called '${VERIFIER}', 'operator' or 'operator-1': a run has other machines of that name`,
-    ),
+const clientName = v.pipe(
+  name,
+  v.check(
+    (text) => text !== VERIFIER && !/^operator(-\d+)?$/.test(text),
+    `A client cannot be called '${VERIFIER}', 'operator' or 'operator-1': a run has other machines of that name`,
   ),
+);
+
+const client = v.strictObject({
+  name: clientName,
   workload: v.picklist(WORKLOAD_KINDS),
   patience: v.exactOptional(duration),
+  machine: v.exactOptional(clientName),
   steps: v.pipe(v.array(step), v.maxLength(MOST_STEPS)),
 });
 
@@ -194,6 +198,11 @@ function* inconsistencies({ cluster, clients, disks, limit, load }: Plan): Gener
   }
   const names = new Set(clients.map((each) => each.name));
   if (names.size < clients.length) yield said`clients: two have the same name`;
+  for (const [machine, sharing] of clientsByMachine({ clients })) {
+    // They share a connection, which has a single one.
+    const patience = new Set(sharing.map(([, each]) => each.patience));
+    if (patience.size > 1) yield said`clients: those on machine '${machine}' differ in their patience`;
+  }
   if (clients.length === 0 && load === undefined) yield said`clients: there is none, and no load`;
   if (clients.length > 0 && load !== undefined) {
     yield said`clients: a plan with a load lists no clients; put the load into a plan of its own`;

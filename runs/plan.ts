@@ -48,12 +48,17 @@ export interface ClientStep {
   readonly sync?: SyncMode;
 }
 
-/** A client: a machine of its own that carries out one step after the other. */
+/** A client, which carries out one step after the other. */
 export interface ClientPlan {
   readonly name: string;
   readonly workload: WorkloadKind;
   /** How long it tries to carry out an operation, on its clock. With a short time, it hardly ever tries again. Default 5 s. */
   readonly patience?: Duration;
+  /**
+   * The machine on which it runs. Clients on the same machine share one connection to the cluster, and thus have the same patience, and
+   * several operations in progress in one session. Default a machine of its own, with its name.
+   */
+  readonly machine?: string;
   readonly steps: readonly ClientStep[];
 }
 
@@ -107,6 +112,20 @@ export interface Plan extends ClusterMachines {
   readonly branch?: { readonly at: Duration; readonly salt: number };
   /** True time after which the run is given up. */
   readonly limit: Duration;
+}
+
+/** Returns the clients on each machine, with their places in the plan. */
+export function clientsByMachine({
+  clients,
+}: Pick<Plan, "clients">): ReadonlyMap<string, readonly [number, ClientPlan][]> {
+  const machines = new Map<string, [number, ClientPlan][]>();
+  for (const [process, client] of clients.entries()) {
+    const { machine = client.name } = client;
+    const others = machines.get(machine);
+    if (others === undefined) machines.set(machine, [[process, client]]);
+    else others.push([process, client]);
+  }
+  return machines;
 }
 
 const FILLER = ".";

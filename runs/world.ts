@@ -17,7 +17,7 @@ import { installDisks, type PreparedDisks } from "./load/prepared-database.ts";
 import { LoadWorld } from "./load/load-world.ts";
 import { OperationLog, type RecordedOperation } from "./operation-log.ts";
 import { Phases, POLL } from "./phases.ts";
-import { WORKLOAD_KINDS, type Plan } from "./plan.ts";
+import { clientsByMachine, WORKLOAD_KINDS, type Plan } from "./plan.ts";
 import { beginningOf } from "./shard-changes.ts";
 import { TraceWatch } from "./trace-watch.ts";
 import { keysOfSteps, verify, type Verification, type VerifierSurroundings } from "./verifier.ts";
@@ -104,13 +104,18 @@ export function buildWorld(topology: Topology, plan: Plan, options: WorldOptions
   const load = plan.load === undefined ? undefined : new LoadWorld(simulation, cluster, plan.load, recorder, ready);
   const clients: readonly Machine[] =
     load?.clients ??
-    plan.clients.map((client, process) => {
-      const machine = simulation.host(client.name, async (host) => {
-        await runClient(host, topology.connect(host, plan.cluster, client.patience), client, {
-          ...recorder,
-          caller: { process, by: "client", workload: client.workload },
-          ready,
-        });
+    [...clientsByMachine(plan)].map(([name, processes]) => {
+      const machine = simulation.host(name, async (host) => {
+        const connection = topology.connect(host, plan.cluster, processes[0]?.[1].patience);
+        await Promise.all(
+          processes.map(([process, client]) =>
+            runClient(host, connection, client, {
+              ...recorder,
+              caller: { process, by: "client", workload: client.workload },
+              ready,
+            }),
+          ),
+        );
         // What it was still doing in the background is left to the cluster.
         if (plan.healing?.rest === true) simulation.at(0, () => machine.kill());
       });
@@ -129,7 +134,8 @@ export function buildWorld(topology: Topology, plan: Plan, options: WorldOptions
             topology.connect(host, plan.cluster),
             {
               ...recorder,
-              processOf: (workload) => clients.length + WORKLOAD_KINDS.indexOf(workload),
+              processOf: (workload) =>
+                (load === undefined ? plan.clients : clients).length + WORKLOAD_KINDS.indexOf(workload),
               healed: () => phases.healing?.core.filter((name) => cluster.machines.has(name)),
               within: progressBound(topology),
               convergence: convergenceBound(topology),

@@ -63,7 +63,7 @@ export const longOutages: Scenario = {
             ]),
       };
     };
-    // Only one, because a replica without data cannot be promoted.
+    // Only one, because a replica cannot be promoted while it copies all data.
     const resync: PlannedFault = {
       ...{ at: faults.below(SPAN), lasts: 0, duringWrite: true, on: { role: "replica", choice: faults.below(60) } },
       fault: { kind: "operator", action: "resync" },

@@ -49,7 +49,8 @@ export function upgradeOf({ name, summary, path, struck }: UpgradeOptions): Scen
         fault: { kind: faults.pick(["kill", "power-loss"] as const) },
       };
       return {
-        cluster: { replicas: 2, engine: {} },
+        // Where the upgrade sends the data to other groups, it does so in several parts.
+        cluster: { replicas: 2, engine: {}, ...(struck ? { settings: { partBytes: 1_000 } } : {}) },
         ...machines(limits.pick(["nvme", "ssd"]), limits.pick(["rack", "region"])),
         clients: [
           ...registerClients(random("writers"), {

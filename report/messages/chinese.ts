@@ -63,6 +63,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
 
   "finding-lost-transfer": "账户 {account} 最终余额为 {balance}；按已确认的转账，应在 {least} 到 {most} 之间",
   "finding-impossible-balance": "账户 {account} 读到的余额为 {balance}；按此前的转账，应在 {least} 到 {most} 之间",
+  "finding-wrong-overdrawn": "一笔 {amount} 的转账因余额不足被拒绝，而账户 {account} 当时至少有 {least}",
   "finding-wrong-mismatch": "对 {key} 的 CAS 被拒绝，而它当时的值正是预期的 {value}",
   "finding-lost-increment": "计数器 {key} 最终为 {value}；按已确认的增量，应在 {least} 到 {most} 之间",
   "finding-lost-append": "列表 {key} 最终缺少 {value}，而写入它的事务已被确认",

@@ -64,6 +64,8 @@ const messages = {
 
   "finding-lost-transfer": "account {account} ended with {balance}; the acknowledged transfers allow {least} to {most}",
   "finding-impossible-balance": "account {account} had {balance}; the transfers until then allow {least} to {most}",
+  "finding-wrong-overdrawn":
+    "a transfer of {amount} was refused for lack of money, although account {account} held at least {least}",
   "finding-wrong-mismatch": "a compare-and-set of {key} was refused, although the value was {value}, as it expected",
   "finding-lost-increment": "counter {key} ended with {value}; the acknowledged increments allow {least} to {most}",
   "finding-lost-append": "list {key} ended without {value}, although its transaction was acknowledged",

@@ -17,6 +17,7 @@ export const marksEnglish = {
   "mark-epoch-carried-on": "a new primary continues the epoch of another",
 
   "mark-replica-behind-kept-log": "a replica returns and needs log entries that the primary has deleted",
+  "mark-replica-gets-entries-from-disk": "a replica lags so far that the primary reads its log entries from the disk",
   "mark-replica-with-unfinished-rewind": "a replica returns whose data was never completely rewound",
   "mark-applied-changes-undone": "a replica undoes changes that it had already applied",
   "mark-primary-resumes-unpublished-entries": "a primary starts with entries that nobody knows to be replicated",
@@ -76,6 +77,7 @@ export const marksChinese: Readonly<Record<keyof typeof marksEnglish, string>> =
   "mark-epoch-carried-on": "新主节点延续另一节点的 epoch",
 
   "mark-replica-behind-kept-log": "从节点返回时，所需的日志已被主节点删除",
+  "mark-replica-gets-entries-from-disk": "从节点落后太多，主节点须从磁盘读取日志条目",
   "mark-replica-with-unfinished-rewind": "从节点返回时，数据回退尚未完成",
   "mark-applied-changes-undone": "从节点撤销已经应用的变更",
   "mark-primary-resumes-unpublished-entries": "主节点启动时，日志中有不知是否已复制的条目",

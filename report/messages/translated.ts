@@ -13,6 +13,7 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
   // Plans.
   ["disks.{1}.{2}: is less than the median", "disks.{1}.{2}：小于中位数"],
   ["clients: two have the same name", "clients：有两个客户端同名"],
+  ["clients: those on machine '{1}' differ in their patience", "clients：机器 '{1}' 上各客户端的 patience 不一致"],
   ["clients: there is none, and no load", "clients：既没有客户端，也没有 load"],
   [
     "clients: a plan with a load lists no clients; put the load into a plan of its own",

@@ -25,6 +25,7 @@ export const wordsEnglish = {
 
   "word-log-compacted": "its next entry is no longer in the log",
   "word-it has no data": "it has no data",
+  "word-it wants to replace its data": "it wants to replace its data",
   "word-an earlier rewind was never completed": "an earlier rewind was never completed",
 
   "word-memtable": "memtable full",
@@ -130,6 +131,7 @@ export const wordsChinese: Readonly<Record<keyof typeof wordsEnglish, string>> =
 
   "word-log-compacted": "所需的日志已被清理",
   "word-it has no data": "对方没有数据",
+  "word-it wants to replace its data": "对方要替换自己的数据",
   "word-an earlier rewind was never completed": "上一次回退没有完成",
 
   "word-memtable": "MemTable 已满",

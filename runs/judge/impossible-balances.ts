@@ -1,5 +1,6 @@
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import type { Violation } from "../../checkers/verdict.ts";
+import type { RecordedOperation } from "../operation-log.ts";
 
 /** What changes pay into an account and take out of it. */
 interface Flow {
@@ -36,44 +37,95 @@ class Flows {
   }
 }
 
+/** What an account held at some time during an operation. */
+interface Bounds {
+  readonly account: string;
+  readonly least: number;
+  readonly most: number;
+  /** The last change that was certain when the operation began. */
+  readonly last: Operation | undefined;
+}
+
 /**
  * Finds reads of a balance that no order of the deposits and transfers explains. A transfer that a read missed does not change the total,
- * so it shows only here. A read sees every change that was acknowledged before it began, and none that began after it ended.
+ * so it shows only here.
  */
 export function impossibleBalances(operations: readonly Operation[]): Violation[] {
+  const balancesOf = ({ value }: Operation): Record<string, number> => value as Record<string, number>;
+  const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
+  return boundsDuring(reads, (read) => Object.keys(balancesOf(read)), operations).flatMap(([read, accounts]) => {
+    const balances = balancesOf(read);
+    const [first] = accounts.flatMap(({ account, least, most, last }) => {
+      const balance = balances[account] ?? 0;
+      return balance >= least && balance <= most ? [] : [{ last, params: { account, balance, least, most } }];
+    });
+    return first === undefined ? [] : [violationOf(read, first.last, "finding-impossible-balance", first.params)];
+  });
+}
+
+/** Finds transfers that were refused as if their account held too little, although it certainly held enough all the time. */
+export function wronglyOverdrawn(operations: readonly RecordedOperation[]): Violation[] {
+  const refused = operations.filter(({ f, error }) => f === "transfer" && error === "overdrawn");
+  if (refused.length === 0) return [];
+  const inputOf = ({ input }: Operation) => input as { readonly from: string; readonly amount: number };
+  const accounts = operations.filter(({ workload }) => workload === "bank");
+  return boundsDuring(refused, (transfer) => [inputOf(transfer).from], accounts).flatMap(([transfer, [bounds]]) => {
+    const { amount } = inputOf(transfer);
+    if (bounds === undefined || bounds.least < amount) return [];
+    const { account, least, last } = bounds;
+    return [violationOf(transfer, last, "finding-wrong-overdrawn", { account, amount, least })];
+  });
+}
+
+function violationOf(
+  { index }: Operation,
+  last: Operation | undefined,
+  id: "finding-impossible-balance" | "finding-wrong-overdrawn",
+  params: Readonly<Record<string, string | number>>,
+): Violation {
+  const operations = [index, ...(last === undefined ? [] : [last.index])];
+  return { kind: "nonlinearizable", operations, message: { id, params } };
+}
+
+/**
+ * Returns what accounts may have held during some operations, in the order in which these ended. An operation sees every change that was
+ * acknowledged before it began, and none that began after it ended.
+ */
+function boundsDuring<Some extends Operation>(
+  observers: readonly Some[],
+  accountsOf: (observer: Some) => readonly string[],
+  operations: readonly Operation[],
+): [Some, Bounds[]][] {
   const [begun, done] = [new Flows(), new Flows()];
-  /** For each read: what was certain when it began, by account. */
-  const certain = new Map<Operation, ReadonlyMap<string, Flow>>();
-  const balancesOf = ({ value }: Operation): [string, number][] => Object.entries(value as Record<string, number>);
-  const found: Violation[] = [];
-  const events = operations
-    .filter(({ f, outcome }) => outcome === "ok" || (f !== "read" && outcome === "info"))
-    .flatMap((operation) => [
-      { at: operation.start, operation, begins: true },
-      { at: operation.end, operation, begins: false },
-    ])
-    .filter(({ at }) => at !== Infinity)
-    .sort((a, b) => a.at - b.at);
-  for (const { operation, begins } of events) {
-    if (operation.f !== "read") (begins ? begun : done).add(operation);
-    else if (begins) {
-      certain.set(operation, new Map(balancesOf(operation).map(([account]) => [account, done.of(account)])));
-    } else {
-      const wrong = balancesOf(operation).flatMap(([account, balance]) => {
-        const before = certain.get(operation)?.get(account) ?? NOTHING;
-        const until = begun.of(account);
-        const [least, most] = [before.paidIn - until.takenOut, until.paidIn - before.takenOut];
-        return balance >= least && balance <= most ? [] : [{ account, balance, least, most, last: before.last }];
-      });
-      const [first] = wrong;
-      if (first === undefined) continue;
-      const { last, ...params } = first;
-      found.push({
-        kind: "nonlinearizable",
-        operations: [operation.index, ...(last === undefined ? [] : [last.index])],
-        message: { id: "finding-impossible-balance", params },
-      });
-    }
-  }
+  /** For each observer: what was certain when it began, by account. */
+  const certain = new Map<Some, ReadonlyMap<string, Flow>>();
+  const found: [Some, Bounds[]][] = [];
+  const changes = operations.filter(({ f, outcome }) => f !== "read" && outcome !== "fail");
+  const events = [
+    ...changes.flatMap((change) => [
+      { at: change.start, happens: () => begun.add(change) },
+      { at: change.end, happens: () => done.add(change) },
+    ]),
+    ...observers.flatMap((observer) => [
+      {
+        at: observer.start,
+        happens: () =>
+          certain.set(observer, new Map(accountsOf(observer).map((account) => [account, done.of(account)]))),
+      },
+      {
+        at: observer.end,
+        happens: () => {
+          const bounds = accountsOf(observer).map((account): Bounds => {
+            const before = certain.get(observer)?.get(account) ?? NOTHING;
+            const until = begun.of(account);
+            const [least, most] = [before.paidIn - until.takenOut, until.paidIn - before.takenOut];
+            return { account, least, most, last: before.last };
+          });
+          found.push([observer, bounds]);
+        },
+      },
+    ]),
+  ].filter(({ at }) => at !== Infinity);
+  for (const { happens } of events.sort((a, b) => a.at - b.at)) happens();
   return found;
 }

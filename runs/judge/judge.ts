@@ -25,6 +25,7 @@ import { overdueAnswers, unservedWhenCalm } from "./service.ts";
 import { classifyScans, doubtful, registerHistory } from "./registers.ts";
 import { untruePositions } from "./untrue-positions.ts";
 import { boundsAsked, epochsBegun, epochsOf, keptPromises, withReads } from "./views.ts";
+import { wronglyOverdrawn } from "./impossible-balances.ts";
 import { wrongRefusals } from "./wrong-refusals.ts";
 
 /** The kinds of trace events that judging needs; a run that keeps no trace keeps at least these. */
@@ -96,7 +97,8 @@ function brokenPromise(
       const covered = promise.of === "primary" ? withReads(operations, ({ role }) => role === "primary") : operations;
       const groups = promise.between === "failovers" ? epochsOf(covered) : [covered];
       // A refusal has no position that would tell its epoch.
-      const refused = promise.between === undefined ? wrongRefusals(operations) : [];
+      const refused =
+        promise.between === undefined ? [...wrongRefusals(operations), ...wronglyOverdrawn(operations)] : [];
       return [
         ...groups.flatMap((group) => disorder(group, evidence, undecided)),
         ...refused.map((violation) => findingFrom("nonlinearizable", violation, operations)),

@@ -1,5 +1,5 @@
 import type { TraceRecord } from "../../sim/trace.ts";
-import { BEGINNINGS, beginningOf } from "../shard-changes.ts";
+import { BEGINNINGS, beginningOf, SHARD_CHANGES } from "../shard-changes.ts";
 import type { MetricGroup } from "./metric.ts";
 
 /** Something that changes which nodes serve which keys. A point in time if both ends are equal. */
@@ -7,6 +7,8 @@ interface Change {
   readonly what: string;
   readonly from: number;
   readonly to: number;
+  /** Whether it came to its end. One that was called off did not, and neither did one that still went on. */
+  readonly done?: boolean;
 }
 
 /** The changes that can overlap, in alphabetical order. */
@@ -17,14 +19,21 @@ export const OVERLAPS: readonly string[] = CHANGES.flatMap((first, at) =>
   CHANGES.slice(at + 1).map((second) => `overlaps/${first}+${second}`),
 );
 
+/** The metrics that count the changes of each kind that were carried out. */
+export const CARRIED_OUT: readonly string[] = SHARD_CHANGES.map((what) => `shard-changes/${what}`);
+
+/** The phases in which a change is given up. */
+const GIVEN_UP: ReadonlySet<unknown> = new Set(["called-off", "withdrawing"]);
+
 /**
- * Counts how often changes of a sharded cluster overlap in time: splits, merges, moves, failovers of the coordinator and changes of
- * a group's members. Most published bugs of sharded systems need two of them at once.
+ * Counts the changes of a sharded cluster that were carried out, and how often changes overlap in time: splits, merges, moves, failovers
+ * of the coordinator and changes of a group's members. Most published bugs of sharded systems need two of them at once.
  */
 export const shardChanges: MetricGroup = {
   metrics: [
     { name: "overlaps", unit: "count", better: undefined },
     { name: "overlaps/", unit: "count", better: undefined },
+    { name: "shard-changes/", unit: "count", better: undefined },
   ],
   observes: [...BEGINNINGS, "shard-map-changed", "became-leader", "membership-changed"],
   measure({ observed, time }, add) {
@@ -43,12 +52,17 @@ export const shardChanges: MetricGroup = {
       [...counts.values()].reduce((sum, count) => sum + count, 0),
     );
     for (const [pair, count] of counts) add(`overlaps/${pair}`, count);
+    for (const what of SHARD_CHANGES) {
+      const made = changes.filter((change) => change.what === what && change.done === true).length;
+      if (made > 0) add(`shard-changes/${what}`, made);
+    }
   },
 };
 
 function changesOf(observed: readonly TraceRecord[], end: number): Change[] {
   const begun = new Map<unknown, Change>();
   const changes: Change[] = [];
+  const givenUp = new Set<unknown>();
   let hasCoordinator = false;
   for (const { time, data } of observed) {
     const what = beginningOf(data);
@@ -57,8 +71,12 @@ function changesOf(observed: readonly TraceRecord[], end: number): Change[] {
       begun.set(data["procedure"], { what, from: time, to: end });
     switch (data.kind) {
       case "shard-map-changed": {
-        const change = begun.get(data["procedure"]);
-        if (data["phase"] === "done" && change !== undefined) begun.set(data["procedure"], { ...change, to: time });
+        const { procedure, phase } = data;
+        const change = begun.get(procedure);
+        if (GIVEN_UP.has(phase)) givenUp.add(procedure);
+        if (phase === "done" && change !== undefined) {
+          begun.set(procedure, { ...change, to: time, done: !givenUp.has(procedure) });
+        }
         break;
       }
       case "membership-changed":

@@ -98,8 +98,14 @@ export const shardCoordinatorBugs: readonly PlantedDesignBug[] = [
         Conductor: class extends Conductor {
           protected override async tell(...[group, ask]: Parameters<Conductor["tell"]>) {
             if (!("do" in ask) || ask.do !== "fill") return super.tell(group, ask);
-            const [node = ""] = (await this.keeper.membersOf(group).hosts()) ?? [];
-            await new GroupCaller(this.host, () => [node]).send(node, { group, relay: false, ask }, SECOND);
+            const members = this.keeper.membersOf(group);
+            const [node = ""] = (await members.hosts()) ?? [];
+            const caller = new GroupCaller(
+              this.host,
+              () => [node],
+              () => members,
+            );
+            await caller.send(node, { group, relay: false, ask }, SECOND);
             return "done";
           }
         },

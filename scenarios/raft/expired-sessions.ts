@@ -7,6 +7,7 @@ import { CAREFUL as CAREFUL_SHARDED } from "../sharded/expectations.ts";
 import { stepOf } from "../operator-step.ts";
 import { counterClients } from "../workloads/counter.ts";
 import { listAppendClients } from "../workloads/list-append.ts";
+import { onSharedMachines } from "../workloads/shared-machines.ts";
 import { CAREFUL } from "./expectations.ts";
 
 const CUTS = 12;
@@ -56,10 +57,14 @@ export const expiredSessions: Scenario = {
       },
       // The longer messages take, the more often a cut takes the answer to a change that is carried out.
       ...machines("nvme", "region"),
-      clients: [
-        ...counterClients(random("counter"), { ...common, delta: [1, 5] }),
-        ...listAppendClients(random("list-append"), { ...common, length: [1, 2], appendsPerKey: 20 }),
-      ],
+      clients: onSharedMachines(
+        [
+          ...counterClients(random("counter"), { ...common, delta: [1, 5] }),
+          ...listAppendClients(random("list-append"), { ...common, length: [1, 2], appendsPerKey: 20 }),
+        ],
+        // With several changes in progress, a session must remember the answers to all of them.
+        random("machines").pick([1, 2, 3]),
+      ),
       faults: faults.flat().sort((a, b) => a.at - b.at),
       healing: { after: 20 * SECOND, core: 0 },
       limit: 100 * SECOND,

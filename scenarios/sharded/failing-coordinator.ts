@@ -30,7 +30,16 @@ export const failingCoordinator: Scenario = {
   plan(random) {
     const limits = random("limits");
     return {
-      cluster: { replicas: 2, engine: {}, settings: { placement: "ranges", shards: 3, boundaries: "k01 k02 k04" } },
+      cluster: {
+        replicas: 2,
+        engine: {},
+        settings: {
+          placement: "ranges",
+          shards: 3,
+          boundaries: "k01 k02 k04",
+          partBytes: random("parts").pick([1, 65_536]),
+        },
+      },
       ...machines("nvme", "region"),
       clients: registerClients(random("clients"), {
         name: "client",

@@ -5,6 +5,7 @@ import { drawCluster } from "../drawn-cluster.ts";
 import { hold } from "../expectations.ts";
 import { counterClients } from "../workloads/counter.ts";
 import { listAppendClients } from "../workloads/list-append.ts";
+import { onSharedMachines } from "../workloads/shared-machines.ts";
 import { CAREFUL } from "./expectations.ts";
 import { stepOf } from "../operator-step.ts";
 
@@ -49,11 +50,23 @@ export const lostAnswers: Scenario = {
     );
     return {
       ...drawn,
-      cluster: { ...drawn.cluster, settings: { placement: "ranges", shards: 2, boundaries: "k01 l1" } },
-      clients: [
-        ...counterClients(random("counter"), { ...common, delta: [1, 5] }),
-        ...listAppendClients(random("list-append"), { ...common, length: [1, 2], appendsPerKey: 20 }),
-      ],
+      cluster: {
+        ...drawn.cluster,
+        settings: {
+          placement: "ranges",
+          shards: 2,
+          boundaries: "k01 l1",
+          partBytes: random("parts").pick([1, 65_536]),
+        },
+      },
+      clients: onSharedMachines(
+        [
+          ...counterClients(random("counter"), { ...common, delta: [1, 5] }),
+          ...listAppendClients(random("list-append"), { ...common, length: [1, 2], appendsPerKey: 20 }),
+        ],
+        // With several changes in progress, a session must remember the answers to all of them.
+        random("machines").pick([1, 2, 3]),
+      ),
       faults: [...cuts, ...moves].sort((a, b) => a.at - b.at),
       healing: { after: 20 * SECOND, core: 0 },
       limit: 100 * SECOND,

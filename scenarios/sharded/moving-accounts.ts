@@ -34,7 +34,12 @@ export const movingAccounts: Scenario = {
       network: limits.pick(["region", "cross-region"]),
       cluster: {
         ...drawn.cluster,
-        settings: { placement: "ranges", shards: 6, boundaries: "a2 a3 k01 k02 l s" },
+        settings: {
+          placement: "ranges",
+          shards: 6,
+          boundaries: "a2 a3 k01 k02 l s",
+          partBytes: random("parts").pick([1, 65_536]),
+        },
       },
       clients: [
         ...bankClients(random("bank"), {

@@ -2,7 +2,7 @@ import type { RandomStream } from "../../host/random.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { drawChaos } from "../../runs/faults/draw-faults.ts";
 import type { PlannedFault } from "../../runs/faults/fault.ts";
-import { OVERLAPS } from "../../runs/metrics/shard-changes.ts";
+import { CARRIED_OUT, OVERLAPS } from "../../runs/metrics/shard-changes.ts";
 import type { ClientPlan } from "../../runs/plan.ts";
 import type { Needs, Scenario } from "../../runs/scenario.ts";
 import { SHARD_CHANGES, type ShardChange } from "../../runs/shard-changes.ts";
@@ -30,10 +30,17 @@ const STEPS: Readonly<Record<ShardChange, string>> = {
 /** Further steps of operators, which take longer or do more at once. */
 const OTHERS = ["add-node", "drain-node", "transfer-leader"] as const;
 
-/** Most published bugs need two changes at once: half of the runs must have that, and each pair must occur. */
+/**
+ * Most published bugs need two changes at once: half of the runs must have that, and each pair must occur. Each kind of change must be
+ * carried out too, because a cluster that calls all of them off would hold.
+ */
 const OVERLAPPING: Needs = {
   withinSeeds: 60,
-  situations: [{ metric: "overlaps", share: 0.5 }, ...OVERLAPS.map((metric) => ({ metric, share: 0 }))],
+  situations: [
+    { metric: "overlaps", share: 0.5 },
+    ...OVERLAPS.map((metric) => ({ metric, share: 0 })),
+    ...CARRIED_OUT.map((metric) => ({ metric, share: 0.1 })),
+  ],
 };
 
 /**
@@ -78,6 +85,8 @@ export const shardChaos: Scenario = {
           hotAbove: limits.pick([5, 20]),
           keptBytes,
           segmentBytes: Math.min(4_096, keptBytes),
+          // In some runs, even a small range moves in several parts.
+          partBytes: random("parts").pick([1, 1_024, 65_536]),
         },
       },
       clients: [

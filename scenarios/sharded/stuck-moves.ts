@@ -26,7 +26,16 @@ export const stuckMoves: Scenario = {
     const limits = random("limits");
     return {
       // The second group is on the last three nodes, the shard map on the first three.
-      cluster: { replicas: 4, engine: {}, settings: { placement: "ranges", shards: 2, boundaries: "k02 k04" } },
+      cluster: {
+        replicas: 4,
+        engine: {},
+        settings: {
+          placement: "ranges",
+          shards: 2,
+          boundaries: "k02 k04",
+          partBytes: random("parts").pick([1, 65_536]),
+        },
+      },
       // Messages take so long that a move lasts about a second.
       ...machines("nvme", "cross-region"),
       clients: registerClients(random("clients"), {

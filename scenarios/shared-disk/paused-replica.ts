@@ -18,7 +18,8 @@ export const pausedReplica: Scenario = {
     ["shared-disk:as-written+deferred-deletion", expectFinding("table-stale", "SD-25", 40)],
     // About one run in forty: the pause begins in the middle of a read and lasts longer than the lease.
     ["shared-disk:as-written+leases", expectFinding("table-stale", "SD-25", 200)],
-    ["shared-disk:as-written+pinned-descriptors", expectFinding("table-stale", "SD-25", 40)],
+    // About one run in fifteen.
+    ["shared-disk:as-written+pinned-descriptors", expectFinding("table-stale", "SD-25", 100)],
     ["shared-disk:as-written+hard-links", expectFinding("read-refused", "SD-20", 40)],
     ["shared-disk:careful", { kind: "holds" }],
     ["single", { kind: "holds" }],

@@ -23,7 +23,11 @@ export const longerLog: Scenario = {
     const lost = cut + moments.between(600, 900) * MILLISECOND;
     const old = divergedPrimary(random("early"), cut, lost - cut - ALONE + moments.between(0, 50) * MILLISECOND);
     // Even the shortest log keeps what the old primary has not shown to anybody yet.
-    const settings = random("log").chance(1, 2) ? { keptBytes: 512, mostKeptBytes: 2_048, segmentBytes: 256 } : {};
+    const log = random("log").chance(1, 2) ? { keptBytes: 512, mostKeptBytes: 2_048, segmentBytes: 256 } : {};
+    const limits = random("limits");
+    // What is undone at a time is little, or too much to be undone at all.
+    const rewind = limits.chance(1, 2) ? { frameBytes: 64, rewoundKeys: limits.pick([1, 10_000]) } : {};
+    const settings = { ...log, ...rewind };
     return {
       cluster: { replicas: 2, engine: {}, settings },
       ...machines("nvme"),

@@ -117,6 +117,14 @@ describe("a plan from a file", () => {
     expect(refusal(parsePlan, altered("clients", []))).toMatch(/^clients: /);
   });
 
+  test("is refused if clients on the same machine differ in their patience", () => {
+    const [first, second, ...others] = struck.clients;
+    const sharing = (patience: number): unknown =>
+      altered("clients", [{ ...first, patience: 5 }, { ...second, machine: "writer", patience }, ...others]);
+    expect(refusal(parsePlan, sharing(5))).toBe("accepted");
+    expect(refusal(parsePlan, sharing(6))).toBe("clients: those on machine 'writer' differ in their patience");
+  });
+
   test("is refused if two machines have the same name", () => {
     expect(refusal(parsePlan, altered("clients.1.name", "writer"))).toBe("clients: two have the same name");
     expect(refusal(parsePlan, altered("clients.1.name", "verifier"))).toMatch(/^clients\[1\]\.name: /);

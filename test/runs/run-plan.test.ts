@@ -272,3 +272,24 @@ test("a client gives up after its own patience", async () => {
   expect(operation?.error).toBe("timeout");
   expect(((operation?.returned?.time ?? 0) - (operation?.invoked ?? 0)) / patience).toBeCloseTo(1, 1);
 });
+
+test("clients on one machine share a connection, and work at the same time", async () => {
+  const topology = scripted(registers);
+  let connections = 0;
+  const counted: typeof topology = {
+    ...topology,
+    connect: (...given) => {
+      connections++;
+      return topology.connect(...given);
+    },
+  };
+  const first = clientDoing("first", [write("a", "1"), read("b")]);
+  const second = clientDoing("second", [write("b", "2"), read("a")]);
+  const alone = await runOn(counted, planOf([first, second]));
+  expect([alone.operations.length, connections]).toEqual([4, 2]);
+  const { operations } = await runOn(counted, planOf([first, { ...second, machine: "first" }]));
+  expect([operations.length, connections]).toEqual([4, 3]);
+  const [one, other] = operations;
+  expect([one?.process, other?.process]).toEqual([0, 1]);
+  expect(other?.invoked).toBeLessThan(one?.completed ?? 0);
+});

@@ -143,6 +143,12 @@ export class ControlCaller {
     return found;
   }
 
+  /** Returns the only node that claims to lead. If two do, one does not know yet that it was replaced: then returns undefined. */
+  async leader(nodes: readonly string[]): Promise<readonly [node: string, status: NodeStatus] | undefined> {
+    const leaders = [...(await this.statuses(nodes))].filter(([, { leads }]) => leads);
+    return leaders.length === 1 ? leaders[0] : undefined;
+  }
+
   async command(node: string, request: ControlRequest, deadline = STATUS_DEADLINE): Promise<ControlAnswer | undefined> {
     const bytes = await this.ask(node, request, deadline);
     return bytes === undefined ? undefined : this.protocol.decodeAnswer(bytes);

@@ -20,6 +20,7 @@ import type { RaftSettings } from "./settings.ts";
 import { SnapshotTransfers } from "./snapshot-transfers.ts";
 import type { Storage } from "./storage.ts";
 import { MessageMail, type MessageTaker } from "./message-mail.ts";
+import { TickCounter } from "./tick-counter.ts";
 import { type MessageTransport, Transport } from "./transport.ts";
 
 /** What all components of a node share. */
@@ -60,11 +61,10 @@ export class RaftDriver implements DiskQueueHome, LogCompactionHome, MessageTake
   readonly transport: MessageTransport;
   readonly snapshots: SnapshotTransfers;
   private readonly onFailure: (error: unknown) => void;
-  private readonly begun: MonotonicTime;
+  private readonly ticks: TickCounter;
   /** The configuration when it was last checked for changes. */
   private configuration: Configuration;
   private inspection: CoreInspection | undefined;
-  private ticked = 0;
   private over = false;
 
   private committed: Entry[] = [];
@@ -90,10 +90,7 @@ export class RaftDriver implements DiskQueueHome, LogCompactionHome, MessageTake
     this.onFailure = onFailure;
     const { host, settings, parts, codec, config, shared } = context;
     const { electionTicks, heartbeatTicks, reads, leaseDriftPpm, tick } = settings;
-    const now = host.clock.monotonic();
-    // Let the ticks of all groups begin at the same moment. This moves only the beginning of the first one, which leases allow
-    // for.
-    this.begun = shared === undefined ? now : now - (now % tick);
+    this.ticks = new TickCounter(host.clock, tick, shared !== undefined);
     this.core = new parts.RaftCore(
       {
         ...member,
@@ -101,7 +98,7 @@ export class RaftDriver implements DiskQueueHome, LogCompactionHome, MessageTake
         heartbeatTicks,
         leaseDriftPpm: reads === "lease" ? leaseDriftPpm : undefined,
         // The heartbeats of all groups then share a frame.
-        firstTick: shared === undefined ? undefined : this.begun / tick,
+        firstTick: this.ticks.first,
       },
       stored,
       host.random("elections"),
@@ -307,25 +304,10 @@ export class RaftDriver implements DiskQueueHome, LogCompactionHome, MessageTake
   /** Brings the core's clock up to date, runs an action and carries out its effects. */
   private act<T>(action: () => T): T {
     this.inspection = undefined;
-    this.catchUp();
+    this.ticks.report(this.core);
     const result = action();
     this.drain();
     return result;
-  }
-
-  /**
-   * Reports all ticks that have passed. This comes before anything else, because leases are measured in ticks and the
-   * process may have been paused.
-   */
-  protected catchUp(): void {
-    const due = this.dueTicks();
-    if (due <= 0) return;
-    this.ticked += due;
-    this.core.tick(due);
-  }
-
-  private dueTicks(): number {
-    return Math.floor((this.now() - this.begun) / this.context.settings.tick) - this.ticked;
   }
 
   private drain(): void {
@@ -417,7 +399,7 @@ export class RaftDriver implements DiskQueueHome, LogCompactionHome, MessageTake
   tick(): void {
     if (this.over) return;
     // Nearly all ticks of an idle group have no effect.
-    if (this.context.shared === undefined || !this.core.isIdleFor(this.dueTicks())) this.act(() => undefined);
+    if (this.context.shared === undefined || !this.core.isIdleFor(this.ticks.due)) this.act(() => undefined);
     this.transport.tick();
     this.pending.giveUp();
     if (this.snapshots.releaseCaughtUp()) this.compaction.consider();

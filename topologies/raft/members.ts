@@ -1,6 +1,8 @@
+import type { Host } from "../../host/host.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import type { ClusterConfig } from "../topology.ts";
 import type { Configuration } from "./core/configuration.ts";
+import { MOST_INCARNATIONS } from "./core/core-settings.ts";
 import type { RaftSettings } from "./settings.ts";
 
 /**
@@ -19,6 +21,18 @@ export function hostOf(member: string): string {
 /** Returns the id of a later member on a host. @param identity distinguishes it from all other members on that host */
 export function furtherMember(host: string, identity: string): string {
   return `${host}${MARK}${identity}`;
+}
+
+/** How often a member can start within one incarnation of its host, to join again or after its disk was full. */
+const MOST_STARTS = 64;
+
+/**
+ * Returns the incarnation of a member's core.
+ *
+ * @param starts how often the member has started before in this incarnation of its host
+ */
+export function coreIncarnation({ incarnation }: Pick<Host, "incarnation">, starts: number): number {
+  return (incarnation * MOST_STARTS + (starts % MOST_STARTS)) % MOST_INCARNATIONS;
 }
 
 /** Returns the members of a configuration on one host. There are several while one replaces another. */

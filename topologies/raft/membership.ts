@@ -1,10 +1,17 @@
 import { isMember, isVoter } from "./core/configuration.ts";
 import type { ControlAnswer } from "./control-protocol.ts";
+import type { CoreInspection } from "./core/inspection.ts";
 import type { RaftDriver } from "./driver.ts";
 import { hostOf, hostsOf, membersOn } from "./members.ts";
+import type { RaftSettings } from "./settings.ts";
 
 /** A learner that lacks at most this many entries is promoted. From then on, commits may have to wait for it. */
 export const MOST_LAG = 64;
+/**
+ * Under constant load, a learner never has the latest entries. It is also promoted if it lacks only those of the last few election
+ * timeouts: commits then wait no longer than after the loss of a leader.
+ */
+const MOST_TIMEOUTS = 2;
 
 /**
  * Advances a member towards becoming a voter. The member was either added or replaces former members on its host, whose
@@ -12,7 +19,8 @@ export const MOST_LAG = 64;
  * Each step is a separate configuration change in the log, so a new leader can continue where the old one stopped.
  */
 export function admit(driver: RaftDriver, member: string): ControlAnswer {
-  const { configuration: placed, committedConfiguration, peers, commit } = driver.inspect();
+  const core = driver.inspect();
+  const { configuration: placed, committedConfiguration } = core;
   // Check this first: any node knows it, and the member that asks may not know a leader.
   if (committedConfiguration.configuration.removed.includes(member)) return refused("removed");
   if (!driver.leads) return refused("not-leader");
@@ -22,9 +30,19 @@ export function admit(driver: RaftDriver, member: string): ControlAnswer {
   if (!isMember(configuration, member)) {
     return former === undefined ? refused("no-member") : begin(driver, { type: "add-learner", member });
   }
-  const match = peers.find(({ id }) => id === member)?.match ?? 0;
-  if (match + MOST_LAG < commit) return refused("catching-up");
+  if (!hasCaughtUp(core, member, driver.context.settings)) return refused("catching-up");
   return begin(driver, former === undefined ? { type: "add-voter", member } : { type: "remove", member: former });
+}
+
+function hasCaughtUp(
+  { peers, commit, now, configuration }: CoreInspection,
+  member: string,
+  { electionTicks }: RaftSettings,
+): boolean {
+  const learner = peers.find(({ id }) => id === member);
+  if (learner === undefined) return false;
+  const { match, freshAt } = learner;
+  return match + MOST_LAG >= commit || (match >= configuration.index && now - freshAt <= MOST_TIMEOUTS * electionTicks);
 }
 
 /** Adds a member on a host that has none. The member then asks for its own promotion; see {@link admit}. */

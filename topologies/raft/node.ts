@@ -19,7 +19,7 @@ import { isDamage, isDiskError } from "./disk-error.ts";
 import { type DriverContext, RaftDriver } from "./driver.ts";
 import { Enrolment } from "./enrolment.ts";
 import { Identity } from "./identity.ts";
-import { foundersOf } from "./members.ts";
+import { coreIncarnation, foundersOf } from "./members.ts";
 import { defaultRaftParts, type RaftParts } from "./parts.ts";
 import type { Proposed } from "./pending-requests.ts";
 import type { Reads } from "./reads.ts";
@@ -30,11 +30,6 @@ import { DATA, type Storage } from "./storage.ts";
 
 /** The time between two checks of a full disk. */
 const RETRY: Duration = 100 * MILLISECOND;
-/**
- * How often a node can restart within one incarnation of its host. Each restart gives the core a higher incarnation of
- * its own.
- */
-const MOST_STARTS = 64;
 
 /** A node's state, including the core that the invariants examine. */
 export interface RaftNodeState extends NodeState {
@@ -265,7 +260,7 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
       own.phase === "joining" ? NO_CONFIGURATION : initialConfiguration(foundersOf(context.config, context.settings));
     const stored = await storage.stored(initial);
     if (stops()) return;
-    const member = { id: own.member, incarnation: host.incarnation * MOST_STARTS + (this.starts++ % MOST_STARTS) };
+    const member = { id: own.member, incarnation: coreIncarnation(host, this.starts++) };
     const driver = new RaftDriver(context, storage, member, stored, (error) => this.fail(error));
     this.driver_ = driver;
     this.reads = new context.parts.Reads(driver);

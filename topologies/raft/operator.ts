@@ -1,17 +1,9 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import {
-  OperationError,
-  type ClusterConfig,
-  type MemberChange,
-  type NodeState,
-  type OperatorAction,
-} from "../topology.ts";
+import { OperationError, type ClusterConfig, type MemberChange, type OperatorAction } from "../topology.ts";
 import { ControlCaller, type ControlRequest, type NodeStatus } from "./control-protocol.ts";
-import { latestMembers } from "./leftovers.ts";
-import { hostOf, hostsOf } from "./members.ts";
-import type { RaftNodeState } from "./node.ts";
+import { membersChange } from "./step-effects.ts";
 
 /** The operations that an operator can perform. */
 export type RaftStep = "transfer-leader" | "add-node" | "remove-node" | "replace-node";
@@ -156,38 +148,7 @@ function step(
 ): OperatorAction {
   const run: OperatorAction["run"] = (host, config, subject) => carryOut(new Operator(host, config), subject);
   if (members === undefined) return { name, description, refusals, run };
-  const effect: OperatorAction["effect"] = (subject) => {
-    const isReplaced = members === "is-replaced" ? newcomerShows() : () => true;
-    return (nodes) => {
-      const isNew = isReplaced(nodes);
-      return (
-        isNew && [...nodes.values()].some((state) => hasChanged(state as RaftNodeState, subject, members === "joins"))
-      );
-    };
-  };
-  return { name, description, refusals, run, members, effect };
-}
-
-/** Reports whether a node knows a committed configuration in which a host has, or has not, a vote. */
-function hasChanged({ core }: RaftNodeState, host: string, joins: boolean): boolean {
-  const configuration = core?.committedConfiguration.configuration;
-  // A node that joins knows nobody yet.
-  if (configuration === undefined || configuration.voters.length === 0) return false;
-  return joins ? configuration.voters.some((voter) => hostOf(voter) === host) : !hostsOf(configuration).includes(host);
-}
-
-/** Watches whether a host gets a vote that was no member when the watch began. */
-function newcomerShows(): (nodes: ReadonlyMap<string, NodeState>) => boolean {
-  let before: readonly string[] | undefined;
-  let shown = false;
-  return (nodes) => {
-    // A node that lags behind may still count a host that has left, and that returns now.
-    const latest = latestMembers(nodes);
-    if (latest === undefined) return shown;
-    const former = (before ??= hostsOf(latest));
-    shown ||= latest.voters.some((voter) => !former.includes(hostOf(voter)));
-    return shown;
-  };
+  return { name, description, refusals, run, members, effect: membersChange(members) };
 }
 
 /** The operator actions of the Raft designs. */

@@ -5,6 +5,8 @@ import { isReadOnly, type ClientOperation } from "../operation.ts";
 import type { RequestTerms } from "../protocol.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../topology.ts";
 import { nodeNames } from "../replication/local-disks.ts";
+import { ControlCaller } from "./control-protocol.ts";
+import { KnownLeader } from "./known-leader.ts";
 import { settingsOf, type ModeSettings } from "./settings.ts";
 import type { ClusterConfig } from "../topology.ts";
 
@@ -27,9 +29,7 @@ export class RaftClient implements ClusterClient {
   private readonly caller: NodeCaller;
   private readonly readsAnywhere: boolean;
   private readonly patience: Duration;
-  private leader = 0;
-  /** Whether the known leader was unreachable, so that other nodes must forward requests to it. */
-  private relays = false;
+  private readonly leader: KnownLeader;
   private session: Promise<number> | undefined;
   private sequence = 0;
   /** The sequence numbers of the writes that still wait for an answer. */
@@ -40,6 +40,8 @@ export class RaftClient implements ClusterClient {
     this.host = host;
     this.nodes = nodeNames(config);
     this.caller = new NodeCaller(host);
+    const control = new ControlCaller(host, config);
+    this.leader = new KnownLeader(host, this.nodes, async () => (await control.leader(this.nodes))?.[0]);
     this.patience = patience;
     this.readsAnywhere = settingsOf(config, mode).reads === "local";
   }
@@ -56,7 +58,7 @@ export class RaftClient implements ClusterClient {
   /** Returns a node other than the supposed leader. */
   private replica(choice: number): number {
     const { nodes, leader } = this;
-    return nodes.length === 1 ? 0 : (leader + 1 + (choice % (nodes.length - 1))) % nodes.length;
+    return nodes.length === 1 ? 0 : (leader.index + 1 + (choice % (nodes.length - 1))) % nodes.length;
   }
 
   /** Reads from one node, and from the next ones if it does not answer. */
@@ -74,7 +76,8 @@ export class RaftClient implements ClusterClient {
   private async change(operation: ClientOperation, until: MonotonicTime): Promise<Answer> {
     const doubt = { uncertain: false };
     for (;;) {
-      const session = await this.begin(until);
+      const opened = this.begin(until);
+      const session = await opened;
       const sequence = ++this.sequence;
       this.open.add(sequence);
       const received = Math.min(...this.open);
@@ -82,7 +85,8 @@ export class RaftClient implements ClusterClient {
         return await this.send(operation, { session, sequence, received }, until, doubt);
       } catch (error) {
         if (!(error instanceof OperationError) || error.code !== "session-expired") throw error;
-        this.session = undefined;
+        // Another change may have opened the next session already. Further ones could expire those of other clients.
+        if (this.session === opened) this.session = undefined;
         // With the session gone, nobody can tell whether an earlier attempt was applied.
         if (doubt.uncertain) throw new OperationError("unknown", error.code, error.message, error.node);
       } finally {
@@ -118,10 +122,12 @@ export class RaftClient implements ClusterClient {
     until: MonotonicTime,
     doubt: { uncertain: boolean },
   ): Promise<Answer> {
+    const { leader } = this;
     for (let first = true; ; first = false) {
-      const asked = this.leader;
+      leader.look();
+      const asked = leader.index;
       try {
-        const relay = this.relays ? { relay: true } : {};
+        const relay = leader.relays ? { relay: true } : {};
         return await this.attempt(this.nodes[asked] as string, operation, { ...terms, ...relay }, until);
       } catch (error) {
         if (!(error instanceof OperationError)) throw error;
@@ -129,7 +135,7 @@ export class RaftClient implements ClusterClient {
         if (this.isFinal(code) || code === "session-expired") throw error;
         if (error.outcome === "unknown") doubt.uncertain = true;
         // A client whose patience ends with the first attempt would otherwise ask the same silent node for ever.
-        if (asked === this.leader && (first || !this.isOver(until))) this.reconsider(error);
+        if (asked === leader.index && (first || !this.isOver(until))) leader.reconsider(error);
         // If an earlier attempt may have been applied, a later refusal does not change that.
         if (this.isOver(until)) {
           throw new OperationError(doubt.uncertain ? "unknown" : "failed", code, message, node, primary);
@@ -156,14 +162,5 @@ export class RaftClient implements ClusterClient {
 
   private isOver(until: MonotonicTime): boolean {
     return until - this.host.clock.monotonic() <= PAUSE;
-  }
-
-  /** Chooses the node to ask next after a failed attempt. */
-  private reconsider({ code, primary }: OperationError): void {
-    const hinted = primary === undefined ? -1 : this.nodes.indexOf(primary);
-    // An unreachable node may still be the leader, and other nodes may reach it.
-    if (code === "timeout" || code === "unreachable" || code === "connection-lost") this.relays = true;
-    if (hinted >= 0 && !this.relays) this.leader = hinted;
-    else this.leader = (this.leader + 1) % this.nodes.length;
   }
 }

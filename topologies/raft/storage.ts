@@ -15,8 +15,6 @@ import type { StateMachine } from "./state-machine.ts";
 
 /** The directory on the local disk that holds all data of a node. */
 export const DATA = new DataDirectory("/raft");
-/** How many bytes of entries are read at a time when a node starts. */
-const READ_BYTES = 1 << 20;
 
 /** The log and the data do not fit together. */
 export class UnusableDataError extends Error {
@@ -114,7 +112,7 @@ export class Storage {
     }
     const entries: Entry[] = [];
     for (let from = log.first; from <= log.last.lsn;) {
-      const read = await log.entries(from, { maxBytes: READ_BYTES });
+      const read = await log.entries(from, { maxBytes: this.context.settings.segmentBytes });
       for (const { epoch, lsn, payload } of read) entries.push(entryFromStored(lsn, epoch, payload));
       from += read.length;
     }
@@ -194,6 +192,7 @@ async function openGeneration(context: StorageContext, generation: number): Prom
     fs,
     directory: DATA.log(generation),
     segmentBytes: settings.segmentBytes,
+    recentBytes: settings.keptBytes,
     parts,
   });
   let store: ReplicatedStore | undefined;

@@ -59,6 +59,7 @@ const SETTINGS: Readonly<Record<Exclude<keyof ShardedSettings, "raft">, 1>> = {
   virtualNodes: 1,
   balanceEvery: 1,
   hotAbove: 1,
+  partBytes: 1,
   lockPatience: 1,
 };
 

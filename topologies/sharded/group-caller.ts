@@ -2,8 +2,10 @@ import type { Host } from "../../host/host.ts";
 import { isNetworkError } from "../../host/network-error.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import { CLIENT_PORT } from "../protocol.ts";
+import { KnownLeader } from "../raft/known-leader.ts";
+import type { GroupMembers } from "./group-members.ts";
 import type { Route } from "./route-table.ts";
-import { type Refusal, ShardProtocol, type ShardReply, type ShardRequest } from "./shard-protocol.ts";
+import { ShardProtocol, type ShardReply, type ShardRequest } from "./shard-protocol.ts";
 
 /** How long to wait for one node. After that, another node may be the leader. */
 const ATTEMPT: Duration = SECOND;
@@ -40,10 +42,7 @@ export interface GroupAnswer {
 interface Seen {
   /** The hosts of its nodes. */
   readonly hosts: readonly string[];
-  /** Index of the host that is believed to lead. */
-  leader: number;
-  /** Whether the known leader could not be reached, so that other nodes must relay requests to it. */
-  relays: boolean;
+  readonly leader: KnownLeader;
   /** Whether the leader is never looked up again. */
   fixed: boolean;
 }
@@ -56,6 +55,7 @@ interface Seen {
 export class GroupCaller {
   private readonly host: Host;
   private readonly hostsOf: (group: number) => readonly string[];
+  private readonly membersOf: (group: number) => Pick<GroupMembers, "leadingHost">;
   private readonly isFixed: boolean;
   private readonly learn: (routes: readonly Route[]) => boolean;
   private readonly protocol = new ShardProtocol();
@@ -63,17 +63,20 @@ export class GroupCaller {
 
   /**
    * @param hostsOf the hosts of a group's nodes
+   * @param membersOf finds out who leads a group
    * @param isFixed whether the first node that answers for a group is taken for its leader for ever
    * @param learn takes routes that a node knows. Returns whether some were new: then the request may be for another group
    */
   constructor(
     host: Host,
     hostsOf: (group: number) => readonly string[],
+    membersOf: (group: number) => Pick<GroupMembers, "leadingHost">,
     isFixed = false,
     learn: (routes: readonly Route[]) => boolean = () => false,
   ) {
     this.host = host;
     this.hostsOf = hostsOf;
+    this.membersOf = membersOf;
     this.isFixed = isFixed;
     this.learn = learn;
   }
@@ -85,18 +88,18 @@ export class GroupCaller {
    */
   async ask(group: number, ask: ShardRequest["ask"], until: MonotonicTime, replica?: number): Promise<GroupAnswer> {
     const { host } = this;
-    const seen = this.seen.get(group) ?? { hosts: this.hostsOf(group), leader: 0, relays: false, fixed: false };
-    this.seen.set(group, seen);
-    const { hosts } = seen;
+    const seen = this.seenOf(group);
+    const { hosts, leader } = seen;
     const isOver = (): boolean => until - host.clock.monotonic() <= PAUSE;
     let doubt = false;
     let first = true;
     const others = Math.max(1, hosts.length - 1);
-    for (let at = replica === undefined ? undefined : seen.leader + 1 + (replica % others); ;) {
-      const asked = (at ?? seen.leader) % hosts.length;
+    for (let at = replica === undefined ? undefined : leader.index + 1 + (replica % others); ;) {
+      if (!this.isFixed) leader.look();
+      const asked = (at ?? leader.index) % hosts.length;
       const node = hosts[asked] as string;
       const left = until - host.clock.monotonic();
-      const relay = at !== undefined || seen.relays;
+      const relay = at !== undefined || leader.relays;
       const reply = await this.send(node, { group, relay, ask }, Math.max(1, Math.min(ATTEMPT, left)));
       if (reply.ok || reply.agreed || BY_GROUP.has(reply.code)) {
         seen.fixed ||= this.isFixed && at === undefined;
@@ -109,13 +112,24 @@ export class GroupCaller {
       if (at !== undefined) at++;
       // Reconsider after the first attempt even if time is up. Otherwise a client that has time for only one attempt would ask
       // the same silent node for ever.
-      else if (asked === seen.leader && !seen.fixed && (first || !isOver())) reconsider(seen, reply);
+      else if (asked === leader.index && !seen.fixed && (first || !isOver())) leader.reconsider(reply);
       first = false;
       // If an earlier attempt may have been carried out, a later refusal does not mean that nothing happened.
       if (isOver()) return { reply, node, doubt: doubt || reply.outcome === "unknown" };
       doubt ||= reply.outcome === "unknown";
       await host.clock.sleep(PAUSE);
     }
+  }
+
+  private seenOf(group: number): Seen {
+    let seen = this.seen.get(group);
+    if (seen === undefined) {
+      const hosts = this.hostsOf(group);
+      const leader = new KnownLeader(this.host, hosts, () => this.membersOf(group).leadingHost());
+      seen = { hosts, leader, fixed: false };
+      this.seen.set(group, seen);
+    }
+    return seen;
   }
 
   /** Sends a request to one node, once. */
@@ -138,14 +152,4 @@ export class GroupCaller {
       return { ...unanswered, outcome: "unknown", code, message };
     }
   }
-}
-
-/** Chooses the node to ask next after a failed attempt. */
-function reconsider(seen: Seen, { code, primary }: Refusal): void {
-  const { hosts } = seen;
-  const hinted = primary === undefined ? -1 : hosts.indexOf(primary);
-  // A leader that this client cannot reach may still be reachable from other nodes.
-  if (code === "timeout" || code === "unreachable" || code === "connection-lost") seen.relays = true;
-  if (hinted >= 0 && !seen.relays) seen.leader = hinted;
-  else seen.leader = (seen.leader + 1) % hosts.length;
 }

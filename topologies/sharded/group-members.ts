@@ -1,5 +1,5 @@
 import type { Host } from "../../host/host.ts";
-import { ControlCaller, type NodeStatus } from "../raft/control-protocol.ts";
+import { ControlCaller } from "../raft/control-protocol.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import type { ClusterConfig } from "../topology.ts";
 import { ScopedHost } from "../scoped-host.ts";
@@ -17,38 +17,37 @@ export class GroupMembers {
 
   /** The hosts of all members, according to the leader; undefined if there is no known leader. */
   async hosts(): Promise<readonly string[] | undefined> {
-    return (await this.leader())?.status.members;
+    return (await this.leader())?.[1].members;
+  }
+
+  /** The host of the leader; undefined if there is no known leader. */
+  async leadingHost(): Promise<string | undefined> {
+    return (await this.leader())?.[0];
   }
 
   /** Adds a node to the group. Repeat the call until it succeeds. @returns whether the node has its vote */
   async add(node: string): Promise<boolean> {
     const [leader, status] = await Promise.all([this.leader(), this.caller.status(node)]);
     if (leader === undefined || status === undefined || status.member === "") return false;
-    return (await this.caller.command(leader.name, { ask: "add", member: status.member }))?.done === true;
+    return (await this.caller.command(leader[0], { ask: "add", member: status.member }))?.done === true;
   }
 
   /** Removes a node from the group. Repeat the call until it succeeds. @returns whether the node is gone */
   async remove(node: string): Promise<boolean> {
     const leader = await this.leader();
     if (leader === undefined) return false;
-    return (await this.caller.command(leader.name, { ask: "remove", host: node }))?.code === "no-member";
+    return (await this.caller.command(leader[0], { ask: "remove", host: node }))?.code === "no-member";
   }
 
   /** Asks the leader to hand over to a node. @returns the reason if it refuses; undefined if it has begun */
   async handOver(to: string): Promise<string | undefined> {
     const leader = await this.leader();
     if (leader === undefined) return "no-leader";
-    const answer = await this.caller.command(leader.name, { ask: "transfer", to });
+    const answer = await this.caller.command(leader[0], { ask: "transfer", to });
     return answer?.done === true ? undefined : (answer?.code ?? "no-answer");
   }
 
-  /**
-   * The only node that claims to lead. If two do, one has been replaced without knowing it, and its answers may be outdated:
-   * returns undefined.
-   */
-  private async leader(): Promise<{ readonly name: string; readonly status: NodeStatus } | undefined> {
-    const leaders = [...(await this.caller.statuses(this.nodes))].filter(([, { leads }]) => leads);
-    const [found] = leaders;
-    return found === undefined || leaders.length > 1 ? undefined : { name: found[0], status: found[1] };
+  private leader(): ReturnType<ControlCaller["leader"]> {
+    return this.caller.leader(this.nodes);
   }
 }

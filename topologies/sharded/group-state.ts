@@ -28,6 +28,8 @@ export interface ShardSeat {
   readonly servesAll: boolean;
   /** The number of client sessions to remember. */
   readonly sessions: number;
+  /** The size in bytes of the parts in which a range moves to another group. */
+  readonly partBytes: number;
 }
 
 /** A group has data that it does not own: the data may be old, and would come back with its range. */

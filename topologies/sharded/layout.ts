@@ -18,11 +18,11 @@ export function groupsOf({ shards }: ShardedSettings): number[] {
 
 /** What a group knows about itself. The coordinator's group has a token space of its own, which is never divided. */
 export function seatOf(settings: ShardedSettings, group: number): ShardSeat {
-  const { placement, shards, hashOverRanges, raft } = settings;
+  const { placement, shards, hashOverRanges, partBytes, raft } = settings;
   const { sessions } = raft;
   if (group === COORDINATOR) {
     const routes = new RouteTable([{ from: FIRST_TOKEN, to: undefined, epoch: 1, group }]);
-    return { group, servesAll: false, placement: placementOf("ranges", 1), routes, sessions };
+    return { group, servesAll: false, placement: placementOf("ranges", 1), routes, sessions, partBytes };
   }
   return {
     group,
@@ -30,6 +30,7 @@ export function seatOf(settings: ShardedSettings, group: number): ShardSeat {
     placement: placementOf(placement, shards),
     routes: initialRoutes(settings),
     sessions,
+    partBytes,
   };
 }
 

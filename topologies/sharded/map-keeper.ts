@@ -38,7 +38,11 @@ export class MapKeeper {
   constructor(host: Host, config: ClusterConfig, settings: ShardedSettings) {
     this.host = host;
     this.config = config;
-    this.caller = new GroupCaller(host, (group) => likelyHosts(config, settings, group));
+    this.caller = new GroupCaller(
+      host,
+      (group) => likelyHosts(config, settings, group),
+      (group) => this.membersOf(group),
+    );
     this.initial = initialMap(initialRoutes(settings));
   }
 

@@ -212,14 +212,17 @@ export class ShardedNode implements TopologyNode, ServedNode {
 
   /** After the loss of its disk, the node does not know in which groups it had a replica, so it asks the groups. */
   private async findGroups(): Promise<void> {
-    const { host, config, settings } = this;
-    for (const group of groupsOf(settings)) {
-      const members = new GroupMembers(host, config, group);
-      let hosts: readonly string[] | undefined;
-      while (this.life === "running" && (hosts = await members.hosts()) === undefined) await host.clock.sleep(RETRY);
-      if (hosts?.includes(host.name) === true) await this.join(group).catch((error: unknown) => this.fail(error));
-    }
+    await Promise.all(groupsOf(this.settings).map((group) => this.rejoin(group)));
     this.knowsGroups = this.life === "running";
+  }
+
+  /** Opens a replica of a group if the group counts this node among its members. */
+  private async rejoin(group: number): Promise<void> {
+    const { host, config } = this;
+    const members = new GroupMembers(host, config, group);
+    let hosts: readonly string[] | undefined;
+    while (this.life === "running" && (hosts = await members.hosts()) === undefined) await host.clock.sleep(RETRY);
+    if (hosts?.includes(host.name) === true) await this.join(group).catch((error: unknown) => this.fail(error));
   }
 
   private serve(group: number, { driver }: Replica): void {

@@ -35,6 +35,14 @@ export type ProcedureCommand =
 /** A stored key with its value; null if it was deleted. */
 export type StoredRow = readonly [key: Uint8Array, value: Uint8Array | null];
 
+/** The space that a row takes in a part of a copy, as a rule. */
+const ROW_BYTES = 256;
+
+/** Returns how many rows go into a part of a copy whose sizes are not known before. */
+export function rowsPerPart(partBytes: number): number {
+  return Math.max(1, Math.floor(partBytes / ROW_BYTES));
+}
+
 /** Decodes the command in the fields of a message or log entry; undefined if they are not a valid command. */
 export function decodeProcedureCommand(fields: Readonly<Record<string, unknown>>): ProcedureCommand | undefined {
   const { procedure, at, rows, luggage, attempt, part } = fields;

@@ -7,7 +7,7 @@ import { GroupState } from "./group-state.ts";
 import type { IncomingRange } from "./holding.ts";
 import { type EncodedLock, LockTable } from "./lock-table.ts";
 import { refused, type ShardOutcome } from "./outcome.ts";
-import { type ProcedureCommand, routeOf, type StoredRow } from "./procedure-command.ts";
+import { type ProcedureCommand, routeOf, rowsPerPart, type StoredRow } from "./procedure-command.ts";
 import type { RangeMetadata } from "./range-metadata.ts";
 import { contains, type Route, type TokenRange } from "./route-table.ts";
 
@@ -15,9 +15,6 @@ const DONE = { ok: true, value: null, position: 0 } as const;
 const TOO_LATE = refused("procedure-over", "the procedure is over here");
 
 type StepOf<Do extends ProcedureCommand["do"]> = Extract<ProcedureCommand, { readonly do: Do }>;
-
-/** How many changed keys are sent at once. */
-const CHANGES_PER_PART = 256;
 
 /** Keys that changed after the first copy of a range. The last part also has the range's {@link RangeMetadata}. */
 export interface LastChanges {
@@ -36,8 +33,9 @@ export abstract class ProcedureMachine extends GroupState {
   changesOf(procedure: number, after: string): LastChanges | undefined {
     const { leaving } = this.holding;
     if (leaving?.procedure !== procedure || !leaving.frozen) return undefined;
-    const keys = this.changed.after(after, CHANGES_PER_PART);
-    return { keys, luggage: keys.length < CHANGES_PER_PART ? this.metadataOf(leaving) : undefined };
+    const most = rowsPerPart(this.seat.partBytes);
+    const keys = this.changed.after(after, most);
+    return { keys, luggage: keys.length < most ? this.metadataOf(leaving) : undefined };
   }
 
   /** The state that moves with a frozen range in addition to its data. */

@@ -7,16 +7,13 @@ import { type ControlledNode, serveControl } from "../raft/control-service.ts";
 import { isDiskError } from "../raft/disk-error.ts";
 import { type DriverContext, RaftDriver, type SharedWork } from "../raft/driver.ts";
 import { Enrolment } from "../raft/enrolment.ts";
-import { clusterOf, furtherMember } from "../raft/members.ts";
+import { clusterOf, coreIncarnation, furtherMember } from "../raft/members.ts";
 import type { RaftParts } from "../raft/parts.ts";
 import type { RaftSettings } from "../raft/settings.ts";
 import { acceptSnapshots, type SnapshotHome } from "../raft/snapshot-listener.ts";
 import type { NodeFile, StateFile } from "../raft/state-file.ts";
 import { DATA, type Storage } from "../raft/storage.ts";
 import type { ClusterConfig } from "../topology.ts";
-
-/** How often a replica can be reopened within one incarnation of its host while the core's incarnation number still rises. */
-const BEGINNINGS = 64;
 
 /** How often a replica with a vote and a leader checks its membership. A node may have many idle replicas. */
 const MEMBERSHIP_PERIOD: Duration = SECOND / 2;
@@ -109,7 +106,7 @@ export class Replica implements ControlledNode, SnapshotHome {
     // Without this sync, the log's directory could be lost after a power loss, with entries that were acknowledged.
     await fs.syncDirectory(DATA.path);
     const stored = await storage.stored(own.phase === "joining" ? NO_CONFIGURATION : initialConfiguration(founders));
-    const member = { id: own.member, incarnation: host.incarnation * BEGINNINGS + (this.beginnings++ % BEGINNINGS) };
+    const member = { id: own.member, incarnation: coreIncarnation(host, this.beginnings++) };
     const driver = new RaftDriver(context, storage, member, stored, (error) => this.fail(error));
     this.driver_ = driver;
     driver.start();

@@ -2,6 +2,7 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import type { ClusterConfig } from "../topology.ts";
 import { type GroupAnswer, GroupCaller } from "./group-caller.ts";
+import { GroupMembers } from "./group-members.ts";
 import { likelyHosts } from "./layout.ts";
 import { initialRoutes, type Placement, placementOf, slotOf } from "./placement.ts";
 import type { Route, RouteTable } from "./route-table.ts";
@@ -40,6 +41,7 @@ export class Router {
     this.caller = new GroupCaller(
       host,
       (group) => likelyHosts(config, settings, group),
+      (group) => new GroupMembers(host, config, group),
       settings.fixedPrimary,
       (routes) => this.learn(routes),
     );

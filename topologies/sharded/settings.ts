@@ -30,6 +30,8 @@ const DEFAULTS = {
   balanceEvery: 0,
   /** A range with more requests than this between two looks is hot. */
   hotAbove: 200,
+  /** The size in bytes of the parts in which a range moves to another group. */
+  partBytes: 1 << 16,
   /** How long a client waits for a transaction's lock before it settles that transaction itself. */
   lockPatience: 700 * MILLISECOND,
 };

@@ -18,9 +18,6 @@ import { contains, isBefore, overlaps, type Route, type RouteTable, type TokenRa
 import type { ShardMachine } from "./shard-machine.ts";
 import { HOLDING_KEY, LOCKS_KEY } from "./stored-rows.ts";
 
-/** Approximate size of one part of a copy, in bytes. */
-const COPIED_BYTES = 1 << 16;
-
 /** Requests that change nothing. */
 export type ShardRead =
   | { readonly read: KeyedOperation; readonly epochs: readonly number[] }
@@ -165,7 +162,7 @@ export class ShardReads extends Reads {
         if (named === undefined || !contains(leaving, seat.placement.tokenOf(named.key))) continue;
         rows.push([key, value]);
         bytes += key.length + value.length;
-        if (bytes >= COPIED_BYTES) return { ok: true, value: "more", position: 0, rows };
+        if (bytes >= seat.partBytes) return { ok: true, value: "more", position: 0, rows };
       }
       return { ok: true, value: null, position: 0, rows };
     } finally {

@@ -128,11 +128,12 @@ export class ShardedClient implements ClusterClient {
 
   private async change(operation: KeyedOperation, until: MonotonicTime): Promise<Answer> {
     for (;;) {
-      const session = await this.begin(this.router.partsOf(keysOf(operation))[0]?.group, until);
-      const attempt = await this.attempt(operation, session, until);
+      const opened = this.begin(this.router.partsOf(keysOf(operation))[0]?.group, until);
+      const attempt = await this.attempt(operation, await opened, until);
       if (attempt.kind === "done") return attempt.answer;
       const { refusal, node } = attempt;
-      if (refusal.code === "session-expired") this.session = undefined;
+      // Another change may have opened the next session already. Further ones could expire those of other clients.
+      if (refusal.code === "session-expired" && this.session === opened) this.session = undefined;
       if (this.router.isOver(until)) throw errorOf(refusal, "failed", node);
       await this.router.pause();
     }

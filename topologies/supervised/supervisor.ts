@@ -1,9 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import { OperationError } from "../topology.ts";
-import type { NodeStatus } from "../wal-stream/control-protocol.ts";
-import { comparePositions } from "../wal-stream/epoch-history.ts";
-import type { Failover } from "../wal-stream/failover.ts";
+import { compareCandidates, type Failover } from "../wal-stream/failover.ts";
 import type { WalStreamNode } from "../wal-stream/node.ts";
 import type { Lease, LeaseHolder } from "./lease.ts";
 import type { SupervisorSettings } from "./settings.ts";
@@ -166,7 +164,7 @@ export class Supervisor {
     this.acts = false;
   }
 
-  /** Reports whether no reachable node is the current primary or has more data than this one. */
+  /** Reports whether no reachable node is the current primary or a better candidate than this one. */
   private async isBestCandidate(): Promise<boolean> {
     const own = this.node.status();
     if (!own.whole) return false;
@@ -174,7 +172,7 @@ export class Supervisor {
     return others.every(
       (other) =>
         !(other.role === "primary" && other.epoch >= own.promised) &&
-        (!other.whole || comparePositions(end(other), end(own)) <= 0),
+        (!other.whole || compareCandidates(other, own) <= 0),
     );
   }
 }
@@ -182,8 +180,4 @@ export class Supervisor {
 /** Reports whether this node may take or renew the lease. */
 function mayTake(holder: LeaseHolder): boolean {
   return holder === "this-node" || holder === "nobody";
-}
-
-function end({ lastEpoch, lastLsn }: NodeStatus): { readonly epoch: number; readonly lsn: number } {
-  return { epoch: lastEpoch, lsn: lastLsn };
 }

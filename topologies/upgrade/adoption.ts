@@ -44,6 +44,7 @@ export async function adoptDatabase(context: NodeContext): Promise<void> {
     promisedTo: "",
     branch: 0,
     suspect: false,
+    renewing: false,
   }));
   host.trace({ kind: "epoch-began", epoch: FIRST_EPOCH, after: lsn, follows: last.epoch });
 }

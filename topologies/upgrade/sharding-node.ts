@@ -22,8 +22,6 @@ export const SHARDS: Scope = { directory: "shards", number: 100, label: {} };
 const GROUP: Scope = { directory: "group", number: 0, label: {} };
 /** The number under which invariants and fault models see the Raft group. The groups of the shards have lower ones. */
 export const GROUP_NUMBER = 1_000;
-/** The approximate size of one part of the data, in bytes. */
-const PART_BYTES = 1 << 16;
 
 export const RAFT_MODE: RaftModeSettings = { reads: "read-index" };
 export const SHARDED_MODE: ModeSettings = { reads: "read-index" };
@@ -53,12 +51,14 @@ export class ShardingNode implements TopologyNode {
   private readonly group: RaftNode;
   private readonly shards: ShardedNode;
   private readonly codec = new Codec();
+  private readonly partBytes: number;
 
   constructor(host: Host, config: ClusterConfig) {
     this.host = host;
     this.former = new GroupHost(host, GROUP);
     this.group = new RaftNode(this.former, config, RAFT_MODE, closingParts);
     const settings = settingsOf(config, SHARDED_MODE);
+    this.partBytes = settings.partBytes;
     this.shards = new ShardedNode(new ScopedHost(host, SHARDS), config, settings, defaultShardedParts);
   }
 
@@ -120,7 +120,7 @@ export class ShardingNode implements TopologyNode {
       if (nameOfStored(key) === undefined) continue;
       rows.push([key, value]);
       size += key.length + value.length;
-      if (size >= PART_BYTES) return { rows, more: true };
+      if (size >= this.partBytes) return { rows, more: true };
     }
     return { rows, more: false };
   }

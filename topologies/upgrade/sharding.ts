@@ -7,7 +7,7 @@ import { ScopedHost } from "../scoped-host.ts";
 import { COORDINATOR, groupsOf } from "../sharded/layout.ts";
 import { MapKeeper } from "../sharded/map-keeper.ts";
 import { initialRoutes, placementOf } from "../sharded/placement.ts";
-import type { StoredRow } from "../sharded/procedure-command.ts";
+import { rowsPerPart, type StoredRow } from "../sharded/procedure-command.ts";
 import { encodeRoutes, type Route } from "../sharded/route-table.ts";
 import { settingsOf, type ShardedSettings } from "../sharded/settings.ts";
 import type { ShardRequest } from "../sharded/shard-protocol.ts";
@@ -22,8 +22,6 @@ const ANSWER: Duration = SECOND;
 const RETRY: Duration = 20 * MILLISECOND;
 /** The procedure by which the groups get their first data. Those of the shard map have higher numbers. */
 const PROCEDURE = 1;
-/** Rows in one part of a copy. */
-const ROWS_PER_PART = 256;
 
 /**
  * An operator's upgrade of a Raft group to a sharded cluster, with its data. Every step can be repeated by any operator:
@@ -113,13 +111,14 @@ export class Sharding {
     const expected = await this.tell(group, { do: "expect", procedure, route, attempt });
     if (expected === "over") return;
     if (expected !== true) {
-      for (let part = 0; part * ROWS_PER_PART < own.length; part++) {
-        const some = own.slice(part * ROWS_PER_PART, (part + 1) * ROWS_PER_PART);
+      const most = rowsPerPart(this.settings.partBytes);
+      for (let part = 0; part * most < own.length; part++) {
+        const some = own.slice(part * most, (part + 1) * most);
         await this.tell(group, { do: "fill", procedure, attempt, part, rows: some });
       }
       // Clients begin new sessions with the shards, and no transaction is open.
       const luggage = { clients: [0, []], decisions: [], locks: [] };
-      const part = Math.ceil(own.length / ROWS_PER_PART);
+      const part = Math.ceil(own.length / most);
       await this.tell(group, { do: "fill", procedure, attempt, part, rows: [], luggage });
     }
     await this.tell(group, { do: "hand-over", procedure, route });

@@ -30,6 +30,7 @@ const STREAM_MESSAGES: Readonly<Record<StreamMessage["kind"], Origin>> = {
 /** The diagram says that failover is manual, so there must be a way to tell a node to take over. */
 const CONTROL_MESSAGES: Readonly<Record<ControlRequest["ask"], Origin>> = {
   status: "beyond",
+  copy: "beyond",
   promise: "beyond",
   promote: "drawn",
   resync: "beyond",

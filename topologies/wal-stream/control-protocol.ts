@@ -31,10 +31,22 @@ export interface NodeStatus {
   readonly copying: boolean;
   /** Whether it serves clients in its role. */
   readonly serving: boolean;
+  /** Set while an operator wants its data replaced, perhaps for a reason that no node knows. */
+  readonly renewing?: true;
+}
+
+/** A node's report about its copy of the data. */
+export interface CopyInUse {
+  /** The id of the copy, or 0 if the disk is empty. Each new copy has another one. */
+  readonly copy: number;
+  /** Whether the copy is consistent and usable. */
+  readonly whole: boolean;
 }
 
 export type ControlRequest =
   | { readonly ask: "status" }
+  /** Say which copy of the data is in use. */
+  | { readonly ask: "copy" }
   /**
    * Stop leading, and follow no primary of an epoch before the round that starts with `epoch`. Allow `by` to promote
    * this node.
@@ -42,7 +54,7 @@ export type ControlRequest =
   | { readonly ask: "promise"; readonly epoch: number; readonly by: string }
   /** Become primary, in this node's own epoch of the promised round. */
   | { readonly ask: "promote"; readonly promised: number; readonly by: string }
-  /** Replace all data with a new copy. */
+  /** Begin to replace all data with a new copy. */
   | { readonly ask: "resync" }
   /** Read all data, to report its digest. */
   | { readonly ask: "survey" };
@@ -57,7 +69,7 @@ export interface ControlAnswer {
 
 /** Encodes and decodes control messages. Each host uses one instance. */
 export class ControlProtocol extends ControlMessages {
-  encode(message: ControlRequest | ControlAnswer | NodeStatus | SurveyAnswer): Uint8Array {
+  encode(message: ControlRequest | ControlAnswer | NodeStatus | CopyInUse | SurveyAnswer): Uint8Array {
     return this.codec.encode(message);
   }
 
@@ -66,6 +78,7 @@ export class ControlProtocol extends ControlMessages {
     const { ask, epoch, promised, by } = this.fields(bytes);
     switch (ask) {
       case "status":
+      case "copy":
       case "resync":
       case "survey":
         return { ask };
@@ -81,6 +94,12 @@ export class ControlProtocol extends ControlMessages {
   /** @returns undefined if the bytes are not a status */
   decodeStatus(bytes: Uint8Array): NodeStatus | undefined {
     return statusOf(this.fields(bytes));
+  }
+
+  /** @returns undefined if the bytes do not describe a copy */
+  decodeCopy(bytes: Uint8Array): CopyInUse | undefined {
+    const { copy, whole } = this.fields(bytes);
+    return isNatural(copy) && typeof whole === "boolean" ? { copy, whole } : undefined;
   }
 
   /** @returns undefined if the bytes are not an answer */
@@ -117,6 +136,12 @@ export class ControlCaller {
     return answers.filter((answer) => answer !== undefined);
   }
 
+  /** @param deadline the time for the answer */
+  async copy(node: string, deadline: Duration): Promise<CopyInUse | undefined> {
+    const bytes = await this.ask(node, { ask: "copy" }, deadline);
+    return bytes === undefined ? undefined : this.protocol.decodeCopy(bytes);
+  }
+
   async command(node: string, request: ControlRequest, deadline: Duration): Promise<ControlAnswer | undefined> {
     const bytes = await this.ask(node, request, deadline);
     return bytes === undefined ? undefined : this.protocol.decodeAnswer(bytes);
@@ -133,7 +158,8 @@ export class ControlCaller {
 }
 
 function statusOf(fields: object): NodeStatus | undefined {
-  const { node, cluster, role, epoch, promised, lastEpoch, lastLsn, whole, copying, serving } = fields as ControlFields;
+  const { node, cluster, role, epoch, promised, lastEpoch, lastLsn, whole, copying, serving, renewing } =
+    fields as ControlFields;
   const sound =
     typeof node === "string" &&
     isNatural(cluster) &&
@@ -145,5 +171,7 @@ function statusOf(fields: object): NodeStatus | undefined {
     typeof whole === "boolean" &&
     typeof copying === "boolean" &&
     typeof serving === "boolean";
-  return sound ? { node, cluster, role, epoch, promised, lastEpoch, lastLsn, whole, copying, serving } : undefined;
+  if (!sound) return undefined;
+  const status: NodeStatus = { node, cluster, role, epoch, promised, lastEpoch, lastLsn, whole, copying, serving };
+  return renewing === true ? { ...status, renewing } : status;
 }

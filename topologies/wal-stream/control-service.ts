@@ -2,7 +2,7 @@ import type { Host } from "../../host/host.ts";
 import type { Service } from "../../host/network.ts";
 import { positionOf } from "../position.ts";
 import type { SurveyAnswer } from "../replication/local-disks.ts";
-import { CONTROL_PORT, ControlProtocol, type NodeStatus } from "./control-protocol.ts";
+import { CONTROL_PORT, ControlProtocol, type CopyInUse, type NodeStatus } from "./control-protocol.ts";
 import { isDiskError } from "./disk-error.ts";
 import type { EpochHistory } from "./epoch-history.ts";
 import type { LocalCopy } from "./local-copy.ts";
@@ -22,6 +22,7 @@ export interface ControlledNode {
   readonly readable: LocalCopy | undefined;
   /** Whether the node has read of which cluster it is. */
   readonly knowsItself: boolean;
+  readonly copyInUse: CopyInUse;
   status(): NodeStatus;
   promise(epoch: number, by: string): Promise<ControlOutcome>;
   promote(promised: number, by: string): Promise<ControlOutcome>;
@@ -41,6 +42,8 @@ export function serveControl(host: Host, node: ControlledNode): Service {
       case "status":
         // If the node said that it had no data, the first node could found a new cluster after it has lost its disk.
         return node.knowsItself ? protocol.encode(node.status()) : answer(STARTING);
+      case "copy":
+        return node.knowsItself ? protocol.encode(node.copyInUse) : answer(STARTING);
       case "promise":
         return answer(await node.promise(request.epoch, request.by));
       case "promote":

@@ -2,7 +2,7 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type SyncMode } from "../topology.ts";
-import { ControlCaller, type NodeStatus } from "./control-protocol.ts";
+import { ControlCaller, type NodeStatus, STATUS_DEADLINE } from "./control-protocol.ts";
 import { comparePositions, nextRound } from "./epoch-history.ts";
 
 /** How long a node may take to stop its role and make that durable. */
@@ -88,16 +88,19 @@ export class Failover {
   async resync(subject: string): Promise<void> {
     const { clock } = this.host;
     this.step("resync", subject);
+    const before = await this.caller.copy(subject, COMMAND_DEADLINE);
+    // Nobody has asked it to do anything yet.
+    if (before === undefined) throw refusal("no-answer", `${subject} does not answer`);
     const answer = await this.caller.command(subject, { ask: "resync" }, COMMAND_DEADLINE);
     if (answer === undefined) throw unclear(subject);
     if (!answer.done) throw refusal(answer.code, answer.reason);
     const since = clock.monotonic();
     while (clock.monotonic() - since < COPY_PATIENCE) {
       await clock.sleep(CHECK_PERIOD);
-      // The node had no data left when it answered.
-      if ((await this.caller.status(subject))?.whole === true) return;
+      const now = await this.caller.copy(subject, STATUS_DEADLINE);
+      if (now?.whole === true && now.copy !== before.copy) return;
     }
-    throw new OperationError("unknown", "not-copied", `${subject} does not have all data yet; check again`);
+    throw new OperationError("unknown", "not-copied", `${subject} still uses its former data; check again`);
   }
 
   /** Returns how many nodes with data must promise, so that one of them has every change acknowledged in this mode. */
@@ -113,7 +116,7 @@ export class Failover {
    * log. A longer log alone does not count.
    */
   protected choose(candidates: readonly NodeStatus[]): NodeStatus {
-    return candidates.reduce((best, next) => (comparePositions(positionOf(next), positionOf(best)) > 0 ? next : best));
+    return candidates.reduce((best, next) => (compareCandidates(next, best) > 0 ? next : best));
   }
 
   /** Refuses requests that cannot succeed before anything is changed. */
@@ -151,6 +154,11 @@ export class Failover {
   protected step(step: string, subject: string): void {
     this.host.trace({ kind: "operator-step", step, subject });
   }
+}
+
+/** Compares which of two nodes should rather be promoted. Of equally advanced ones, it is one whose data no operator wants replaced. */
+export function compareCandidates(a: NodeStatus, b: NodeStatus): number {
+  return comparePositions(positionOf(a), positionOf(b)) || Number(b.renewing === true) - Number(a.renewing === true);
 }
 
 function positionOf({ lastEpoch, lastLsn }: NodeStatus): { readonly epoch: number; readonly lsn: number } {

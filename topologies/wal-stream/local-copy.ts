@@ -11,8 +11,6 @@ import type { WalStreamSettings } from "./settings.ts";
 
 /** The directory on the local disk that holds all data of a node. */
 export const DATA = new DataDirectory("/wal-stream");
-/** The maximum size of the entries that are applied together. */
-const APPLY_BYTES = 64 << 10;
 
 /** The copy of the data is unusable because the log and the store do not fit together. */
 export class UnusableCopyError extends Error {
@@ -43,10 +41,15 @@ export class LocalCopy {
   private readonly writes = new Mutex();
   private consistentFrom_: Position;
   private durable: Position;
+  private readonly appliedBytes: number;
 
-  /** @param progressed notified when more entries have been applied */
-  constructor(host: Host, log: ReplicatedLog, store: ReplicatedStore, progressed: Condition) {
+  /**
+   * @param progressed notified when more entries have been applied
+   * @param appliedBytes the maximum size of the entries that are applied together
+   */
+  constructor(host: Host, log: ReplicatedLog, store: ReplicatedStore, progressed: Condition, appliedBytes: number) {
     this.host = host;
+    this.appliedBytes = appliedBytes;
     this.log = log;
     this.store = store;
     this.progressed = progressed;
@@ -62,6 +65,8 @@ export class LocalCopy {
       fs,
       directory: DATA.log(generation),
       segmentBytes: settings.segmentBytes,
+      // Only nodes that have been away for long need more, and these read it from the disk.
+      recentBytes: settings.keptBytes,
       parts,
     });
     let store: ReplicatedStore | undefined;
@@ -78,7 +83,7 @@ export class LocalCopy {
           `the data is that of entry ${applied.epoch}/${applied.lsn}, which the log does not have`,
         );
       }
-      return new this(host, log, store, progressed);
+      return new this(host, log, store, progressed, settings.frameBytes);
     } catch (error) {
       await log.close().catch(() => undefined);
       await store?.close().catch(() => undefined);
@@ -125,7 +130,7 @@ export class LocalCopy {
       const { log, store } = this;
       while (store.applied.lsn < lsn) {
         const from = store.applied.lsn + 1;
-        const found = log.lookup(from, { maxBytes: APPLY_BYTES, to: lsn });
+        const found = log.lookup(from, { maxBytes: this.appliedBytes, to: lsn });
         const entries = found instanceof Promise ? await found : found;
         const last = entries.at(-1);
         if (last === undefined) throw new UnusableCopyError(`entry ${from} must be applied but is not in the log`);

@@ -3,6 +3,7 @@ import { mark, markOf } from "../../host/mark.ts";
 /** Situations of WAL streaming that tests must reach. */
 export const WAL_STREAM_MARKS = {
   behindKeptLog: mark("replica-behind-kept-log"),
+  oldEntries: mark("replica-gets-entries-from-disk"),
   unfinishedRewind: mark("replica-with-unfinished-rewind"),
   changesUndone: mark("applied-changes-undone"),
   resumesUnpublished: mark("primary-resumes-unpublished-entries"),

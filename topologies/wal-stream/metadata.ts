@@ -22,6 +22,8 @@ export interface Metadata {
   readonly branch: number;
   /** Whether its data must not be used and has to be copied again. */
   readonly suspect: boolean;
+  /** Whether an operator has asked for a new copy of all data. The node keeps and uses its own until it has that. */
+  readonly renewing: boolean;
 }
 
 const SEAL: Seal = {
@@ -33,6 +35,10 @@ const SEAL: Seal = {
   remedy: "empty the disk, so that the node copies all data anew",
 };
 
+/** The bits of the byte that describes the state of the copy. */
+const SUSPECT = 1;
+const RENEWING = 2;
+
 export function encodeMetadata(metadata: Metadata): Uint8Array {
   const writer = beginSealed(SEAL);
   writer.varint(metadata.cluster);
@@ -42,7 +48,7 @@ export function encodeMetadata(metadata: Metadata): Uint8Array {
   writer.varint(metadata.promised);
   writer.bytes(encodeUtf8(metadata.promisedTo));
   writer.varint(metadata.branch);
-  writer.byte(metadata.suspect ? 1 : 0);
+  writer.byte((metadata.suspect ? SUSPECT : 0) | (metadata.renewing ? RENEWING : 0));
   writer.varint(metadata.history.starts.length);
   for (const { epoch, after } of metadata.history.starts) {
     writer.varint(epoch);
@@ -59,9 +65,13 @@ export function decodeMetadata(bytes: Uint8Array): Metadata {
   const promised = reader.varint();
   const promisedTo = decodeUtf8(reader.bytes());
   const branch = reader.varint();
-  const suspect = reader.byte() === 1;
+  const state = reader.byte();
   const starts = Array.from({ length: reader.varint() }, () => ({ epoch: reader.varint(), after: reader.varint() }));
-  return { cluster, generation, copy, role, history: new EpochHistory(starts), promised, promisedTo, branch, suspect };
+  return {
+    ...{ cluster, generation, copy, role, history: new EpochHistory(starts), promised, promisedTo, branch },
+    suspect: (state & SUSPECT) !== 0,
+    renewing: (state & RENEWING) !== 0,
+  };
 }
 
 /** The file with a node's metadata. */

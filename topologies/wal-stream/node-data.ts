@@ -84,6 +84,7 @@ export class NodeData {
       promisedTo: "",
       branch: 0,
       suspect: false,
+      renewing: false,
     });
   }
 
@@ -95,6 +96,8 @@ export class NodeData {
       history: metadata.history.followedBy(epoch, after),
       promised: epoch,
       promisedTo: "",
+      // Nobody can send the primary a copy, and its data is what the others copy from now on.
+      renewing: false,
     }));
     this.context.host.trace({ kind: "epoch-began", epoch, after, follows: current.history.beforeLast });
     return current;
@@ -167,12 +170,22 @@ export class NodeData {
       promisedTo: "",
       branch: 0,
       suspect: false,
+      renewing: false,
     }));
     await this.openCopy(current);
     host.trace({ kind: "full-sync-installed", generation, lsn: this.copy?.store.applied.lsn });
     await DATA.removeUnused(host.fs("local"), generation);
     this.progressed.notify();
     return true;
+  }
+
+  /**
+   * Asks for a new copy of all data, also after a restart. The current one stays in use until then: if the primary is lost
+   * meanwhile, a failover may need it.
+   */
+  async renew(): Promise<void> {
+    await this.change((now) => ({ ...now, renewing: true }));
+    this.context.host.trace({ kind: "copy-renewal-began" });
   }
 
   /** Marks the copy as unusable and closes it. */

@@ -244,6 +244,13 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
     this.progressed.notify();
   }
 
+  /** Connects to the primary anew, to get a copy of all data that replaces the current one. */
+  async renewCopy(): Promise<void> {
+    await this.replica_?.end();
+    await this.data.renew();
+    this.becomeReplica();
+  }
+
   /** Stops using the data, so that all of it is copied again. */
   async discardCopy(): Promise<void> {
     if (this.life_ !== "replica" || this.copy === undefined) return;

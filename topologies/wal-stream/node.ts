@@ -6,7 +6,7 @@ import { failed, refusalOf, refusedRead } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import { serveClients } from "../serve.ts";
 import type { ClusterConfig, TopologyNode } from "../topology.ts";
-import type { NodeStatus } from "./control-protocol.ts";
+import type { CopyInUse, NodeStatus } from "./control-protocol.ts";
 import { serveControl, type ControlOutcome } from "./control-service.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { beginsRound, type EpochHistory, epochFor } from "./epoch-history.ts";
@@ -142,7 +142,12 @@ export class WalStreamNode implements TopologyNode {
       whole: copy?.consistent === true && (life === "replica" || life === "primary"),
       copying: roles.replica?.receiver?.copying === true,
       serving: role === "primary" ? roles.leads : roles.readable !== undefined,
+      ...(metadata?.renewing === true ? { renewing: true } : {}),
     };
+  }
+
+  get copyInUse(): CopyInUse {
+    return { copy: this.roles.data.metadata?.copy ?? 0, whole: this.status().whole };
   }
 
   async promise(epoch: number, by: string): Promise<ControlOutcome> {
@@ -196,12 +201,12 @@ export class WalStreamNode implements TopologyNode {
     return roles.alone(async () => {
       if (roles.primary !== undefined) return refused("is-primary", "the primary does not copy data from others");
       if (roles.life !== "replica") return refused("not-ready", `it is ${roles.life}`);
-      if (roles.replica?.receiver?.copying === true)
+      if (roles.replica?.receiver?.copying === true || roles.data.metadata?.renewing === true)
         return refused("synchronising", "a copy of all data is already under way");
-      // Without a copy to replace it, the discarded data could be what a failover needs.
+      // An operator learns this at once, instead of waiting for a copy that nobody sends.
       if (roles.replica?.receiver?.streaming !== true)
         return refused("no-primary", "it follows no primary that could send it the data");
-      await roles.discardCopy();
+      await roles.renewCopy();
       return DONE;
     });
   }

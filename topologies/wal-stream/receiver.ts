@@ -123,7 +123,8 @@ export class Receiver {
     const { host } = this.home.context;
     let code = "closed";
     try {
-      await this.introduce(this.home.copy === undefined);
+      const { copy, context } = this.home;
+      await this.introduce(copy === undefined || context.metadata.current?.renewing === true);
       for (;;) {
         const message = await this.receive();
         if (message === undefined || !(await this.handle(message))) break;

@@ -5,9 +5,6 @@ import { WAL_STREAM_MARKS } from "./marks.ts";
 import type { NodeContext } from "./node-context.ts";
 import type { Fetched } from "./stream-protocol.ts";
 
-/** The size of the entries that are read at a time. */
-const READ_BYTES = 64 << 10;
-
 /** The primary to whose timeline the node switches. */
 export interface RewindSource {
   readonly epoch: number;
@@ -75,10 +72,11 @@ export class Rewind {
   /** Returns the keys that the entries change, without duplicates, or undefined if there are too many. */
   private async keysChanged(from: number, to: number): Promise<Uint8Array[] | undefined> {
     const keys = new Map<string, Uint8Array>();
+    const { frameBytes: maxBytes, rewoundKeys } = this.context.settings;
     for (let next = from; next <= to;) {
-      const entries = await this.copy.log.entries(next, { maxBytes: READ_BYTES, to });
+      const entries = await this.copy.log.entries(next, { maxBytes, to });
       for (const { payload } of entries) for (const { key } of decodeChanges(payload)) keys.set(key.join(), key);
-      if (keys.size > this.context.settings.rewoundKeys) return undefined;
+      if (keys.size > rewoundKeys) return undefined;
       next += entries.length;
     }
     return [...keys.values()];

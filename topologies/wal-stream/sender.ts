@@ -149,7 +149,7 @@ export class Sender implements LogHolder {
     if (promised > primary.epoch) {
       return { how: "refuse", code: "fenced", reason: `it has promised epoch ${promised}; this is ${primary.epoch}` };
     }
-    if (empty) return { how: "snapshot", why: "it has no data" };
+    if (empty) return { how: "snapshot", why: last === 0 ? "it has no data" : "it wants to replace its data" };
     if (primary.history.contains(wholeFrom.epoch, wholeFrom.lsn) !== true) {
       // The replica has fetched values from a timeline that was abandoned since.
       primary.context.host.trace(WAL_STREAM_MARKS.unfinishedRewind.event);
@@ -272,6 +272,7 @@ export class Sender implements LogHolder {
     const { flushed } = primary;
     const found =
       flushed < from ? [] : log.lookup(from, { maxBytes: primary.context.settings.frameBytes, to: flushed });
+    if (found instanceof Promise) primary.context.host.trace(WAL_STREAM_MARKS.oldEntries.event);
     const entries = found instanceof Promise ? await found : found;
     const { published, epoch } = primary;
     const now = primary.context.host.clock.monotonic();

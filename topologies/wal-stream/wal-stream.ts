@@ -11,7 +11,6 @@ import {
   SERVICE,
   type ClusterConfig,
   type ModePromise,
-  type NodeState,
   type OnCall,
   type OperatorAction,
   type ReplicaReport,
@@ -21,7 +20,6 @@ import { complexityOf } from "./complexity.ts";
 import { acknowledgementsAreTrue } from "./acknowledgement-invariant.ts";
 import { ControlCaller } from "./control-protocol.ts";
 import { AnyReplica } from "./any-replica.ts";
-import { leaderOf } from "./epoch-history.ts";
 import type { Failover, FailoverRequest } from "./failover.ts";
 import { epochsAreRemembered, restartedGoOn, restartsAreWhole, roundsAreNew } from "./history-invariants.ts";
 import {
@@ -41,6 +39,7 @@ import { WalStreamNode } from "./node.ts";
 import { onCall } from "./on-call.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "./parts.ts";
 import { settingsOf, type ModeSettings } from "./settings.ts";
+import { beginsToLead, getsCopy } from "./step-effects.ts";
 import { holdsMoveOn, newsIsTold, silenceEndsStreams } from "./stream-invariants.ts";
 import { logsAreTrimmed, searchesGoOn } from "./upkeep-invariants.ts";
 
@@ -182,38 +181,6 @@ export function walStream({
       : {}),
     survey,
     leftovers: (_config, nodes, namesIn) => streamLeftovers(nodes, namesIn),
-  };
-}
-
-/** Watches whether a node that a request allows becomes the primary of a later epoch than it knew before. */
-function beginsToLead(
-  { subject, without }: FailoverRequest,
-  config: ClusterConfig,
-): (nodes: ReadonlyMap<string, NodeState>) => boolean {
-  const names = nodeNames(config);
-  let before: ReadonlyMap<string, number> | undefined;
-  return (nodes) => {
-    const known = new Map([...nodes].map(([host, { fields }]) => [host, Number(fields["epoch"] ?? 0)]));
-    // Others may lead a later epoch of which neither the node nor the operator can know.
-    const former = (before ??= known);
-    return [...known].some(
-      ([host, epoch]) =>
-        // Another operator may replace the primary before it has shown its role.
-        names[leaderOf(epoch, names.length)] === host &&
-        epoch > (former.get(host) ?? 0) &&
-        host !== without &&
-        (subject ?? host) === host,
-    );
-  };
-}
-
-/** Watches whether a node gets a new copy of the data after it has discarded its own. */
-function getsCopy(subject: string): (nodes: ReadonlyMap<string, NodeState>) => boolean {
-  let wasEmpty = false;
-  return (nodes) => {
-    const isEmpty = nodes.get(subject)?.fields["copy"] === undefined;
-    wasEmpty ||= isEmpty;
-    return wasEmpty && !isEmpty;
   };
 }
 

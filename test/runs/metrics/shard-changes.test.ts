@@ -27,7 +27,25 @@ test("changes overlap if one begins before the other has ended", () => {
       [5, ended(2)],
       [6, ended(3)],
     ]),
-  ).toEqual({ overlaps: 1, "overlaps/merge+move": 1 });
+  ).toEqual({
+    overlaps: 1,
+    "overlaps/merge+move": 1,
+    "shard-changes/split": 1,
+    "shard-changes/merge": 1,
+    "shard-changes/move": 1,
+  });
+});
+
+test("a change that is called off ends without being carried out", () => {
+  const calledOff = { kind: "shard-map-changed", procedure: 1, phase: "called-off" };
+  expect(
+    measured([
+      [1, began(1, "move")],
+      [2, calledOff],
+      [3, ended(1)],
+      [4, began(2, "split")],
+    ]),
+  ).toEqual({ overlaps: 0 });
 });
 
 test("a new coordinator continues a change, and does not begin another one", () => {

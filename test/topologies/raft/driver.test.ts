@@ -168,6 +168,26 @@ describe("a command in a session", () => {
     });
   });
 
+  test("opens a single new session for all changes that found the last one expired", async () => {
+    await new RaftStory(raftReadIndex, { settings: { sessions: 3 } }).tell(async (story) => {
+      await story.write("k", "1");
+      const leader = await story.leader();
+      const others: number[] = [];
+      for (let client = 0; client < 3; client++) {
+        const reply = await story.request(leader, { op: "txn", steps: [] }, { session: 0 });
+        if (reply?.ok === true) others.push(reply.value as number);
+      }
+      const writes = ["a", "b", "c"].map((key) => story.write(key, "2"));
+      for (const written of await Promise.all(writes)) expect(written).toMatch(/^ok/);
+      // Only the oldest of the other sessions had to make room.
+      const [, ...kept] = others;
+      for (const session of kept) {
+        const reply = await story.request(leader, increment, { session, sequence: 1, received: 1 });
+        expect(reply).toMatchObject({ ok: true });
+      }
+    });
+  });
+
   test("is checked against the session: without the check, a retry is applied twice", async () => {
     class Repeating extends StateMachine {
       protected override isNew(): boolean {
@@ -340,6 +360,25 @@ test("a node that has lost its disk founds no new cluster, even if the others ar
     expect(story.events("cluster-founded")).toHaveLength(NODES.length);
     await story.until(() => story.events("node-joined").length > 0);
     expect(await story.read("k")).toMatch(/^ok "v"/);
+  });
+});
+
+test("a client asks the leader itself again once it can reach it", async () => {
+  await new RaftStory(raftReadIndex).tell(async (story) => {
+    const leader = await story.leader();
+    const cut = story.cut(["client"], [leader]);
+    expect(await story.write("k", "1")).toMatch(/^ok/);
+    cut.remove();
+    await story.sleep(1_000);
+    expect(await story.write("k", "2")).toMatch(/^ok/);
+    await story.sleep(100);
+    const asked = new Set<string>();
+    story.simulation.network.addRule(({ from, to }) => {
+      if (from === "client") asked.add(to);
+      return PASS;
+    });
+    expect(await story.write("k", "3")).toMatch(/^ok/);
+    expect([...asked]).toEqual([leader]);
   });
 });
 

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { planted } from "../../../scenarios/bugs/raft-plant.ts";
 import { Codec } from "../../../host/codec.ts";
+import { MILLISECOND } from "../../../host/time.ts";
+import { deliverAfter, PASS } from "../../../sim/network/rule.ts";
 import { decodeConfiguration, encodeConfiguration } from "../../../topologies/raft/core/configuration.ts";
 import { defaultCoreParts } from "../../../topologies/raft/core/parts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
@@ -41,6 +43,25 @@ test("an operator grows a cluster from one node to five and shrinks it again wit
     expect(await story.operate("add-node", "node-1")).toBe("done");
     expect(await voters(story)).toEqual(["node-1", "node-3"]);
     for (let key = 0; key < 7; key++) expect(await story.read(`k${key}`)).toMatch(/^ok "v/);
+  });
+});
+
+test("a node gets its vote under constant load, although it never has the latest entries", async () => {
+  await new RaftStory(raftReadIndex, { replicas: 1, settings: { founders: 1 } }).tell(async (story) => {
+    const far = deliverAfter(50 * MILLISECOND);
+    story.simulation.network.addRule(({ from, to }) => (from === "node-2" || to === "node-2" ? far : PASS));
+    let writing = true;
+    const write = async (key: string): Promise<void> => {
+      while (writing) {
+        await story.request("node-1", { op: "write", key, value: "v" }, {});
+        await story.sleep(2);
+      }
+    };
+    const writers = ["a", "b", "c"].map(write);
+    expect(await story.operate("add-node", "node-2")).toBe("done");
+    writing = false;
+    await Promise.all(writers);
+    expect(await voters(story)).toEqual(["node-1", "node-2"]);
   });
 });
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { MILLISECOND } from "../../../host/time.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { shardBugs } from "../../../scenarios/bugs/shard-bugs.ts";
 import { planted } from "../../../scenarios/bugs/shard-plant.ts";
+import { deliverAfter, PASS } from "../../../sim/network/rule.ts";
 import { Conductor } from "../../../topologies/sharded/conductor.ts";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
@@ -346,6 +347,20 @@ describe("a group's replicas", () => {
       story.machine("node-1").kill();
       expect(await story.do({ op: "read", key: "a" })).toBe('ok "1"');
       expect(await story.do({ op: "write", key: "z", value: "2" })).toBe("ok");
+    });
+  });
+
+  test("are asked at the same time by a node that has lost its disk", async () => {
+    await new ShardStory(shardedReadIndex, { shards: 12 }).tell(async (story) => {
+      const far = deliverAfter(50 * MILLISECOND);
+      story.simulation.network.addRule(({ from, to }) => (from === "node-2" || to === "node-2" ? far : PASS));
+      story.machine("node-2").wipe();
+      // The groups that it led need another leader first.
+      await story.sleep(2_000);
+      story.machine("node-2").restart();
+      await story.until(() => story.events("replica-began").length === 13);
+      const times = story.events("replica-began").map(({ time }) => time);
+      expect(Math.max(...times) - Math.min(...times)).toBeLessThan(SECOND / 4);
     });
   });
 });

@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { MILLISECOND } from "../../../host/time.ts";
+import { deliverAfter, PASS } from "../../../sim/network/rule.ts";
 import { LockWait } from "../../../topologies/sharded/change-settler.ts";
 import type { ChangeId } from "../../../topologies/sharded/command.ts";
 import { shardedLease, shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
@@ -129,6 +131,52 @@ test("a client whose session has expired opens the next one with the group that 
     const before = sent();
     expect(await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 })).toBe("ok");
     expect(sent() - before).toBeLessThan(40);
+  });
+});
+
+test("a client opens a single new session for all changes that found the last one expired", async () => {
+  await new ShardStory(shardedReadIndex, { ...THREE_RANGES, sessions: 3 }).tell(async (story) => {
+    expect(await story.do({ op: "write", key: "a", value: "1" })).toBe("ok");
+    const others: number[] = [];
+    for (let client = 0; client < 3; client++) {
+      const opened = await story.ask(1, { do: "open", after: 0 });
+      if (opened.ok) others.push(opened.value as number);
+    }
+    // The deposit locks z first, and so learns later than the write that the session has expired.
+    const far = deliverAfter(100 * MILLISECOND);
+    const slow = story.leaderOf(3);
+    story.simulation.network.addRule(({ from, to }) => (from === "client" && to === slow ? far : PASS));
+    const deposit = story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
+    expect(await story.do({ op: "write", key: "b", value: "2" })).toBe("ok");
+    expect(await deposit).toBe("ok");
+    // Only the oldest of the other sessions had to make room.
+    const [, ...kept] = others;
+    for (const session of kept) {
+      const operation = { op: "increment", key: "d", delta: 1 } as const;
+      const origin = { session, sequence: 1, received: 1 };
+      const ask = { do: "change", operation, origin, epochs: [1], foreign: [] } as const;
+      expect(await story.ask(1, ask)).toMatchObject({ ok: true });
+    }
+  });
+});
+
+test("a client asks the leader of a group itself again once it can reach it", async () => {
+  await new ShardStory(shardedReadIndex).tell(async (story) => {
+    const write = (value: string): Promise<string> => story.do({ op: "write", key: "a", value });
+    const leader = story.leaderOf(1);
+    const cut = story.cut(["client"], [leader]);
+    expect(await write("1")).toBe("ok");
+    cut.remove();
+    await story.sleep(1_000);
+    expect(await write("2")).toBe("ok");
+    await story.sleep(100);
+    const asked = new Set<string>();
+    story.simulation.network.addRule(({ from, to }) => {
+      if (from === "client") asked.add(to);
+      return PASS;
+    });
+    expect(await write("3")).toBe("ok");
+    expect([...asked]).toEqual([leader]);
   });
 });
 

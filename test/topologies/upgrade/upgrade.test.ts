@@ -317,7 +317,7 @@ test("a copy that was recreated after all nodes were level does not count for th
     freeze node-3
       node-3 stops accepting changes
     operator: resync node-3
-      node-3 marks its data as unusable
+      node-3 asks for a new copy, and keeps its own until then
       node-3 installs the copy up to 1
       node-1 finds node-3 up to date at 1
       -> done

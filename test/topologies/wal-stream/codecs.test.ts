@@ -118,6 +118,7 @@ describe("metadata", () => {
     promisedTo: text,
     branch: natural,
     suspect: fc.boolean(),
+    renewing: fc.boolean(),
   });
 
   test("are unchanged after encoding and decoding", () => {

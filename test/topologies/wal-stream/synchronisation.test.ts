@@ -137,12 +137,84 @@ describe("all data is copied", () => {
       "  node-1 publishes 1
       write k=a: ok at 1/1
       operator: resync node-3
-        node-3 marks its data as unusable
-        node-1 copies all data to node-3: it has no data
+        node-3 asks for a new copy, and keeps its own until then
+        node-1 copies all data to node-3: it wants to replace its data
         node-3 installs the copy up to 1
         node-1 finds node-3 up to date at 1
         -> done"
     `);
+  });
+
+  test("but certainly not if the node is down when an operator asks for it", async () => {
+    await new Story(walStreamAsync).tell(async (story) => {
+      story.machine("node-3").kill();
+      expect(await story.operate("resync", "node-3")).toBe("failed: no-answer");
+    });
+  });
+
+  test("and until it is complete, a failover can use the old data", async () => {
+    const told = await new Story(walStreamAsync).tell(async (story) => {
+      await story.write("k", "a");
+      await story.level();
+      const copies = story.events("full-sync-receiving").length;
+      const resynced = story.quietly(() => story.operate("resync", "node-3"));
+      await story.until(() => story.events("full-sync-receiving").length > copies);
+      for (const lost of ["node-1", "node-2"]) story.machine(lost).wipe();
+      await resynced;
+      await story.read("k", { role: "replica", choice: 1 });
+      await story.operate("promote", "node-3");
+      for (const replaced of ["node-1", "node-2"]) story.machine(replaced).restart();
+      await story.ready();
+      story.say("the client looks for the new primary");
+      await story.quietly(() => story.read("k"));
+      await story.read("k");
+      await story.agree();
+    });
+    expect(told).toMatchInlineSnapshot(`
+      "  node-1 publishes 1
+      write k=a: ok at 1/1
+      read k from replica 1: ok "a" at 1/1
+      operator: promote node-3
+        node-3 promises epoch 4
+        node-3 starts epoch 6 after 1
+        node-3 becomes the primary of epoch 6 at 1
+        -> done
+        node-3 copies all data to node-1: it has no data
+        node-3 copies all data to node-2: it has no data
+        node-1 installs the copy up to 1
+        node-2 installs the copy up to 1
+        node-3 finds node-1 up to date at 1
+        node-3 finds node-2 up to date at 1
+      the client looks for the new primary
+      read k: ok "a" at 6/1"
+    `);
+  });
+
+  test("and until it is complete, a failover prefers other nodes with the same data", async () => {
+    await new Story(walStreamAsync).tell(async (story) => {
+      await story.write("k", "a");
+      await story.level();
+      const copies = story.events("full-sync-receiving").length;
+      void story.operate("resync", "node-2");
+      await story.until(() => story.events("full-sync-receiving").length > copies);
+      story.machine("node-1").kill();
+      expect(await story.operate("failover", "node-1")).toBe("done");
+      expect(story.state("node-3")?.role).toBe("primary");
+    });
+  });
+
+  test("as soon as the disk has room for a second copy, and until then, the replica uses its old data", async () => {
+    await new Story(walStreamAsync).tell(async (story) => {
+      for (const key of ["a", "b", "c", "d"]) await story.write(key, "v".repeat(20_000));
+      await story.level();
+      story.disk("node-3").setCapacity(story.disk("node-3").volume.usedBytes + 40_000);
+      const resynced = story.operate("resync", "node-3");
+      await story.until(() => story.events("full-sync-failed").length > 1);
+      expect(await story.read("none", { role: "replica", choice: 1 })).toBe("ok at 1/4");
+      story.disk("node-3").setCapacity(2 ** 40);
+      expect(await resynced).toBe("done");
+      await story.agree();
+    });
   });
 
   test("even if that takes longer than a node waits for a silent one", async () => {
@@ -205,7 +277,7 @@ describe("all data is copied", () => {
         for (let round = 0; round < 10; round++) await story.write(`k${round}`, value);
         await story.level();
         const resynced = story.operate("resync", "node-3");
-        await story.until(() => story.events("copy-distrusted").length > 0);
+        await story.until(() => story.events("copy-renewal-began").length > 0);
         await story.host.clock.sleep(moment * 400_000);
         const before = story.events("full-sync-installed").filter(({ host }) => host === "node-3").length;
         story.machine("node-3").powerLoss();

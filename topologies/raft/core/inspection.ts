@@ -23,6 +23,8 @@ export interface PeerInspection {
   readonly state: ProgressState;
   /** The tick of its last answer, or of the beginning of its replication. */
   readonly heardAt: number;
+  /** The latest tick of which it is known to have all entries. */
+  readonly freshAt: number;
   /** The latest heartbeat round that it has answered. */
   readonly round: number;
   /** The entries that were sent to it and not acknowledged yet. */

@@ -23,6 +23,13 @@ export class Progress {
   resumedAt = -1;
   /** The latest heartbeat round that the follower has answered. */
   round = 0;
+  /**
+   * The latest tick of which the follower is known to have all entries. Known once per round: each ends when the follower has the
+   * entries with which it began (dissertation 4.2.1).
+   */
+  freshAt = -Infinity;
+  private roundEnd: number;
+  private roundBegan: number;
   /** Whether a message must be sent even without new entries: the answer shows what the follower has. */
   nudged = false;
   private probing = false;
@@ -33,6 +40,8 @@ export class Progress {
     this.id = id;
     this.next = next;
     this.heardAt = now;
+    this.roundEnd = next - 1;
+    this.roundBegan = now;
     this.inflights = new Inflights(maxMessages, maxBytes);
   }
 
@@ -86,6 +95,14 @@ export class Progress {
         break;
     }
     return news;
+  }
+
+  /** Begins the next round if the follower has all entries of the current one. @param last the leader's last entry */
+  measure(last: number, now: number): void {
+    if (this.match < this.roundEnd) return;
+    this.freshAt = this.roundBegan;
+    this.roundEnd = last;
+    this.roundBegan = now;
   }
 
   /**

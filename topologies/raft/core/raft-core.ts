@@ -254,11 +254,12 @@ export class RaftCore extends CoreRoles {
       comingConfiguration: leader?.confirmation.configuration,
       uncommittedBytes: leader?.uncommittedBytes ?? 0,
       peers:
-        leader?.replicator.peers.map(({ id, match, next, heardAt, round, state: how, inflights }) => ({
+        leader?.replicator.peers.map(({ id, match, next, heardAt, freshAt, round, state: how, inflights }) => ({
           id,
           match,
           next,
           heardAt,
+          freshAt,
           round,
           state: how,
           inflights,

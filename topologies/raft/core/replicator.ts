@@ -74,8 +74,13 @@ export class Replicator {
 
   /** @returns whether the follower's match index advanced */
   answered(progress: Progress, { accepted, index, hintIndex, hintTerm }: AppendResponse): boolean {
-    const { log } = this.core;
-    if (accepted) return index <= log.lastIndex && progress.acknowledged(index, log.base.index);
+    const { log, now } = this.core;
+    if (accepted) {
+      if (index > log.lastIndex) return false;
+      const isNews = progress.acknowledged(index, log.base.index);
+      progress.measure(log.lastIndex, now);
+      return isNews;
+    }
     // The logs match at most up to the follower's hint, and only where this log's term is not later than the hint's.
     const { index: hint } = log.agreementHint(hintIndex, hintTerm);
     if (progress.refused(index, hint)) progress.nudged = true;

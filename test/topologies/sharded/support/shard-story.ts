@@ -24,7 +24,11 @@ export class ShardStory extends Story {
 
   /** Sends one request to a group. */
   async ask(group: number, ask: ShardRequest["ask"]): Promise<ShardReply> {
-    this.caller ??= new GroupCaller(this.host, () => [...this.cluster.machines.keys()]);
+    this.caller ??= new GroupCaller(
+      this.host,
+      () => [...this.cluster.machines.keys()],
+      (group) => this.keeper.membersOf(group),
+    );
     return (await this.caller.ask(group, ask, this.host.clock.monotonic() + 5 * SECOND)).reply;
   }
 

@@ -24,6 +24,7 @@ export const NODE_SENTENCES: Sentences = {
   "disk-full": () => `has a full disk`,
   "node-failed": () => `fails`,
   "digest-mismatch": ({ lsn }) => `differs from its primary at ${lsn}`,
+  "copy-renewal-began": () => `asks for a new copy, and keeps its own until then`,
   "copy-distrusted": () => `marks its data as unusable`,
   "copy-unusable": () => `cannot use its data`,
   "cluster-founded": () => `founds the cluster`,

@@ -1,0 +1,9 @@
+import type { ClientPlan } from "../../runs/plan.ts";
+
+/** Puts neighbours among the clients on the same machines, `size` on each, where they share a connection to the cluster. */
+export function onSharedMachines(clients: readonly ClientPlan[], size: number): ClientPlan[] {
+  return clients.map((client, at) => {
+    const machine = clients[at - (at % size)]?.name ?? client.name;
+    return machine === client.name ? client : { ...client, machine };
+  });
+}
