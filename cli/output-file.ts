@@ -27,13 +27,37 @@ export function writeOutput(path: string, content: string): void {
       return;
     }
     makeFolder(dirname(target));
-    const fresh = join(dirname(target), `.${basename(target)}.${process.pid}.tmp`);
+    const fresh = freshName(target);
     try {
       writeFileSync(fresh, content, { flush: true });
       renameSync(fresh, target);
     } catch (error) {
       rmSync(fresh, { force: true });
       throw error;
+    }
+  } catch (error) {
+    throw new OutputError(path, error);
+  }
+}
+
+/**
+ * Checks that a file can be written, and creates its parent folders. The file itself stays as it is. A long command then fails before its
+ * work, not after.
+ *
+ * @throws OutputError
+ */
+export function checkOutput(path: string): void {
+  try {
+    const target = followLink(resolve(path));
+    const found = statSync(target, { throwIfNoEntry: false });
+    if (found === undefined || found.isFile()) {
+      makeFolder(dirname(target));
+      const fresh = freshName(target);
+      writeFileSync(fresh, "");
+      rmSync(fresh);
+    } else if (found.isDirectory()) {
+      // Fails with the error that writing would have. Devices and pipes are left alone: opening a pipe would wait for its reader.
+      writeFileSync(target, "");
     }
   } catch (error) {
     throw new OutputError(path, error);
@@ -69,6 +93,11 @@ export function makeFolder(path: string): void {
     // Ignore the error if another process has just created the folder.
     if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw error;
   }
+}
+
+/** Returns the name under which a file is written until it is complete. */
+function freshName(target: string): string {
+  return join(dirname(target), `.${basename(target)}.${process.pid}.tmp`);
 }
 
 /** Resolves a symbolic link, so that its target is replaced and not the link. */

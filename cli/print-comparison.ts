@@ -173,14 +173,14 @@ function nameWithConsistency(out: Terminal, mode: ComparedMode, name: string): [
 /** Says whether a mode kept its promises. `describe` says how it broke one, and `open` why that is undecided. */
 function consistencyOf(
   out: Terminal,
-  { consistency: { held, promised, broken }, smallestSeed }: ComparedMode,
-  describe: (what: string, share: number, seed: number | string) => string,
+  { consistency: { held, promised, broken } }: ComparedMode,
+  describe: (what: string, share: number, seed: number) => string,
   open = out.say("verdict-undecided"),
 ): [paint: Terminal["red"], text: string] {
   if (held) return [out.green, `✔ ${out.render(promised)}`];
   if (broken === undefined) return [out.yellow, `? ${open}`];
   const share = Math.max(1, Math.round(broken.share * 100));
-  return [out.red, `✘ ${describe(out.render(broken.title), share, smallestSeed ?? "–")}`];
+  return [out.red, `✘ ${describe(out.render(broken.title), share, broken.seed)}`];
 }
 
 function figureOf(cell: Cell | undefined, { text }: Shown): string {

@@ -9,7 +9,7 @@ import type { CommandContext } from "./commands/command.ts";
 import { extrasFor } from "./commands/report-extras.ts";
 import { ExitCode, exitCodeOf } from "./exit-code.ts";
 import { OtherRunError } from "./other-run.ts";
-import { OutputError } from "./output-file.ts";
+import { checkOutput, OutputError } from "./output-file.ts";
 import { Progress } from "./progress.ts";
 import { ReporterSet } from "./reporters/reporter-set.ts";
 import type { RunTitle } from "./reporters/reporter.ts";
@@ -37,6 +37,7 @@ export async function runAsAsked(
   const { request, reporters: names, blob, cases, resume } = await parseRunOptions(words);
   const reporters = new ReporterSet(names, context.out);
   const file = resume === undefined ? undefined : new RunFile(resume);
+  if (blob !== undefined) checkOutput(blob);
   // A suite judges claims by its metrics, several modes are compared by them, and a saved run may be continued with another reporter.
   const readsMetrics = request.suite !== undefined || request.modes.length > 1 || reporters.showMetrics;
   const unmeasured = !readsMetrics && blob === undefined && file === undefined;

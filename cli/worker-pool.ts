@@ -64,6 +64,11 @@ export class SeedThread extends WatchedThread<SeedJob, SeedResult, WorkerNote> {
     return this.heartbeat[Heartbeat.EVENTS] ?? 0;
   }
 
+  /** The number of events completed so far, including those that prepare the database of a load. */
+  get steps(): number {
+    return this.events + (this.heartbeat[Heartbeat.PREPARING] ?? 0);
+  }
+
   override run(job: SeedJob): ReturnType<WatchedThread<SeedJob, SeedResult, WorkerNote>["run"]> {
     const trace = this.early ? (getEnvironmentData(job.scenario) as OperationTrace | undefined) : undefined;
     this.early = false;

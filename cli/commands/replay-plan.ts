@@ -7,7 +7,7 @@ import { explain } from "../../scenarios/explain.ts";
 import { historyOf } from "../../runs/operation-log.ts";
 import type { Case } from "../../runs/case.ts";
 import type { Plan } from "../../runs/plan.ts";
-import type { RunReport, Verdict } from "../../runs/run.ts";
+import type { RunPlanOptions, RunReport, Verdict } from "../../runs/run.ts";
 import type { Expectation, Finding, Shown } from "../../runs/scenario.ts";
 import { PROBE_KEY } from "../../runs/verifier.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
@@ -28,7 +28,8 @@ import { highlighted, labelled, textTerminal, wrap, type Terminal } from "../ter
 import { thrownAt } from "../thrown-at.ts";
 import { text, UsageError, wordsOf, type Text } from "../usage-error.ts";
 import type { SeedResult } from "../worker-messages.ts";
-import { WorkerPool } from "../worker-pool.ts";
+import { showProgress } from "../run-progress.ts";
+import { SeedThread, WorkerPool } from "../worker-pool.ts";
 import { workerProgram } from "../worker-program.ts";
 import type { CommandContext } from "./command.ts";
 import { databases } from "../prepared-databases.ts";
@@ -87,7 +88,7 @@ export async function replayPlan(subject: Subject, view: View, context: CommandC
   printPlan(out, plan, lanes);
 
   // Run it on a watched thread first: only another thread can distinguish an endless loop in a node's code from a long run.
-  const watched = await runWatched(plan, interrupted);
+  const watched = await runWatched(plan, context);
   if (watched === undefined) return ExitCode.INTERRUPTED;
   if (watched.failure !== undefined) {
     if (view.json) context.out.write(`${failureJson(plan, watched.failure.message)}\n`);
@@ -97,13 +98,13 @@ export async function replayPlan(subject: Subject, view: View, context: CommandC
   let trace = new RetainedTrace();
   const crashes: NodeCrash[] = [];
   const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
-  const report = await runPlan(plan, { drain: new NodeDrain(), databases, trace, onEnd });
+  const report = await runShown(plan, { trace, onEnd }, err);
   let shownIn = report;
   if (report.shownBy !== undefined && !interrupted.aborted) {
     out.write(`${out.say("replay-shown-by")}\n`);
     printPlan(out, report.shownBy, lanes);
     trace = new RetainedTrace();
-    shownIn = await runPlan(report.shownBy, { drain: new NodeDrain(), databases, trace, onEnd });
+    shownIn = await runShown(report.shownBy, { trace, onEnd }, err);
   }
   if (interrupted.aborted) return ExitCode.INTERRUPTED;
   if (view.history !== undefined) {
@@ -151,13 +152,34 @@ const EXIT_CODES: Readonly<Record<Verdict, number>> = {
   failed: ExitCode.INTERNAL,
 };
 
-async function runWatched(plan: Plan, interrupted: AbortSignal): Promise<SeedResult | undefined> {
-  const pool = new WorkerPool({ workers: 1, program: workerProgram, interrupted });
+/** Runs a plan on this thread, which keeps what the timeline shows. */
+function runShown(plan: Plan, options: Pick<RunPlanOptions, "trace" | "onEnd">, err: Terminal): Promise<RunReport> {
+  let [prepared, events] = [0, 0];
+  const run = runPlan(plan, {
+    ...options,
+    drain: new NodeDrain(),
+    databases,
+    onPrepare: (count) => {
+      prepared = count;
+    },
+    onEvent: (count) => {
+      events = count;
+    },
+  });
+  return showProgress(err, "replay-progress-shown", run, () => prepared + events);
+}
+
+async function runWatched(plan: Plan, { err, interrupted }: CommandContext): Promise<SeedResult | undefined> {
+  const started = new SeedThread(workerProgram);
+  // If the user has interrupted the command already, nobody ends it.
+  started.unref();
+  const pool = new WorkerPool({ workers: 1, program: workerProgram, interrupted, started });
   let result: SeedResult | undefined;
   const { scenario, topology, seed } = plan;
-  await pool.run([{ scenario, topology, seed, plan }], (seen) => {
+  const run = pool.run([{ scenario, topology, seed, plan }], (seen) => {
     result = seen;
   });
+  await showProgress(err, "replay-progress", run, () => started.steps);
   return result;
 }
 

@@ -132,12 +132,20 @@ function aboutCell(out: Terminal, { column, value, spread, seeds }: Cell): About
   const lines: Line[] = [
     value === undefined ? ["why-value", out.say("why-no-value")] : ["why-value", shown(value), out.bold],
   ];
-  if (spread !== undefined) {
+  if (spread !== undefined && spread.count > 1) {
     const { interval } = spread;
-    const params = { median: shown(spread.median), least: shown(spread.least), greatest: shown(spread.greatest) };
-    const between = interval === undefined ? {} : { from: shown(interval[0]), to: shown(interval[1]) };
-    const id = interval === undefined ? "why-spread" : "why-spread-interval";
-    lines.push(["why-over-seeds", out.say(id, { ...params, ...between })]);
+    const range = { least: shown(spread.least), greatest: shown(spread.greatest) };
+    // The value is that of all runs together. The median of a few seeds can be far from it and says nothing about it.
+    const own =
+      interval === undefined
+        ? out.say("why-range", range)
+        : out.say("why-spread", {
+            ...range,
+            median: shown(spread.median),
+            from: shown(interval[0]),
+            to: shown(interval[1]),
+          });
+    lines.push(["why-each-seed", own]);
   }
   const worst = [...seeds].sort(
     (a, b) => (better === "lower" ? b.value - a.value : a.value - b.value) || a.seed - b.seed,

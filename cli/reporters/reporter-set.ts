@@ -1,6 +1,6 @@
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { oneOf } from "../arguments.ts";
-import { OutputError, writeOutput } from "../output-file.ts";
+import { checkOutput, OutputError, writeOutput } from "../output-file.ts";
 import { textTerminal, type Terminal } from "../terminal.ts";
 import { text, UsageError } from "../usage-error.ts";
 import type { SeedResult } from "../worker-messages.ts";
@@ -77,7 +77,9 @@ export class ReporterSet {
     return WITH_METRICS.some((name) => this.has(name));
   }
 
+  /** @throws OutputError if a file cannot be written */
   begin(title: RunTitle): void {
+    for (const { file } of this.placed) if (file !== undefined) checkOutput(file.path);
     for (const { reporter } of this.placed) reporter.begin(title);
   }
 

@@ -41,13 +41,11 @@ export function CellPanel({
         <dd>{page.say("why-runs", { runs: entry.counts.seeds, first: entry.firstSeed, last })}</dd>
         <dt>{page.say("why-worked-out")}</dt>
         <dd class="formula">{page.words(describeFormula(cell.column.formula))}</dd>
-        {spread !== undefined && (
+        {spread?.interval !== undefined && (
           <>
             <dt>{page.say("why-median-seed")}</dt>
             <dd>
-              {text(spread.median)}
-              {spread.interval !== undefined &&
-                ` ${page.say("why-interval", { from: text(spread.interval[0]), to: text(spread.interval[1]) })}`}
+              {`${text(spread.median)} ${page.say("why-interval", { from: text(spread.interval[0]), to: text(spread.interval[1]) })}`}
             </dd>
           </>
         )}

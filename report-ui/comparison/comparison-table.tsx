@@ -164,7 +164,7 @@ function Row({
 /** Shows the kept promise, or what was violated, with a link to the smallest seed that shows it. */
 function Consistency({ mode, scenario }: { readonly mode: ComparedMode; readonly scenario: string }) {
   const page = usePage();
-  const { topology, consistency, smallestSeed } = mode;
+  const { topology, consistency } = mode;
   if (consistency.held) {
     return (
       <span class="ok">
@@ -172,13 +172,14 @@ function Consistency({ mode, scenario }: { readonly mode: ComparedMode; readonly
       </span>
     );
   }
-  if (consistency.broken === undefined || smallestSeed === undefined) {
+  const { broken } = consistency;
+  if (broken === undefined) {
     return <span class="warn">? {page.say("matrix-undecided")}</span>;
   }
   return (
-    <SeedLink of={{ scenario, topology, seed: smallestSeed }} class="broken">
-      <span aria-hidden="true">✘</span> {brokenText(consistency.broken, page.language.value)}{" "}
-      <span class="figures">#{smallestSeed}</span>
+    <SeedLink of={{ scenario, topology, seed: broken.seed }} class="broken">
+      <span aria-hidden="true">✘</span> {brokenText(broken, page.language.value)}{" "}
+      <span class="figures">#{broken.seed}</span>
     </SeedLink>
   );
 }

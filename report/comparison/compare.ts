@@ -30,8 +30,11 @@ export interface Consistency {
   readonly promised: Message;
   /** Whether no run broke a promise, and the runs were enough to expect that a mode which breaks one would have shown it. */
   readonly held: boolean;
-  /** The violation found; undefined if the promise held or is undecided. */
-  readonly broken: { readonly title: Message; readonly share: number } | undefined;
+  /**
+   * The violation to examine first, the share of runs that show it, and the smallest seed of these; undefined if the promise held
+   * or is undecided.
+   */
+  readonly broken: { readonly title: Message; readonly share: number; readonly seed: number } | undefined;
   readonly grade: Grade | undefined;
 }
 
@@ -120,7 +123,11 @@ function consistencyOf({ topology, counts, expectation, agreement }: SuiteReport
     broken:
       worst === undefined
         ? undefined
-        : { title: { id: `title-${worst.kind}`, params: {} }, share: violated / counts.seeds },
+        : {
+            title: { id: `title-${worst.kind}`, params: {} },
+            share: worst.seeds / counts.seeds,
+            seed: worst.smallestSeed,
+          },
     grade: gradeOf(topology, "consistency"),
   };
 }

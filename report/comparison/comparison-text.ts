@@ -52,10 +52,10 @@ export function brokenText({ title, share }: NonNullable<Consistency["broken"]>,
   return render({ id: "compare-broken", params }, language);
 }
 
-function consistencyText({ consistency, smallestSeed }: ComparedMode, language: Language): string {
+function consistencyText({ consistency }: ComparedMode, language: Language): string {
   const { held, promised, broken } = consistency;
   if (held) return `✔ ${render(promised, language)}`;
-  return broken === undefined ? "?" : `✘ ${render(broken.title, language)} (#${smallestSeed ?? "–"})`;
+  return broken === undefined ? "?" : `✘ ${render(broken.title, language)} (#${broken.seed})`;
 }
 
 /** Escapes everything that Markdown or HTML would interpret. */

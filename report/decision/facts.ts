@@ -11,7 +11,7 @@ export interface Broken {
   readonly seed: number;
   /** What was violated. */
   readonly title: Message;
-  /** The share of the scenario's runs with a violation. */
+  /** The share of the scenario's runs with this violation. */
   readonly share: number;
 }
 
@@ -83,8 +83,7 @@ function lossOf({ promises, faultModel }: Topology): Facts["loses"] {
 function brokenOf(topology: string, comparisons: readonly Comparison[]): Broken | undefined {
   const found = comparisons.flatMap(({ scenario, modes }) => {
     const mode = modes.find((each) => each.topology === topology);
-    if (mode?.smallestSeed === undefined || mode.consistency.broken === undefined) return [];
-    return [{ mode, scenario, seed: mode.smallestSeed, ...mode.consistency.broken }];
+    return mode?.consistency.broken === undefined ? [] : [{ mode, scenario, ...mode.consistency.broken }];
   });
   return found.sort((one, other) => other.share - one.share)[0];
 }

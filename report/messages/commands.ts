@@ -12,6 +12,9 @@ export const commandsEnglish = {
   "error-port-taken": "--port: {port} is in use",
   "error-port-other": "choose another one, or 0 for any free port",
 
+  "replay-progress": "{events:count} events",
+  "replay-progress-shown": "{events:count} events of a second run, to show what happened",
+
   "shrink-keeps": "violation to keep: {title}",
   "shrink-progress": "{tries}, smallest so far: {size} operations and faults",
   "shrink-cut-short": "cut short after {tries}: it may get smaller still",
@@ -71,6 +74,9 @@ export const commandsChinese: Readonly<Record<keyof typeof commandsEnglish, stri
   "ui-serving": "正在提供 {path} 的网页；按 Ctrl-C 停止",
   "error-port-taken": "--port：端口 {port} 已被占用",
   "error-port-other": "请指定其他端口，或用 0 任选一个空闲端口",
+
+  "replay-progress": "{events:count} 个事件",
+  "replay-progress-shown": "第二次运行（用于展示经过）：{events:count} 个事件",
 
   "shrink-keeps": "要保留的问题：{title}",
   "shrink-progress": "{tries}，目前最少 {size} 个操作和故障",

@@ -131,14 +131,24 @@ describe("a suite", () => {
 });
 
 describe("reports", () => {
-  test("are written into new folders, and if one cannot be written, the others still are", async () => {
+  test("that cannot be written end the command before the first seed, and existing files stay as they are", async () => {
     writeFileSync(at("file"), "");
-    const { code, err, out } = await answer(
-      `run compaction-race --topology single --seed 1 --reporter junit=${at("file/junit.xml")} ` +
-        `--reporter json=${at("deep/er/report.json")} --reporter list=${at("list.txt")} --reporter dot`,
+    writeFileSync(at("old.json"), "old");
+    const run = `run compaction-race --topology single --seed 1 --reporter json=${at("old.json")} --reporter dot`;
+    const refused = await answer(`${run} --reporter junit=${at("file/junit.xml")}`);
+    expect([refused.code, refused.out]).toEqual([255, ""]);
+    expect(refused.err).toBe(`error: cannot write ${at("file/junit.xml")}: a part of the path is not a folder\n`);
+    expect((await answer(`${run} --blob ${at(".")}`)).err).toBe(`error: cannot write ${at(".")}: it is a folder\n`);
+    expect(readFileSync(at("old.json"), "utf8")).toBe("old");
+    expect(readdirSync(at(".")).filter((name) => name.endsWith(".tmp"))).toEqual([]);
+  });
+
+  test("are written into new folders", async () => {
+    const { code, out } = await answer(
+      `run compaction-race --topology single --seed 1 --reporter json=${at("deep/er/report.json")} ` +
+        `--reporter list=${at("list.txt")} --reporter dot`,
     );
-    expect(code).toBe(255);
-    expect(err).toBe(`error: cannot write ${at("file/junit.xml")}: a part of the path is not a folder\n`);
+    expect(code).toBe(0);
     expect(out).toContain("\n.\n");
     expect(read("deep/er/report.json").verdict).toBe("as-expected");
     expect(readFileSync(at("list.txt"), "utf8")).toContain("expected: holds ✔");

@@ -48,7 +48,7 @@ describe("a comparison", () => {
     ],
     [
       shared,
-      [holding(1), violating(5, { kind: "table-vanished", claim: "SD-2" }), violating(3, { kind: "table-stale" })],
+      [holding(1), violating(5, { kind: "table-stale" }), violating(3, { kind: "table-vanished", claim: "SD-2" })],
     ],
     [{ ...single, scenario: "alone" }, [holding(1)]],
     [{ ...single, case: "cases/x.json" }, [holding(1)]],
@@ -85,7 +85,9 @@ describe("a comparison", () => {
       broken: undefined,
     });
     const broken = first?.modes[1];
-    expect(broken?.consistency).toMatchObject({ held: false, broken: { share: 2 / 3 } });
+    // Seed 3 shows another violation than the one that is named.
+    const named = { title: { id: "title-table-stale" }, share: 1 / 3, seed: 5 };
+    expect(broken?.consistency).toMatchObject({ held: false, broken: named });
     expect(broken?.smallestSeed).toBe(3);
   });
 
