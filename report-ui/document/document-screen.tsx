@@ -16,7 +16,7 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport }) {
   const sections = useMemo(() => documentClaims(report), [report]);
   const { section: asked, verdict: only } = page.settings;
   useEffect(() => {
-    if (asked !== undefined) document.getElementById(`section-${asked}`)?.scrollIntoView();
+    if (asked !== undefined) scrollTo(asked);
   }, [asked]);
   const all = sections.flatMap(({ items }) => items);
   const count = (verdict: string): number => all.filter((item) => item.verdict === verdict).length;
@@ -54,6 +54,8 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport }) {
                 <a
                   href={formatRoute({ at: "document", settings: { ...page.settings, section: section.id } })}
                   aria-current={section.id === asked ? "true" : undefined}
+                  // The address stays the same if the reader asks for a section again after scrolling away.
+                  onClick={() => scrollTo(section.id)}
                 >
                   {page.say(`section-${section.id}` as MessageId)}
                 </a>
@@ -71,6 +73,10 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport }) {
       </div>
     </article>
   );
+}
+
+function scrollTo(section: string): void {
+  document.getElementById(`section-${section}`)?.scrollIntoView();
 }
 
 /** Shows the verdicts of a section as a row of coloured marks. */

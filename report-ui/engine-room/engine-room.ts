@@ -57,19 +57,20 @@ export class EngineRoom implements Engine {
       this.stop = stop;
       const refuse = (reason: string): void => {
         worker?.terminate();
+        if (this.idle === worker) this.idle = undefined;
         settle({ type: "refused", reason });
       };
       const begin = (started: WorkerLike): void => {
         if (this.stop !== stop) {
-          // The request was cancelled while the worker started. Keep the worker for the next one.
-          this.idle ??= started;
+          // The request was cancelled while the worker started.
+          this.keep(started);
           return;
         }
         worker = started;
         started.onmessage = ({ data }: MessageEvent<FromEngineRoom>) => {
           const answer = data.type === "refused" ? data : take(data);
           if (answer === undefined) return;
-          this.idle = started;
+          this.keep(started);
           settle(answer);
         };
         started.onerror = (event) => {
@@ -86,5 +87,11 @@ export class EngineRoom implements Engine {
           refuse(error instanceof Error ? error.message : String(error)),
         );
     });
+  }
+
+  /** Keeps a worker for the next request. Ends it if there is one already, because each takes much memory. */
+  private keep(worker: WorkerLike): void {
+    if (this.idle === undefined) this.idle = worker;
+    else worker.terminate();
   }
 }

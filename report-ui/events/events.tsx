@@ -70,7 +70,7 @@ function List({ view, rows }: { readonly view: RunView; readonly rows: readonly 
     if (step !== undefined) go(listed ? current + step : current);
     else if (event.key === "Home") go(0);
     else if (event.key === "End") go(rows.length - 1);
-    else if (event.key === "Escape") view.clear();
+    else if (event.key === "Escape" && selected !== undefined) view.clear();
     else return;
     event.preventDefault();
   };

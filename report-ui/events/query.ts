@@ -27,8 +27,9 @@ export interface Query {
   readonly problems: readonly Problem[];
 }
 
-/** Short names of common fields. All fields can also be searched by their own names. */
-const ALIASES: ReadonlyMap<string, string> = new Map([
+/** The names of common fields, in any case: a phone begins a search with a capital. All other fields have only their own names. */
+const COMMON: ReadonlyMap<string, string> = new Map([
+  ...["node", "kind", "status", "time"].map((name) => [name, name] as const),
   ["n", "node"],
   ["host", "node"],
   ["k", "kind"],
@@ -81,7 +82,7 @@ function readToken(
   const kept = values.filter((each) => each !== "");
   if (kept.length === 0) return { id: "search-no-value", text };
   const lower = name?.toLowerCase();
-  const field = lower === undefined ? undefined : (ALIASES.get(lower) ?? name);
+  const field = lower === undefined ? undefined : (COMMON.get(lower) ?? name);
   if (field === "time" && kept.some((each) => timesOf(each) === undefined)) return { id: "search-no-time", text };
   if (field === "status" && kept.some((each) => !STATUSES.includes(each as Status))) {
     return { id: "search-no-status", text };

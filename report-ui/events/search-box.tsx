@@ -25,7 +25,7 @@ export function SearchBox({ view }: { readonly view: RunView }) {
         onInput={({ currentTarget }) => (view.search.value = currentTarget.value)}
         onKeyDown={(event) => {
           if (event.key === "Enter") go(event.shiftKey ? -1 : 1);
-          else if (event.key === "Escape") view.search.value = "";
+          else if (event.key === "Escape" && text !== "") view.search.value = "";
           else return;
           event.preventDefault();
         }}

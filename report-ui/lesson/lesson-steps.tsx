@@ -43,6 +43,8 @@ export function LessonSteps({ lesson, next }: { readonly lesson: Lesson; readonl
     hunting.value = true;
     page.set({ part: undefined, from: first === undefined ? undefined : String(first) });
     const end = await hunt(page.engine, lesson, (each) => (tried.value = [...tried.value, each]), first);
+    // The reader has started over.
+    if (!hunting.peek()) return;
     hunting.value = false;
     hunted.value = end;
   };
@@ -62,6 +64,7 @@ export function LessonSteps({ lesson, next }: { readonly lesson: Lesson; readonl
   const goTo = (place: number): void =>
     page.set({ at: String(place), seen: seen !== undefined || place >= deciding ? "" : undefined });
   const startOver = (): void => {
+    hunting.value = false;
     page.engine.cancel();
     tried.value = [];
     hunted.value = undefined;

@@ -34,7 +34,7 @@ export function Reveal({
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLDivElement>): void => {
     const step = event.key === "ArrowLeft" ? -1 : event.key === "ArrowRight" ? 1 : 0;
     if (step === 0 || event.ctrlKey || event.metaKey || event.altKey) return;
-    // Start from the focused button: after a quick second press, the address may still be that of the first.
+    // Start from the focused button, which need not be that of the current moment.
     const buttons = [...event.currentTarget.querySelectorAll("button")];
     const to = buttons.findIndex((button) => button === document.activeElement) + step;
     if (buttons[to] === undefined) return;

@@ -35,6 +35,12 @@ export function PairScreen() {
     // The next run on the engine cancels this one.
     return () => void (wanted = false);
   }, [asked]);
+  useEffect(
+    () => () => {
+      for (const session of sessions) session.dispose();
+    },
+    [sessions],
+  );
   const [one, two] = sessions.map(({ state: { value } }) => (value.is === "done" ? value : undefined));
   const difference = useMemo(
     () => firstDifference(one?.outcome.recording?.operations ?? [], two?.outcome.recording?.operations ?? []),
@@ -87,6 +93,8 @@ async function runAll(
     if (subject === undefined || !wanted()) return;
     const opened = page.runOf(subject);
     if (!session.isOpen(opened) || session.state.peek().is !== "done") await session.open(opened);
+    // Another part of the page has taken the engine.
+    if (session.state.peek().is === "cancelled") return;
   }
 }
 

@@ -16,6 +16,7 @@ export function FaultForm({
   topology,
   machines,
   unbounded,
+  faultsFrom,
   isLate,
   onChange,
   onRemove,
@@ -25,6 +26,8 @@ export function FaultForm({
   readonly topology: Topology;
   readonly machines: Machines;
   readonly unbounded: boolean;
+  /** True time from which the plan counts. */
+  readonly faultsFrom: number;
   /** Whether it begins after the run has been healed. */
   readonly isLate: boolean;
   readonly onChange: (fault: PlannedFault) => void;
@@ -96,7 +99,7 @@ export function FaultForm({
             ))}
         </select>
       </label>
-      {milliseconds(at, "plan-from", (value) => withTimes(fault, value, lasts))}
+      {milliseconds(faultsFrom + at, "plan-from", (value) => withTimes(fault, value - faultsFrom, lasts))}
       {milliseconds(lasts, "plan-lasts", (value) => withTimes(fault, at, value))}
       <button type="button" onClick={onRemove}>
         {page.say("plan-remove")}

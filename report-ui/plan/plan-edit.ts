@@ -27,6 +27,14 @@ export function changedPlan(plan: Plan, { faults, unbounded }: PlanEdit): Plan {
   return { ...rest, faults, ...(unbounded ? { unbounded } : {}) };
 }
 
+type Span = readonly [from: number, to: number];
+
+/** Returns the part of a window in which faults can strike; all of their time if the window shows none of it. */
+export function strikeable(window: Span, faults: Span): Span {
+  const [from, to] = [Math.max(window[0], faults[0]), Math.min(window[1], faults[1])];
+  return from < to ? [from, to] : [faults[0], Math.max(faults[1], faults[0] + 1)];
+}
+
 /** Creates a fault with its simplest settings. */
 export function newFault(kind: FaultKind, on: FaultSubject, at: Duration, lasts: Duration): PlannedFault {
   return withTimes({ at: 0, lasts: 0, duringWrite: false, on, fault: withSettings(kind) }, at, lasts);

@@ -21,6 +21,7 @@ import {
   isChanged,
   machineOf,
   newFault,
+  strikeable,
   subjectFor,
   withTimes,
   type PlanEdit,
@@ -83,9 +84,8 @@ export function PlanEditor({
     const place = fromPixel(seen, x);
     return scales.convert({ from: place, to: place }, seen.scale, "time").from;
   };
-  /** The part of the run that the window shows and in which faults can strike. */
-  const from = Math.max(timeAt(0), faultsFrom);
-  const length = Math.max(1, Math.min(timeAt(width), healedAt ?? end) - from);
+  const [from, to] = strikeable([timeAt(0), timeAt(width)], [faultsFrom, healedAt ?? end]);
+  const length = to - from;
 
   useEffect(() => {
     // The plan's lane shows the same faults.
@@ -153,10 +153,12 @@ export function PlanEditor({
     const longer = press.target instanceof Element && press.target.classList.contains("plan-end");
     const [start, stop] = [bar.from - faultsFrom, bar.to - faultsFrom];
     const shift = (x: number): number => timeAt(x - press.clientX + bar.start) - timeAt(bar.start);
+    // Outside of the window, its bar would vanish from under the pointer.
+    const [least, most] = [Math.min(bar.from, timeAt(0)) - faultsFrom, timeAt(width - 1) - faultsFrom];
     const moved = (x: number, y: number): PlannedFault => {
       if (longer) return withTimes(before, before.at, stop - before.at + shift(x));
       const on = subjectFor(aimAt(x, y)?.host, machines) ?? before.on;
-      return { ...withTimes(before, start + shift(x), before.lasts), on };
+      return { ...withTimes(before, Math.min(Math.max(start + shift(x), least), most), before.lasts), on };
     };
     followDrag(press, press.currentTarget as HTMLElement, {
       move: (x, y) => {
@@ -337,6 +339,7 @@ export function PlanEditor({
           topology={topology}
           machines={machines}
           unbounded={edit.unbounded}
+          faultsFrom={faultsFrom}
           isLate={healedAt !== undefined && faultsFrom + selected.at >= healedAt}
           onChange={(fault) => put(chosen.peek() ?? 0, fault)}
           onRemove={() => remove(chosen.peek() ?? -1)}

@@ -13,7 +13,7 @@ export const LARGEST_FILE = 8 * 1024 * 1024;
 /** The file is not a case or plan of this build. `reason` is the id of the message, `detail` the place in the file. */
 export class FileRefusedError extends Error {
   override readonly name = "FileRefusedError";
-  readonly reason: "too-large" | "module" | "report" | "no-json" | "no-case" | "no-topology" | "no-plan";
+  readonly reason: "unreadable" | "too-large" | "module" | "report" | "no-json" | "no-case" | "no-topology" | "no-plan";
   readonly detail: string;
 
   constructor(reason: FileRefusedError["reason"], detail: string) {

@@ -152,7 +152,14 @@ function Files() {
   const read = async (file: File): Promise<void> => {
     if (file.size > LARGEST_FILE)
       refused.value = { file: file.name, error: new FileRefusedError("too-large", "8 MiB") };
-    else open(file.name, await file.text());
+    else {
+      await file.text().then(
+        (text) => open(file.name, text),
+        // The reader has dropped a folder, or the file is gone.
+        (error: unknown) =>
+          (refused.value = { file: file.name, error: new FileRefusedError("unreadable", String(error)) }),
+      );
+    }
   };
   const take = async (input: HTMLInputElement): Promise<void> => {
     const [file] = input.files ?? [];

@@ -48,6 +48,17 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
       )}
       {outcome !== undefined && <Disagreement opened={opened} />}
       {outcome?.failure !== undefined && <p class="bad">{outcome.failure}</p>}
+      {outcome?.verdict === "unknown" &&
+        outcome.undecided.map((reason, place) => (
+          <p key={place} class="warn">
+            {page.words(reason)}
+          </p>
+        ))}
+      {outcome?.shownBy !== undefined && (
+        <p class="run-warning" role="note">
+          <span aria-hidden="true">△</span> {page.say("run-shown-by")}
+        </p>
+      )}
       <div class="run-actions">
         {opened.before !== undefined && (
           <a class="button" href={pairAddress(opened.before, opened.subject)}>

@@ -11,6 +11,7 @@ import { Timeline } from "../timeline/timeline.tsx";
 import type { RunView } from "../timeline/run-view.ts";
 import { RunBar } from "./run-bar.tsx";
 import { RunProgress } from "./run-progress.tsx";
+import { nameOf, type OpenedRun } from "./run-session.ts";
 import "./run.css";
 
 const SCREENS: Readonly<
@@ -43,9 +44,9 @@ export function RunScreenFrame({
   const opened = run.opened.value;
   const state = run.state.value;
   useEffect(() => {
-    document.title = opened === undefined ? "Faultline" : `${titleOf(opened.file, code)} · Faultline`;
+    document.title = opened === undefined ? "Faultline" : `${titleOf(opened)} · Faultline`;
     return () => void (document.title = "Faultline");
-  }, [opened, code]);
+  }, [opened]);
   if (opened === undefined) {
     return (
       <section class="notice">
@@ -82,6 +83,7 @@ export function RunScreenFrame({
   );
 }
 
-function titleOf(file: string | undefined, code: MomentCode | undefined): string {
-  return file ?? (code === undefined ? "" : `${code.scenario} · ${code.topology} · ${code.seed}`);
+function titleOf({ file, subject }: OpenedRun): string {
+  const { scenario, topology, seed } = nameOf(subject);
+  return file ?? `${scenario} · ${topology} · ${seed}`;
 }

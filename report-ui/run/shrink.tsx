@@ -10,6 +10,7 @@ export function Shrink({ opened, outcome: { plan } }: { readonly opened: OpenedR
   const page = usePage();
   const state = useSignal<"idle" | "running" | "stopping" | "none">("idle");
   const progress = useSignal<ShrinkProgress | undefined>(undefined);
+  const refusal = useSignal<string | undefined>(undefined);
   const before = planSize(plan);
   const search = async (): Promise<void> => {
     state.value = "running";
@@ -18,6 +19,7 @@ export function Shrink({ opened, outcome: { plan } }: { readonly opened: OpenedR
     // Without a request to stop, another run has taken the engine.
     const found =
       answer.type === "shrunk" ? answer.plan : state.peek() === "stopping" ? progress.peek()?.plan : undefined;
+    refusal.value = answer.type === "refused" ? answer.reason : undefined;
     const smaller = found !== undefined && planSize(found) < before;
     state.value = smaller || answer.type === "cancelled" ? "idle" : "none";
     if (smaller) page.show({ subject: { plan: found }, before: opened.subject });
@@ -34,7 +36,7 @@ export function Shrink({ opened, outcome: { plan } }: { readonly opened: OpenedR
         <button type="button" title={page.say("smaller-hint")} onClick={() => void search()}>
           {page.say("smaller-find")}
         </button>
-        {state.value === "none" && <span role="status">{page.say("smaller-none")}</span>}
+        {state.value === "none" && <span role="status">{refusal.value ?? page.say("smaller-none")}</span>}
       </>
     );
   }

@@ -14,10 +14,11 @@ export function CopyButton({ label, text }: { readonly label: string; readonly t
     return () => clearTimeout(timer);
   }, [outcome]);
   const copy = (): void => {
-    navigator.clipboard.writeText(text()).then(
-      () => setOutcome("done"),
-      () => setOutcome(copyBySelection(text()) ? "done" : "failed"),
-    );
+    const bySelection = (): void => setOutcome(copyBySelection(text()) ? "done" : "failed");
+    // A page from a server without encryption has no clipboard.
+    const clipboard = navigator.clipboard as Clipboard | undefined;
+    if (clipboard === undefined) bySelection();
+    else clipboard.writeText(text()).then(() => setOutcome("done"), bySelection);
   };
   return (
     <button type="button" onClick={copy}>

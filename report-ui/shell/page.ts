@@ -112,8 +112,11 @@ export class Page {
     const changed = Object.entries({ ...route.settings, ...changes }).filter(
       (setting): setting is [string, string] => setting[1] !== undefined,
     );
+    const next = { at: route.at, settings: Object.fromEntries(changed) };
+    // The browser reports the new address later. Until then, another change must build on this one.
+    this.current.value = next;
     // Replace the entry in the history: going back should leave the screen.
-    location.replace(formatRoute({ at: route.at, settings: Object.fromEntries(changed) }));
+    location.replace(formatRoute(next));
   }
 
   /** Opens a run and shows one of its screens. */
@@ -138,7 +141,9 @@ export class Page {
   momentCode(screen: RunScreen): string {
     const { view } = this.run;
     const time = view?.records[view.cursor.value]?.time;
-    const fragment = this.addressOf(screen, { time, selected: view?.selected.value });
+    // Several records can have the same time. The state view shows exactly one of them, whether it is selected or not.
+    const selected = screen === "moment" ? view?.cursor.value : view?.selected.value;
+    const fragment = this.addressOf(screen, { time, selected });
     const { protocol, hostname, href } = location;
     const isPublic = protocol.startsWith("http") && !["127.0.0.1", "localhost"].includes(hostname);
     return isPublic ? href.replace(/#.*$/, "") + fragment : fragment.slice(1);

@@ -52,6 +52,8 @@ function act(key: string, shift: boolean, view: RunView): boolean {
       return true;
     }
     case "Escape":
+      // Without a selection, the key leaves large type.
+      if (view.selected.peek() === undefined) return false;
       view.clear();
       return true;
     default:

@@ -3,12 +3,12 @@ import { effect } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { Weight } from "../../report/mark.ts";
 import { paletteOf } from "./palette.ts";
-import { lengthOf } from "./range.ts";
+import { lengthOf, panned, type Range } from "./range.ts";
 import type { RunView } from "./run-view.ts";
 import type { ScaleKind } from "./scales.ts";
 import { onThemeChange } from "./theme-change.ts";
 import { useSize } from "../shell/use-size.ts";
-import { fromPixel, toPixel, type View } from "./view.ts";
+import { fromPixel, pixelsPerUnit, toPixel, type View } from "./view.ts";
 
 const HEIGHT = 36;
 const BIN = 2;
@@ -34,12 +34,22 @@ export function Overview({ view }: { readonly view: RunView }) {
     const group = handle.current;
     if (group === null || width === 0) return undefined;
     const whole: View = { scale, range: view.whole, width };
+    /** The window and its brush when the reader grabbed them, if the window is so short that the brush is longer. */
+    let short: { readonly range: Range; readonly brush: readonly [from: number, to: number] } | undefined;
     const brush: BrushBehavior<unknown> = brushX<unknown>()
       .extent([
         [0, 0],
         [width, HEIGHT],
       ])
-      .on("brush end", ({ sourceEvent, selection }: D3BrushEvent<unknown>) => {
+      .on("start", ({ sourceEvent, selection }: D3BrushEvent<unknown>) => {
+        if (sourceEvent === undefined || sourceEvent === null) return;
+        const range = view.range.peek();
+        // A new brush begins with two equal ends.
+        const [from, to] = (selection ?? [0, 0]) as [number, number];
+        short =
+          from < to && lengthOf(range) * pixelsPerUnit(whole) < LEAST_BRUSH ? { range, brush: [from, to] } : undefined;
+      })
+      .on("brush end", ({ sourceEvent, selection, mode }: D3BrushEvent<unknown>) => {
         // Ignore movements that the reader did not make: they follow a change of the window.
         if (sourceEvent === undefined || sourceEvent === null) return;
         if (selection === null) {
@@ -47,6 +57,12 @@ export function Overview({ view }: { readonly view: RunView }) {
           return;
         }
         const [from, to] = selection as [number, number];
+        if (short !== undefined) {
+          // Only the ends of a short brush can be grabbed. They move it.
+          const shift = (from + to - short.brush[0] - short.brush[1]) / (mode === "handle" ? 1 : 2);
+          view.setRange(panned(short.range, whole.range, shift / pixelsPerUnit(whole)));
+          return;
+        }
         view.setRange({ from: fromPixel(whole, from), to: fromPixel(whole, to) });
       });
     const brushed = select<SVGGElement, unknown>(group).call(brush);

@@ -101,7 +101,7 @@ export function Plot({ view, layout }: { readonly view: RunView; readonly layout
       choose: (x, y) => {
         const rank = hit(x, y);
         if (rank === undefined) view.clear();
-        else view.select(rank);
+        else view.pick(rank);
       },
     });
   }, [view, layout, width]);

@@ -48,6 +48,8 @@ export function followPointers(surface: HTMLElement, view: RunView, target: Poin
     },
     pointermove(event: PointerEvent): void {
       const [x, y] = pointOf(event);
+      // The button may have been released outside the surface.
+      if (event.buttons === 0) down.delete(event.pointerId);
       const held = down.get(event.pointerId);
       if (held === undefined) {
         if (event.pointerType === "mouse") target.hover(x, y);

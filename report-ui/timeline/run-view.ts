@@ -11,7 +11,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import { findRecords } from "../events/find-records.ts";
 import { matcherOf } from "../events/match.ts";
 import { parseQuery, type Query, type Status } from "../events/query.ts";
-import { including, lengthOf, panned, zoomed, type Range } from "./range.ts";
+import { fitInto, including, lengthOf, panned, zoomed, type Range } from "./range.ts";
 import type { ScaleKind } from "./scales.ts";
 import type { RunSource } from "./run-source.ts";
 import { Flag, TimelineModel } from "./timeline-model.ts";
@@ -134,6 +134,18 @@ export class RunView {
     });
   }
 
+  /**
+   * Selects the record of a mark that the reader has clicked. The window stays where it is: a long mark can be seen in it although its
+   * record is far away.
+   */
+  pick(rank: number): void {
+    const range = this.range.peek();
+    batch(() => {
+      this.select(rank);
+      this.range.value = range;
+    });
+  }
+
   /** Moves the cursor without changing the selection. */
   moveTo(rank: number): void {
     batch(() => {
@@ -170,14 +182,18 @@ export class RunView {
     const before = this.scale.peek();
     if (scale === before) return;
     batch(() => {
-      const range = this.model.scales.convert(this.range.peek(), before, scale);
+      const { scales } = this.model;
+      const range = scales.convert(this.range.peek(), before, scale);
+      const playhead = this.playhead.peek();
+      if (playhead !== undefined)
+        this.playhead.value = scales.convert({ from: playhead, to: playhead }, before, scale).from;
       this.scale.value = scale;
       this.setRange(range);
     });
   }
 
   setRange(range: Range): void {
-    this.range.value = zoomed(range, this.whole, this.least, 1, range.from);
+    this.range.value = fitInto(range, this.whole, this.least);
   }
 
   /** Shifts the window by a share of its length. */

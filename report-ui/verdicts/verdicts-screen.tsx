@@ -1,4 +1,3 @@
-import { useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { designOf } from "../../report/comparison/grades.ts";
 import { scenarioSummary } from "../../report/messages/catalogue.ts";
@@ -42,10 +41,10 @@ const MOST_COLUMNS = 6;
 /** Shows which designs survive which scenarios. Each cell leads to the run of a seed. */
 export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
   const page = usePage();
-  const filter = useSignal<MatrixFilter>("all");
-  const text = useSignal("");
+  const { show, text = "" } = page.settings;
+  const filter: MatrixFilter = MATRIX_FILTERS.find((each) => each === show) ?? "all";
   const whole = useMemo(() => buildMatrix(report), [report]);
-  const matrix = filterMatrix(whole, filter.value, text.value);
+  const matrix = filterMatrix(whole, filter, text);
   const begins = new Set(groupsOf(matrix.topologies).map(([first]) => first));
   const met = report.entries.filter(({ agreement }) => agreement === "met").length;
   const runs = report.entries.reduce((sum, { counts }) => sum + counts.seeds, 0);
@@ -59,12 +58,12 @@ export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
         <fieldset class="choice">
           <legend class="hidden-text">{page.say("matrix-show")}</legend>
           {MATRIX_FILTERS.map((each) => (
-            <label key={each} class={filter.value === each ? "chosen" : ""}>
+            <label key={each} class={filter === each ? "chosen" : ""}>
               <input
                 type="radio"
                 name="matrix-filter"
-                checked={filter.value === each}
-                onChange={() => (filter.value = each)}
+                checked={filter === each}
+                onChange={() => page.set({ show: each === "all" ? undefined : each })}
               />
               {page.say(`matrix-filter-${each}`)}
             </label>
@@ -74,8 +73,8 @@ export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
           type="search"
           aria-label={page.say("matrix-search")}
           placeholder={page.say("matrix-search")}
-          value={text.value}
-          onInput={({ currentTarget }) => (text.value = currentTarget.value)}
+          value={text}
+          onInput={({ currentTarget: { value } }) => page.set({ text: value === "" ? undefined : value })}
         />
       </div>
       {matrix.rows.length === 0 ? (

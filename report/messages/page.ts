@@ -63,6 +63,8 @@ export const pageEnglish = {
   "run-cancelled": "Cancelled.",
   "run-refused": "This run could not start.",
   "run-own-design": "The page does not contain designs of your own. Run this seed in a terminal:",
+  "run-shown-by":
+    "This plan breaks a promise even without the faults that the design does not claim to tolerate. Below is the run without them.",
   "run-again": "Run again",
   "run-copy-code": "Copy moment code",
   "run-copy-command": "Copy command",
@@ -113,6 +115,7 @@ export const pageEnglish = {
   "playground-kept": "Cases that come with this build",
   "playground-code": "Go to a moment",
   "refused-title": "Could not open {file}.",
+  "refused-unreadable": "The browser cannot read it.",
   "refused-too-large": "It is larger than {detail}.",
   "refused-module":
     "It is a program, which this page does not run. This command writes a page that can run the scenario's seeds:",
@@ -253,6 +256,7 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "run-cancelled": "已取消。",
   "run-refused": "无法运行。",
   "run-own-design": "页面不包含你自己的设计。请在终端中运行这个种子：",
+  "run-shown-by": "即使去掉该设计未承诺能容忍的故障，此计划仍然违反承诺。以下展示去掉这些故障的那次运行。",
   "run-again": "重新运行",
   "run-copy-code": "复制时刻代码",
   "run-copy-command": "复制命令",
@@ -300,6 +304,7 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "playground-kept": "本构建自带的案例",
   "playground-code": "前往某个时刻",
   "refused-title": "无法打开 {file}。",
+  "refused-unreadable": "浏览器无法读取它。",
   "refused-too-large": "它大于 {detail}。",
   "refused-module": "它是程序，本页不会运行它。下面的命令会生成一个能运行该场景各种子的页面：",
   "refused-report": "它是一份报告。下面的命令会把它变成页面：",

@@ -119,7 +119,7 @@ async function waitForRun(page) {
 }
 
 /**
- * Returns the first mode that violates its promises in the report's comparison, its smallest violating seed, and the
+ * Returns the first mode that breaks its promises in a single way in the report's comparison, the smallest seed that shows it, and the
  * fingerprint that Node computes for it. The test cannot hard-code a seed, since other seeds violate in each build.
  *
  * @param {any} report
@@ -127,7 +127,7 @@ async function waitForRun(page) {
 async function violationOf(report) {
   const scenario = "failover";
   const entry = report.entries.find(
-    (/** @type {any} */ each) => each.scenario === scenario && each.counts.findings.length > 0,
+    (/** @type {any} */ each) => each.scenario === scenario && each.counts.findings.length === 1,
   );
   if (entry === undefined) throw new Error(`no mode has a violation in ${SEEDS} seeds of ${scenario}`);
   const { topology, counts } = entry;
@@ -272,6 +272,11 @@ async function followCode(context, address, build) {
   await page.goto(`${address}#m7/x`);
   await page.waitForSelector(".notice-bad");
   check("a code of a newer format is refused", true);
+  await page.goto(`${address}#pair?scenario=failover&left=raft:read-index&right=wal-stream:semi&seed=1`);
+  await page.waitForSelector(".paired progress");
+  await page.goto(`${address}#m1/${build}/compaction-race/single/1`);
+  await waitForRun(page);
+  check("a run goes on that is opened while two others are being compared", true);
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
 }

@@ -8,7 +8,15 @@ import { carryOut, planOf } from "../../report-ui/engine-room/carry-out.ts";
 import { shrinkRun } from "../../report-ui/engine-room/shrink-run.ts";
 import { forecast } from "../../report-ui/plan/forecast.ts";
 import { placeBars } from "../../report-ui/plan/place-bars.ts";
-import { changedPlan, editOf, isChanged, machineOf, newFault, subjectFor } from "../../report-ui/plan/plan-edit.ts";
+import {
+  changedPlan,
+  editOf,
+  isChanged,
+  machineOf,
+  newFault,
+  strikeable,
+  subjectFor,
+} from "../../report-ui/plan/plan-edit.ts";
 import { formatRoute, parseRoute } from "../../report-ui/shell/route.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
@@ -37,6 +45,13 @@ describe("a plan that the reader changes", () => {
     const changed = changedPlan(plan, { ...edit, faults: [...edit.faults, fault] });
     expect(isChanged(plan, editOf(changed))).toBe(true);
     expect(isChanged(plan, { ...edit, unbounded: true })).toBe(true);
+  });
+
+  test("takes new faults where the window shows a time at which they can strike, or else at any such time", () => {
+    expect(strikeable([0, 300], [100, 900])).toEqual([100, 300]);
+    expect(strikeable([-20, 1000], [100, 900])).toEqual([100, 900]);
+    expect(strikeable([950, 960], [100, 900])).toEqual([100, 900]);
+    expect(strikeable([0, 50], [100, 900])).toEqual([100, 900]);
   });
 
   test("shows its faults in rows without overlaps, and counts those outside the window", () => {

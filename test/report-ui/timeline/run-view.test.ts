@@ -6,14 +6,19 @@ import { lengthOf } from "../../../report-ui/timeline/range.ts";
 import { runSourceOf } from "../../../report-ui/timeline/run-source.ts";
 import { RunView } from "../../../report-ui/timeline/run-view.ts";
 import { Flag } from "../../../report-ui/timeline/timeline-model.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
 import { traceOf, type Told } from "../../report/support/trace-of.ts";
 
 const events = Array.from({ length: 400 }, (_none, index): Told =>
   index % 10 === 3 ? ["n1", "flush-finished", { file: index }] : ["n2", "node-ready", {}],
 );
 
-function viewOf(language: Language = "en", others: readonly string[] = []): RunView {
-  const records = traceOf(events);
+function viewOf(
+  language: Language = "en",
+  others: readonly string[] = [],
+  change = (record: TraceRecord): TraceRecord => record,
+): RunView {
+  const records = traceOf(events).map(change);
   const source = runSourceOf({
     records,
     causes: causalGraph(records.length, (event) => (event === 0 ? [] : [event - 1])),
@@ -76,6 +81,10 @@ describe("the view of a run", () => {
     expect(view.range.value.to).toBeGreaterThan(300e6);
     expect(lengthOf(view.range.value)).toBeCloseTo(20e6);
     expect(view.cursor.value).toBe(300);
+    // A click on a long mark selects its record, which can be far away.
+    const { value: range } = view.range;
+    view.pick(10);
+    expect([view.selected.value, view.cursor.value, view.range.value]).toEqual([10, 10, range]);
     view.clear();
     expect(view.selected.value).toBeUndefined();
     view.select(4000);
@@ -89,6 +98,27 @@ describe("the view of a run", () => {
     expect(view.range.value).toEqual({ from: 100, to: 200 });
     view.setScale("time");
     expect(view.range.value).toEqual({ from: 100e6, to: 200e6 });
+  });
+
+  test("shows the same records on both scales even if all of them have the same time", () => {
+    const view = viewOf("en", [], (record) => ({ ...record, time: Math.floor(record.index / 50) * 1e6 }));
+    view.setScale("rank");
+    view.setRange({ from: 110, to: 120 });
+    view.setScale("time");
+    expect(view.range.value.from).toBeLessThan(2e6);
+    expect(view.range.value.to).toBeGreaterThan(2e6);
+    // Behind the last record there are only moments without one.
+    view.setRange({ from: 7.01e6, to: 7.02e6 });
+    view.setScale("rank");
+    expect(view.range.value.from).toBeLessThan(399);
+    expect(view.range.value.to).toBeGreaterThan(399);
+  });
+
+  test("keeps playing from the same moment when the scale changes", () => {
+    const view = viewOf();
+    view.playTo(150e6);
+    view.setScale("rank");
+    expect(view.playhead.value).toBe(150);
   });
 
   test("zooms in on a record", () => {

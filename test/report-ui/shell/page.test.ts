@@ -1,0 +1,101 @@
+import { signal } from "@preact/signals";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import type { Engine } from "../../../report-ui/engine-room/engine.ts";
+import type { RunOutcome } from "../../../report-ui/engine-room/messages.ts";
+import { Page } from "../../../report-ui/shell/page.ts";
+import { causalGraph } from "../../../report/causality.ts";
+import type { Language } from "../../../report/messages/render.ts";
+import { traceOf } from "../../report/support/trace-of.ts";
+
+/** Three records at each time. */
+const RECORDS = traceOf(Array.from({ length: 30 }, () => ["n1", "node-ready", {}] as const)).map((record) => ({
+  ...record,
+  time: Math.floor(record.index / 3) * 1000,
+}));
+
+const OUTCOME = {
+  verdict: "holds",
+  recording: {
+    records: RECORDS,
+    causes: causalGraph(RECORDS.length, () => []),
+    machines: { nodes: ["n1"], disks: [], clients: [] },
+    states: [],
+    operations: [],
+    summary: { outage: undefined, stale: 0, oldest: undefined },
+    metrics: [],
+    explanation: undefined,
+  },
+} as unknown as RunOutcome;
+
+const ENGINE: Engine = {
+  run: () => Promise.resolve({ type: "done", outcome: OUTCOME }),
+  shrink: () => Promise.resolve({ type: "cancelled" }),
+  cancel: () => undefined,
+};
+
+describe("the page", () => {
+  /** Like a browser, changes the address at once and reports it later. */
+  let hash: string;
+  let reported: Promise<void>;
+
+  beforeEach(() => {
+    const listeners: (() => void)[] = [];
+    const go = (to: string): void => {
+      hash = to;
+      reported = new Promise((resolve) =>
+        setTimeout(() => {
+          for (const listener of listeners) listener();
+          resolve();
+        }),
+      );
+    };
+    vi.stubGlobal("addEventListener", (name: string, listener: () => void) => {
+      if (name === "hashchange") listeners.push(listener);
+    });
+    vi.stubGlobal("navigator", { hardwareConcurrency: 1 });
+    vi.stubGlobal("location", {
+      protocol: "file:",
+      hostname: "",
+      get hash() {
+        return hash;
+      },
+      set hash(to: string) {
+        go(to.startsWith("#") ? to : `#${to}`);
+      },
+      replace: go,
+    });
+  });
+
+  afterEach(() => vi.unstubAllGlobals());
+
+  function open(at: string): Page {
+    hash = at;
+    return new Page({
+      preferences: { language: signal<Language>("en"), theme: signal("system"), projector: signal(false) },
+      makeEngine: () => ENGINE,
+      report: undefined,
+      plans: [],
+      build: "abc",
+    });
+  }
+
+  test("keeps each of several settings that are changed at once", async () => {
+    const page = open("#lesson?name=choose&at=3&seen=");
+    page.set({ at: undefined, seen: undefined });
+    page.set({ from: "7" });
+    expect(page.settings).toEqual({ name: "choose", from: "7" });
+    await reported;
+    expect(hash).toBe("#lesson?name=choose&from=7");
+    expect(page.settings).toEqual({ name: "choose", from: "7" });
+  });
+
+  test("gives each state of a run a code that leads back to it, even if others have the same time", async () => {
+    const page = open("#m1/abc/failover/single/1/moment");
+    await vi.waitFor(() => expect(page.run.view).toBeDefined());
+    for (const rank of [12, 13, 14]) {
+      page.run.view?.moveTo(rank);
+      const other = open(`#${page.momentCode("moment")}`);
+      await vi.waitFor(() => expect(other.run.view?.cursor.value).toBe(rank));
+    }
+  });
+});
