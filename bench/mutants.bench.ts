@@ -132,7 +132,7 @@ async function work(): Promise<void> {
     results.set(mutant.number, judged);
     if (options.resume !== undefined) saveResults(options.resume, circumstances, results);
     const done = chosen.filter(({ number }) => results.has(number)).length;
-    const outcome = judged.alarm === undefined ? "missed" : `${judged.alarm} — ${judged.command}`;
+    const outcome = judged.alarm === undefined ? "missed" : [judged.alarm, judged.command].filter(Boolean).join(" — ");
     console.error(`${done}/${chosen.length} ${judged.seconds.toFixed(1)} s ${describeMutant(mutant)}: ${outcome}`);
   }
   process_.end();

@@ -2,6 +2,7 @@ import { fork, type ChildProcess } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { writeOutput } from "../../cli/output-file.ts";
+import { FIRST_MUTANT } from "./switches.ts";
 import { OWN_FAULT, type Baseline, type Effort, type FromJudge, type Judged, type ToJudge } from "./messages.ts";
 
 /** A mutant that collects more than this runs out of memory, in MiB. */
@@ -38,6 +39,8 @@ function readOr<Content>(path: string, empty: Content): Content {
   return JSON.parse(readFileSync(path, "utf8")) as Content;
 }
 
+type Answer = Extract<FromJudge, { type: "judged" }>;
+
 /** A process that judges mutants one at a time, and is replaced when one ends it. */
 export class JudgeProcess {
   private readonly folder: string;
@@ -53,8 +56,16 @@ export class JudgeProcess {
   }
 
   /** @throws Error if the process fails without a mutant */
-  judge(task: ToJudge): Promise<Judged> {
-    const child = (this.child ??= this.start());
+  async judge(task: ToJudge): Promise<Judged> {
+    const { judged, load } = await this.ask(task);
+    if (load !== true) return judged;
+    this.end();
+    return (await this.ask(task, task.switch)).judged;
+  }
+
+  /** @param first the mutant with which a new process starts */
+  private ask(task: ToJudge, first?: number): Promise<Pick<Answer, "judged" | "load">> {
+    const child = (this.child ??= this.start(first));
     return new Promise((resolve, reject) => {
       let trying: Extract<FromJudge, { type: "trying" }> | undefined;
       const listen = (message: FromJudge): void => {
@@ -66,19 +77,23 @@ export class JudgeProcess {
         } else {
           settle();
           if (message.spoilt) this.end();
-          resolve(message.judged);
+          resolve(message);
         }
       };
       const ended = (code: number | null, signal: NodeJS.Signals | null): void => {
         settle();
         this.child = undefined;
+        if (trying === undefined && first !== undefined) {
+          resolve({ judged: { seconds: 0, runs: 1, changed: 1, alarm: "the program does not start" } });
+          return;
+        }
         if (trying === undefined || code === OWN_FAULT) {
           reject(new Error(`the program that judges mutants failed (${signal ?? `code ${code}`})`));
           return;
         }
         const { command, soFar } = trying;
         const alarm = signal === "SIGKILL" ? "an endless loop" : `the process ended with ${signal ?? `code ${code}`}`;
-        resolve({ ...soFar, runs: soFar.runs + 1, changed: soFar.changed + 1, alarm, command });
+        resolve({ judged: { ...soFar, runs: soFar.runs + 1, changed: soFar.changed + 1, alarm, command } });
       };
       const settle = (): void => {
         child.off("message", listen);
@@ -95,10 +110,11 @@ export class JudgeProcess {
     this.child = undefined;
   }
 
-  private start(): ChildProcess {
+  private start(first: number | undefined): ChildProcess {
     const { baselinePath, effortPath } = this.records;
     return fork(join(this.folder, "judge.mjs"), [baselinePath, effortPath, String(this.count)], {
       execArgv: [`--max-old-space-size=${MEMORY}`],
+      env: { ...process.env, ...(first === undefined ? {} : { [FIRST_MUTANT]: String(first) }) },
     });
   }
 }

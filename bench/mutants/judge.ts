@@ -2,11 +2,12 @@ import { readFileSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import { OrdinaryCommands, type OrdinaryCommand, type Outcome } from "./ordinary-commands.ts";
 import { OWN_FAULT, type Baseline, type Effort, type FromJudge, type Judged, type ToJudge } from "./messages.ts";
-import { activate, eventBegins, hasLooped, watchReached } from "./switches.ts";
+import { activate, eventBegins, firstMutant, hasLooped, ranWhileLoading, watchReached } from "./switches.ts";
 
 /**
  * The program that judges mutants, one after the other. Its bundle contains them, and its parent process says which one to
  * switch on. `node judge.mjs BASELINES EFFORTS COUNT`: the files have what earlier processes found out, and there are COUNT mutants.
+ * A process that starts with a mutant judges only that one, because the mutant may have changed what was loaded.
  */
 
 /** The number of seeds with which a command runs in which many faults strike. */
@@ -85,6 +86,7 @@ async function effortOf(command: OrdinaryCommand, seed: number): Promise<Effort>
 async function listTries(candidates: readonly OrdinaryCommand[]): Promise<Try[]> {
   const tries: Try[] = [];
   for (const command of candidates) {
+    if (firstMutant !== undefined && !baselines.has(command.nameWith(1))) continue;
     const { faults, seconds } = await effortOf(command, 1);
     const seeds = command.drawn && faults >= MANY_FAULTS ? SEEDS : 1;
     // A run without faults tests something too.
@@ -121,10 +123,14 @@ interface Verdict {
   readonly judged: Judged;
   /** Whether this process can no longer judge another mutant. */
   readonly spoilt: boolean;
+  /** Whether the mutant must be judged by a process that starts with it. */
+  readonly load?: true;
 }
 
 async function judge(task: ToJudge): Promise<Verdict> {
   const { judged, cheapest } = await tryMutant(task);
+  if (firstMutant !== undefined) return { judged, spoilt: true };
+  if (judged.runs === 0 && ranWhileLoading(task.switch)) return { judged, spoilt: false, load: true };
   // Simulated code shares nothing between runs. With a mutant it may: then a seed does not give the same run twice.
   const isIdle = judged.changed === 0 && judged.alarm === undefined && judged.seconds < task.budget;
   if (isIdle || cheapest === undefined || (await isRepeatable(cheapest))) return { judged, spoilt: false };
@@ -141,8 +147,9 @@ async function tryMutant({ switch: mutant, file, budget }: ToJudge): Promise<Tri
   for await (const each of triesFor(file)) {
     const { command, seed } = each;
     const isKnown = baselines.has(command.nameWith(seed));
+    if (firstMutant !== undefined && !isKnown) continue;
     const baseline = await baselineOf(command, seed);
-    if (!baseline.reached.includes(mutant)) {
+    if (firstMutant === undefined && !baseline.reached.includes(mutant)) {
       if (!isKnown) searched += baseline.seconds;
       if (searched > SEARCH * budget) break;
       continue;

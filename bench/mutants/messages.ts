@@ -45,5 +45,5 @@ export type FromJudge =
   | { readonly type: "baseline"; readonly baseline: Baseline }
   /** Sent before each run with a mutant, to name the command if the process ends. */
   | { readonly type: "trying"; readonly command: string; readonly soFar: Judged }
-  /** `spoilt`: the process must not judge another mutant. */
-  | { readonly type: "judged"; readonly judged: Judged; readonly spoilt: boolean };
+  /** `spoilt`: the process must not judge another mutant. `load`: a process must judge this one that starts with it. */
+  | { readonly type: "judged"; readonly judged: Judged; readonly spoilt: boolean; readonly load?: true };

@@ -7,7 +7,8 @@ import { join } from "node:path";
  */
 
 const FOLDERS = ["engine", "topologies"];
-const LEFT_OUT = /(^|\/)(settings|complexity|([a-z-]+-)?invariants?|contents-agree|fault-model|majorities|index)\.ts$/;
+const LEFT_OUT =
+  /(^|\/)(settings|complexity|([a-z-]+-)?invariants?|contents-agree|leftovers|step-effects|fault-model|majorities|index)\.ts$/;
 
 /** Lists the files to mutate, sorted, with "/" as the separator. */
 export function mutatedFiles(root: string): string[] {

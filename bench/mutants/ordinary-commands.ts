@@ -3,13 +3,15 @@ import type { CrashJob } from "../../cli/crash-messages.ts";
 import { runCrashJob } from "../../cli/run-crash-job.ts";
 import { crashWorkloads } from "../../crash/library.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { judgeCounts } from "../../runs/agreement.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { render } from "../../report/messages/render.ts";
+import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf, type SuiteMode } from "../../runs/suite.ts";
-import { isUnexpected } from "../../runs/tally.ts";
+import { isUnexpected, Tally } from "../../runs/tally.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { suites } from "../../scenarios/suites.ts";
@@ -108,13 +110,23 @@ class ScenarioCommand implements OrdinaryCommand {
     });
     const { events, faults, fingerprint, nodeDigest, verdict, findings } = report;
     return {
-      alarm: isUnexpected(report, expectation) ? complaintOf(report) : undefined,
+      alarm: isUnexpected(report, expectation) ? complaintOf(report) : untested(report, seed, expectation),
       events,
       faults: activationsOf(faults).reduce((sum, { fired }) => sum + fired, 0),
       course: `${verdict} ${fingerprint} ${nodeDigest}`,
       kinds: verdict === "violated" ? findings.map(({ kind }) => kind) : [],
     };
   }
+}
+
+/** What `faultline run` says of a run in which many faults were planned, and none made a difference. */
+function untested(report: RunReport, seed: number, expectation: Expectation): string | undefined {
+  const { verdict, findings, faults, fingerprint } = report;
+  const tally = new Tally();
+  tally.add({ seed, verdict, findings, faults: activationsOf(faults), fingerprint });
+  const { problems } = judgeCounts(tally.counts, { expectation, firstSeed: seed, whole: true });
+  const idle = problems.flatMap((problem) => (problem.kind === "fault-never-fired" ? [problem.class] : []));
+  return idle.length > 0 && idle.length === problems.length ? `no ${idle.join(", ")} fault struck` : undefined;
 }
 
 function complaintOf({ failure, findings }: RunReport): string {

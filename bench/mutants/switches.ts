@@ -6,10 +6,19 @@
 /** A mutant that does this often in a single event loops forever. */
 const MOST_TIMES = 20_000_000;
 
-let active = -1;
+/** The variable of the environment that names the mutant with which a process starts. */
+export const FIRST_MUTANT = "FAULTLINE_MUTANT";
+
+/** The mutant that was on while the bundle loaded. */
+export const firstMutant: number | undefined =
+  process.env[FIRST_MUTANT] === undefined ? undefined : Number(process.env[FIRST_MUTANT]);
+
+let active = firstMutant ?? -1;
 let times = 0;
 let looping = false;
-let reached = new Uint8Array(0);
+/** Larger than any sample. */
+let reached = new Uint8Array(100_000);
+const reachedFirst = reached;
 
 /** The mutated code seems to loop forever. */
 class EndlessLoopError extends Error {
@@ -46,6 +55,11 @@ export function eventBegins(): void {
 /** Whether a loop had to be ended since the mutant was switched on. */
 export function hasLooped(): boolean {
   return looping;
+}
+
+/** Whether the code of a mutant ran while the bundle loaded. */
+export function ranWhileLoading(mutant: number): boolean {
+  return reachedFirst[mutant] === 1;
 }
 
 /** Starts to note which mutants are reached. @returns a function that lists them */

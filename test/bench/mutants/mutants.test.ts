@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { withSwitches } from "../../../bench/mutants/build-judge.ts";
 import { readHarmless } from "../../../bench/mutants/harmless.ts";
+import { CommandRecords, JudgeProcess } from "../../../bench/mutants/judge-process.ts";
 import { drawSample, Numbering, type Mutant } from "../../../bench/mutants/mutant.ts";
 import { assignsEqual, mutatedFiles, reasonToSkip, type SyntaxNode } from "../../../bench/mutants/mutated-code.ts";
 import { loadResults, saveResults } from "../../../bench/mutants/saved-results.ts";
@@ -44,6 +45,7 @@ test("the engine and the protocols are mutated, settings and invariants are not"
   expect(files).not.toContain("topologies/raft/settings.ts");
   expect(files).not.toContain("topologies/raft/core/invariants.ts");
   expect(files).not.toContain("topologies/raft/core/log-invariants.ts");
+  expect(files).not.toContain("topologies/raft/step-effects.ts");
 });
 
 test("texts and traces are not mutated", () => {
@@ -121,4 +123,27 @@ test("results are continued only for the same sources", () => {
   expect(() => loadResults(path, { ...here, state: "b2" })).toThrow("belongs to other sources (a1, not b2)");
   writeFileSync(path, "{}");
   expect(() => loadResults(path, here)).toThrow("has no results of mutants");
+});
+
+test("a mutant of code that only runs while the program loads is judged by a process that starts with it", async () => {
+  const bundle = join(folder(), "judge");
+  mkdirSync(bundle);
+  // Stands for a program that loads mutants 1 and 2; with mutant 2 it does not even start.
+  const program = `
+    const first = process.env.FAULTLINE_MUTANT;
+    if (first === "2") process.exit(1);
+    process.on("disconnect", () => process.exit());
+    process.on("message", (task) => {
+      const found = first === String(task.switch) ? { alarm: "lost-write" } : {};
+      const judged = { seconds: 0, runs: first === undefined ? 0 : 1, changed: 0, ...found };
+      process.send({ type: "judged", judged, spoilt: first !== undefined, ...(first === undefined ? { load: true } : {}) });
+    });`;
+  writeFileSync(join(bundle, "judge.mjs"), program);
+  const judge = new JudgeProcess(bundle, new CommandRecords(bundle), 3);
+  onTestFinished(() => judge.end());
+  const verdicts = [];
+  for (const each of [1, 2]) {
+    verdicts.push(await judge.judge({ switch: each, file: "topologies/supervised/supervised.ts", budget: 1 }));
+  }
+  expect(verdicts.map(({ alarm }) => alarm)).toEqual(["lost-write", "the program does not start"]);
 });
