@@ -2,6 +2,7 @@ import { ENGINE_MARKS } from "../engine/marks.ts";
 import { RAFT_MARKS } from "../topologies/raft/marks.ts";
 import { SHARED_DISK_MARKS } from "../topologies/shared-disk/marks.ts";
 import { WAL_STREAM_MARKS } from "../topologies/wal-stream/marks.ts";
+import { careful } from "./careful-suite.ts";
 import { scenarios } from "./catalogue.ts";
 import { withClaims } from "./claims/entries-for.ts";
 import { comparison } from "./comparison-suite.ts";
@@ -117,7 +118,7 @@ const nightly: Suite = {
     { scenario: "expired-sessions", seeds: 500 },
     { scenario: "passed-on", seeds: 500 },
     { scenario: "full-leaders", seeds: 500 },
-    { scenario: "settled-replicas", seeds: 200 },
+    { scenario: "settled-replicas", seeds: 500 },
     { scenario: "expiring-leases", seeds: 500 },
     { scenario: "long-backlog", seeds: 500 },
     { scenario: "changing-leaders", seeds: 500 },
@@ -298,5 +299,5 @@ const sharded: Suite = {
 
 /** Every suite, by name. */
 export const suites: ReadonlyMap<string, Suite> = new Map(
-  [comparison, ci, nightly, sharedDisk, walStream, raft, sharded].map((suite) => [suite.name, suite]),
+  [comparison, ci, nightly, careful, sharedDisk, walStream, raft, sharded].map((suite) => [suite.name, suite]),
 );

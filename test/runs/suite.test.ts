@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
+import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
 import { drawSeeds, modesOf, SuiteError, type Suite } from "../../runs/suite.ts";
 import { rankedScenarios } from "../../scenarios/ranked.ts";
 import { raftScenarios } from "../../scenarios/raft/all.ts";
@@ -72,6 +73,24 @@ test("a suite is refused if it names something unknown or a mode twice", () => {
   refused([entry, entry]).toThrow("has compaction-race on single twice");
   const [mode] = modesOf(suite([{ ...entry, expectation: { kind: "holds" } }]), scenarios);
   expect(mode?.expectation).toEqual({ kind: "holds" });
+});
+
+test("a suite that must reach marks gives every mode the seeds that this takes, or it could never fail", () => {
+  const demanding = [...suites.values()].filter(({ marks }) => marks !== undefined);
+  expect(demanding.map(({ name }) => name)).toContain("nightly");
+  for (const { entries, marks } of demanding) {
+    expect(entries.filter(({ seeds }) => seeds < (marks?.withinSeeds ?? 0))).toEqual([]);
+  }
+});
+
+test("suite careful has 100,000 seeds, with faults, for every mode that is not as written", () => {
+  const modes = modesOf(suites.get("careful") as Suite, scenarios);
+  expect(modes.reduce((sum, { seeds }) => sum + seeds, 0)).toBe(100_000);
+  const careful = [...topologies.keys()].filter((id) => !id.includes("as-written"));
+  expect(new Set(modes.map(({ topology }) => topology))).toEqual(new Set(careful));
+  const isCalm = ({ scenario, topology }: (typeof modes)[number]) =>
+    [1, 2, 3].every((seed) => drawPlan(scenario, topology, seed).faults.length === 0);
+  expect(modes.filter(isCalm).map(({ scenario }) => scenario.name)).toEqual([]);
 });
 
 describe("seeds are drawn", () => {

@@ -1,0 +1,85 @@
+import type { Suite, SuiteEntry } from "../runs/suite.ts";
+import { scenarios } from "./catalogue.ts";
+
+/** The seeds of the whole suite. */
+const SEEDS = 100_000;
+
+/**
+ * The seeds of a short scenario on each careful mode, in proportion. A run of a sharded cluster takes as long as seven of WAL streaming,
+ * so equal numbers would spend nearly all the time on it.
+ */
+const SHARES: ReadonlyMap<string, number> = new Map([
+  ["single", 150],
+  ["shared-disk:careful", 40],
+  ["wal-stream:async", 100],
+  ["wal-stream:semi", 100],
+  ["wal-stream:full", 100],
+  ["wal-stream:semi:supervised", 40],
+  ["raft:read-index", 40],
+  ["raft:lease", 40],
+  ["raft:leader", 40],
+  ["sharded:read-index", 15],
+  ["sharded:lease", 15],
+  ["sharded:wal-stream", 20],
+  ["upgrade:single", 20],
+  ["upgrade:async", 30],
+  ["upgrade:semi", 30],
+  ["upgrade:raft", 15],
+]);
+
+/** Scenarios with faults that seeds vary. */
+const SHORT = [
+  ...["register", "counter", "set", "bank", "list-append", "broken-disk", "failover", "ranked-failover"],
+  ...["blackouts", "calm-steps", "torn-manifest", "paused-replica", "disk-partition", "disk-server-down"],
+  ...["stale-promotion", "early-reads", "double-failover", "returning-primary", "restarted-primary", "longer-log"],
+  ...[
+    "unread-entries",
+    "unconfirmed-primary",
+    "crowded-primary",
+    "lone-nodes",
+    "late-renewals",
+    "chosen-sync-failover",
+  ],
+  ...["raft-chaos", "ranked-raft-chaos", "rotten-log", "power-losses", "returning-leader", "expiring-leases"],
+  ...["removed-leader", "bridged-leader", "early-answers", "upgrade-chaos", "upgrade-full-disks"],
+  ...["slow-replicas", "failing-coordinator", "stuck-moves", "divided-members", "settled-replicas", "wide-changes"],
+];
+
+/** Those whose runs take several times as long. They get a third of the seeds. */
+const LONG = [
+  ...["long-outages", "contested-disk", "ablation", "interrupted-copies", "kept-replica", "renewed-replicas"],
+  ...["membership", "left-behind", "long-backlog", "changing-leaders", "cut-handover", "rival-logs", "late-messages"],
+  ...["expired-sessions", "passed-on", "full-leaders", "shard-chaos", "lost-answers", "cut-transfers", "wide-reads"],
+  ...["long-fork", "moving-accounts", "add-replicas-struck", "upgrade-to-raft-struck", "upgrade-to-shards-struck"],
+];
+
+/** Returns an entry for each careful mode that should keep its promises in a scenario. Its seeds are only a proportion. */
+function sharesOf(scenario: string, factor: number): SuiteEntry[] {
+  const expectations = scenarios.get(scenario)?.expectations;
+  // A name without a scenario is reported when the suite's modes are listed.
+  if (expectations === undefined) return [{ scenario, seeds: 0 }];
+  return [...SHARES]
+    .filter(([topology]) => expectations.get(topology)?.kind === "holds")
+    .map(([topology, share]) => ({ scenario, topologies: [topology], seeds: share * factor }));
+}
+
+/** Scales the seeds of entries so that there are exactly {@link SEEDS}, however many scenarios there are. */
+function scaled(entries: readonly SuiteEntry[]): SuiteEntry[] {
+  const all = entries.reduce((sum, { seeds }) => sum + seeds, 0);
+  let before = 0;
+  return entries.map((entry) => {
+    const first = Math.round((before * SEEDS) / all);
+    before += entry.seeds;
+    return { ...entry, seeds: Math.round((before * SEEDS) / all) - first };
+  });
+}
+
+const entries = scaled([...SHORT.flatMap((name) => sharesOf(name, 3)), ...LONG.flatMap((name) => sharesOf(name, 1))]);
+
+/** Looks for false alarms and rare bugs. Every mode is expected to hold, so each violation is one or the other. */
+export const careful: Suite = {
+  name: "careful",
+  summary: "100,000 seeds with faults over all careful modes, none of which may raise an alarm: for a few hours",
+  entries,
+  cases: [],
+};
