@@ -13,6 +13,8 @@ import { activate, eventBegins, firstMutant, hasLooped, ranWhileLoading, watchRe
 /** The number of seeds with which a command runs in which many faults strike. */
 const SEEDS = 4;
 const MANY_FAULTS = 8;
+/** The most seeds of a command, if few commands come to a mutant and its budget is not spent. */
+const MOST_SEEDS = 40;
 /**
  * A mutant is given up when commands that take this many times its budget did not come to it. Those whose baseline is known
  * already take nothing.
@@ -100,9 +102,11 @@ const orders = new Map<string, readonly Try[]>();
 
 /**
  * Yields what to try on the mutants of a file. The commands made for its folder come first. The others are only measured once
- * they are needed, because that takes minutes.
+ * they are needed, because that takes minutes. Last come further seeds of the commands that have come to the mutant, as in a suite.
+ *
+ * @param reaching these commands so far, each with the last of its seeds that was tried
  */
-async function* triesFor(file: string): AsyncGenerator<Try> {
+async function* triesFor(file: string, reaching: ReadonlyMap<OrdinaryCommand, number>): AsyncGenerator<Try> {
   const folder = file.startsWith("engine/") ? "engine" : (file.split("/")[1] ?? "");
   for (const fitting of [true, false]) {
     const name = `${folder} ${fitting}`;
@@ -110,6 +114,10 @@ async function* triesFor(file: string): AsyncGenerator<Try> {
       orders.get(name) ?? (await listTries(commands.all.filter((each) => each.testsFolder(folder) === fitting)));
     orders.set(name, order);
     yield* order;
+  }
+  const further = [...reaching].filter(([{ drawn }]) => drawn);
+  for (let seed = 2; seed <= MOST_SEEDS; seed++) {
+    for (const [command, last] of further) if (seed > last) yield { command, seed, worth: 0 };
   }
 }
 
@@ -144,7 +152,8 @@ async function tryMutant({ switch: mutant, file, budget }: ToJudge): Promise<Tri
   let cheapest: Try | undefined;
   let least = Infinity;
   let searched = 0;
-  for await (const each of triesFor(file)) {
+  const reaching = new Map<OrdinaryCommand, number>();
+  for await (const each of triesFor(file, reaching)) {
     const { command, seed } = each;
     const isKnown = baselines.has(command.nameWith(seed));
     if (firstMutant !== undefined && !isKnown) continue;
@@ -154,6 +163,7 @@ async function tryMutant({ switch: mutant, file, budget }: ToJudge): Promise<Tri
       if (searched > SEARCH * budget) break;
       continue;
     }
+    reaching.set(command, seed);
     if (baseline.seconds < least) [cheapest, least] = [each, baseline.seconds];
     const name = command.nameWith(seed);
     send({ type: "trying", command: name, soFar: judged });

@@ -8,7 +8,7 @@ import { join } from "node:path";
 
 const FOLDERS = ["engine", "topologies"];
 const LEFT_OUT =
-  /(^|\/)(settings|complexity|([a-z-]+-)?invariants?|contents-agree|leftovers|step-effects|fault-model|majorities|index)\.ts$/;
+  /(^|\/)(settings|complexity|([a-z-]+-)?invariants?|contents-agree|inspection|group-views|leftovers|step-effects|fault-model|majorities|index)\.ts$/;
 
 /** Lists the files to mutate, sorted, with "/" as the separator. */
 export function mutatedFiles(root: string): string[] {

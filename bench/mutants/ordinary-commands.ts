@@ -1,12 +1,15 @@
+// With --released, this module is also compiled in the released version; see ../hunt/released.ts.
 import { CRASH_MODELS, crashJobs, DEFAULT_BOUND } from "../../cli/crash-jobs.ts";
 import type { CrashJob } from "../../cli/crash-messages.ts";
 import { runCrashJob } from "../../cli/run-crash-job.ts";
 import { crashWorkloads } from "../../crash/library.ts";
+import type { Problem } from "../../crash/problem.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { judgeCounts } from "../../runs/agreement.ts";
+import { judgeCounts, type Judgement } from "../../runs/agreement.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
+import { MetricsTally } from "../../runs/metrics/metrics-tally.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { render } from "../../report/messages/render.ts";
 import type { Expectation } from "../../runs/scenario.ts";
@@ -41,12 +44,12 @@ export interface OrdinaryCommand {
   run(seed: number, mostEvents: number, stop: () => boolean): Promise<Outcome>;
 }
 
-/** Runs for every change, so all its modes judge mutants too. */
+/** Runs for every change, so all its modes judge mutants too. Of the other suites, only those modes do that hunt for bugs. */
 const FIRST_SUITE = "ci";
-/** Of these, the modes in which faults strike a design that should withstand them. */
-const OTHER_SUITES = ["raft", "wal-stream", "sharded", "shared-disk"];
 /** Scenarios with more steps than this measure something, and take long. */
-const MOST_STEPS = 400;
+const MOST_STEPS = 1_500;
+/** Situations that a mode must meet are judged if that takes no more seeds than this. */
+const FEW_SEEDS = 10;
 
 /** The designs that use the code of a folder, if that has another name. */
 const USERS: ReadonlyMap<string, readonly string[]> = new Map([
@@ -54,22 +57,33 @@ const USERS: ReadonlyMap<string, readonly string[]> = new Map([
   ["drawn-stream", ["wal-stream:async:as-written"]],
 ]);
 
+interface SeedOutcome extends Outcome {
+  /** The kinds of its findings. */
+  readonly kinds: readonly string[];
+  readonly report: RunReport;
+}
+
 /** Runs seeds of a scenario on a topology, as `faultline run` does. */
 class ScenarioCommand implements OrdinaryCommand {
   readonly drawn: boolean;
   private readonly mode: SuiteMode;
   private readonly onEvent: () => void;
+  /** The seeds, starting from the first, that are judged together; undefined if each is judged alone. */
+  private readonly together: number | undefined;
 
   constructor(mode: SuiteMode, onEvent: () => void) {
     this.mode = mode;
     this.onEvent = onEvent;
-    // An expected violation is searched for with as many seeds as it may need, starting from the first.
-    this.drawn = mode.expectation.kind === "holds";
+    const { expectation } = mode;
+    const needed =
+      expectation.kind === "holds" ? (expectation.meets?.withinSeeds ?? Infinity) : expectation.withinSeeds;
+    this.together = expectation.kind === "holds" && needed > FEW_SEEDS ? undefined : needed;
+    this.drawn = this.together === undefined;
   }
 
   nameWith(seed: number): string {
-    const { scenario, topology, expectation } = this.mode;
-    const seeds = expectation.kind === "holds" ? `--seed ${seed}` : `--seeds ${expectation.withinSeeds}`;
+    const { scenario, topology } = this.mode;
+    const seeds = this.together === undefined ? `--seed ${seed}` : `--seeds ${this.together}`;
     return `faultline run ${scenario.name} --topology ${topology} ${seeds}`;
   }
 
@@ -79,26 +93,30 @@ class ScenarioCommand implements OrdinaryCommand {
   }
 
   async run(seed: number, mostEvents: number, stop: () => boolean): Promise<Outcome> {
+    const { together } = this;
+    if (together === undefined) return this.runSeed(seed, mostEvents);
     const { expectation } = this.mode;
-    if (expectation.kind === "holds") return this.runSeed(seed, mostEvents);
-    const { finding, withinSeeds } = expectation;
-    const courses: string[] = [];
-    let [events, faults] = [0, 0];
-    for (let each = 1; each <= withinSeeds && !stop(); each++) {
+    const outcomes: SeedOutcome[] = [];
+    const sum = (alarm: string | undefined): Outcome => ({
+      alarm,
+      events: outcomes.reduce((total, { events }) => total + events, 0),
+      faults: outcomes.reduce((total, { faults }) => total + faults, 0),
+      course: outcomes.map(({ course }) => course).join(" "),
+    });
+    for (let each = 1; each <= together; each++) {
+      if (stop()) return sum(undefined);
       const outcome = await this.runSeed(each, mostEvents);
-      events += outcome.events;
-      faults += outcome.faults;
-      courses.push(outcome.course);
-      const found = outcome.kinds.includes(finding);
-      if (outcome.alarm !== undefined || found) {
-        return { alarm: outcome.alarm, events, faults, course: courses.join(" ") };
-      }
+      outcomes.push(outcome);
+      const isFound = expectation.kind === "violates" && outcome.kinds.includes(expectation.finding);
+      if (outcome.alarm !== undefined || isFound) return sum(outcome.alarm);
     }
-    const alarm = courses.length < withinSeeds ? undefined : `${finding} is expected, but does not show`;
-    return { alarm, events, faults, course: courses.join(" ") };
+    if (expectation.kind === "violates") return sum(`${expectation.finding} is expected, but does not show`);
+    const reports = outcomes.map(({ report }) => report);
+    const missing = problemsOf(reports, 1, expectation).find((problem) => problem.kind === "situation-missing");
+    return sum(missing && `${missing.metric} occurs in ${missing.runs} runs, not ${missing.needed}`);
   }
 
-  private async runSeed(seed: number, mostEvents: number): Promise<Outcome & { readonly kinds: readonly string[] }> {
+  private async runSeed(seed: number, mostEvents: number): Promise<SeedOutcome> {
     const { scenario, topology, expectation } = this.mode;
     const report = await runPlan(drawPlan(scenario, topology, seed), {
       drain: new NodeDrain(),
@@ -115,16 +133,26 @@ class ScenarioCommand implements OrdinaryCommand {
       faults: activationsOf(faults).reduce((sum, { fired }) => sum + fired, 0),
       course: `${verdict} ${fingerprint} ${nodeDigest}`,
       kinds: verdict === "violated" ? findings.map(({ kind }) => kind) : [],
+      report,
     };
   }
 }
 
+/** Returns what `faultline run` misses in the runs of some seeds in a row. */
+function problemsOf(reports: readonly RunReport[], firstSeed: number, expectation: Expectation): Judgement["problems"] {
+  const tally = new Tally();
+  const measured = new MetricsTally();
+  for (const [at, { verdict, findings, faults, fingerprint, metrics }] of reports.entries()) {
+    measured.add(firstSeed + at, metrics);
+    tally.add({ seed: firstSeed + at, verdict, findings, faults: activationsOf(faults), fingerprint });
+  }
+  const shown = (metric: string): number => measured.metrics.find(({ name }) => name === metric)?.shown ?? 0;
+  return judgeCounts(tally.counts, { expectation, firstSeed, whole: true, shown }).problems;
+}
+
 /** What `faultline run` says of a run in which many faults were planned, and none made a difference. */
 function untested(report: RunReport, seed: number, expectation: Expectation): string | undefined {
-  const { verdict, findings, faults, fingerprint } = report;
-  const tally = new Tally();
-  tally.add({ seed, verdict, findings, faults: activationsOf(faults), fingerprint });
-  const { problems } = judgeCounts(tally.counts, { expectation, firstSeed: seed, whole: true });
+  const problems = problemsOf([report], seed, expectation);
   const idle = problems.flatMap((problem) => (problem.kind === "fault-never-fired" ? [problem.class] : []));
   return idle.length > 0 && idle.length === problems.length ? `no ${idle.join(", ")} fault struck` : undefined;
 }
@@ -133,14 +161,20 @@ function complaintOf({ failure, findings }: RunReport): string {
   return failure?.message ?? [...new Set(findings.map(({ kind }) => kind))].join(", ");
 }
 
+/** Whether faults strike a design that should withstand them, in a short run. */
 function isHunt({ scenario, topology, expectation }: SuiteMode): boolean {
-  const { faults, clients } = drawPlan(scenario, topology, 1);
+  const { faults, clients, load } = drawPlan(scenario, topology, 1);
   const steps = clients.reduce((sum, client) => sum + client.steps.length, 0);
-  return expectation.kind === "holds" && faults.length > 0 && steps <= MOST_STEPS;
+  return expectation.kind === "holds" && faults.length > 0 && load === undefined && steps <= MOST_STEPS;
 }
 
 /** The reads of a random workload that are compared, each of which tests something like a fault does. */
 const READS = 100;
+
+/** @param problem text in the released version */
+function describeProblem(problem: Problem | string): string {
+  return typeof problem === "string" ? problem : problem.map((message) => render(message, "en")).join(": ");
+}
 
 /** Carries out one job of `faultline crash`. */
 class CrashCommand implements OrdinaryCommand {
@@ -167,11 +201,11 @@ class CrashCommand implements OrdinaryCommand {
       this.onProgress();
       return stop();
     });
-    const { calls, points, states, errors, recoveries, bits, noticed, runs, hashes, failures } = result;
+    const { calls, points, states, errors, recoveries, bits, noticed, runs = 0, hashes, failures } = result;
     const checks = this.job.kind === "costs" ? 1 : runs;
     const sum = hashes.reduce((total, hash) => total + hash, 0);
     return {
-      alarm: failures[0]?.problem.map((message) => render(message, "en")).join(": "),
+      alarm: failures[0] && describeProblem(failures[0].problem),
       events: calls,
       faults: states + errors + bits + checks * READS,
       course: [calls, points, states, errors, recoveries, bits, noticed, runs, sum].join(" "),
@@ -186,9 +220,7 @@ export class OrdinaryCommands {
   /** @param onProgress called before each event of a run, and after each case of an exploration */
   constructor(onProgress: () => void) {
     const modes = new Map<string, SuiteMode>();
-    for (const name of [FIRST_SUITE, ...OTHER_SUITES]) {
-      const suite = suites.get(name);
-      if (suite === undefined) throw new Error(`there is no suite ${name}`);
+    for (const [name, suite] of suites) {
       for (const mode of modesOf(suite, scenarios)) {
         const id = `${mode.scenario.name} ${mode.topology}`;
         if (!modes.has(id) && (name === FIRST_SUITE || isHunt(mode))) modes.set(id, mode);
