@@ -97,6 +97,7 @@ const DURATIONS: Readonly<Record<ModePromise["property"], "within" | "bound" | u
   "staleness-bounded": "bound",
   "cleans-up": "within",
   "sound-data-kept": undefined,
+  "messages-understood": undefined,
   "version-current": "bound",
   "acknowledged-readable": "bound",
   "reads-whole": undefined,

@@ -32,8 +32,9 @@ import { ANSWERS, MEASURED_KINDS } from "./metrics/catalogue.ts";
 import { measureRun, type RunMetrics } from "./metrics/measure-run.ts";
 import { countersOf } from "./metrics/costs.ts";
 import type { RecordedOperation } from "./operation-log.ts";
-import type { Plan } from "./plan.ts";
+import { asWritten, type Plan } from "./plan.ts";
 import type { Finding } from "./scenario.ts";
+import { decodeOperation } from "../topologies/decode-operation.ts";
 import type { NodeState, Topology } from "../topologies/topology.ts";
 import { buildWorld } from "./world.ts";
 
@@ -158,7 +159,9 @@ function ofAnotherRun({ related: _related, ...finding }: Finding): Finding {
 }
 
 async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions): Promise<RunReport> {
-  const observed = options.trace ?? new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...MARK_KINDS]);
+  const completions = topology.actions.flatMap(({ completedBy }) => completedBy ?? []);
+  const observed =
+    options.trace ?? new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...MARK_KINDS, ...completions]);
   const { nodes } = topology.place(plan.cluster);
   const effects = new EffectWatch();
   // Looking at the nodes after each step takes an eighth of the time, and without a verdict nobody asks for the result.
@@ -241,6 +244,8 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
     calmUntil: firstStrike(faults),
     steps: undisturbedSteps(faults),
     damageFrom: firstStrike(faults.filter(({ planned }) => definitionOf(planned.fault.kind).damage !== undefined)),
+    nonsenseFrom: () =>
+      hasInvalidStep(plan) ? 0 : firstStrike(faults.filter(({ planned }) => planned.fault.kind === "foreign-messages")),
     healing: healedAt === undefined || verification === undefined ? undefined : { ...verification, at: healedAt },
     clientsFinished: world.clientsFinished(),
     finished: result.end === "done",
@@ -256,6 +261,13 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
 /** True time at which the first of these faults struck; Infinity if none did. */
 function firstStrike(faults: readonly FaultReport[]): number {
   return faults.reduce((first, { strike }) => Math.min(first, strike?.from ?? Infinity), Infinity);
+}
+
+/** Whether a client asks for something that nodes are right to refuse. Only a plan that no schema has checked can. */
+function hasInvalidStep({ clients }: Plan): boolean {
+  return clients.some(({ steps }) =>
+    steps.some(({ operation }) => decodeOperation(asWritten(operation)) === undefined),
+  );
 }
 
 /** Looks for a client that crashed: then the harness is at fault, whatever else happened. */

@@ -36,6 +36,7 @@ export const FINDING_KINDS = [
   "answer-overdue",
   "sound-data-given-up",
   "not-cleaned-up",
+  "message-not-understood",
 ] as const;
 
 export type FindingKind = (typeof FINDING_KINDS)[number];

@@ -38,8 +38,8 @@ export interface VerifierSurroundings extends Recorder {
   readonly cleanup:
     | {
         readonly within: Duration;
-        /** Returns what has not been cleaned up yet. */
-        readonly leftovers: () => readonly TraceEvent[];
+        /** Returns what has not been cleaned up yet; undefined if it is too early to tell. */
+        readonly leftovers: () => readonly TraceEvent[] | undefined;
       }
     | undefined;
 }
@@ -110,9 +110,10 @@ async function awaitCleanup({ clock }: Host, { cleanup }: VerifierSurroundings, 
   if (cleanup === undefined) return;
   const since = clock.monotonic();
   for (;;) {
-    result.leftovers = cleanup.leftovers();
+    const leftovers = cleanup.leftovers();
+    result.leftovers = leftovers ?? [];
     result.restedFor = clock.monotonic() - since;
-    if (result.leftovers.length === 0 || result.restedFor >= cleanup.within) return;
+    if (leftovers?.length === 0 || result.restedFor >= cleanup.within) return;
     await clock.sleep(RETRY);
   }
 }

@@ -10,6 +10,7 @@ import { runClient } from "./client.ts";
 import { linkProfile } from "./hardware.ts";
 import { Cluster, PlanError } from "./cluster.ts";
 import { EffectWatch } from "./effect-watch.ts";
+import { IdleWatch } from "./idle-watch.ts";
 import { momentOfCall, momentOfTrace } from "./faults/moment.ts";
 import { Nemesis } from "./faults/nemesis.ts";
 import { checkMachineNames, clientsOf, OPERATOR, VERIFIER } from "./machine-names.ts";
@@ -121,6 +122,7 @@ export function buildWorld(topology: Topology, plan: Plan, options: WorldOptions
       });
       return machine;
     });
+  const clientsFinished = (): boolean => clients.every((client) => client.mainFinished);
   const verification: Verification | undefined =
     plan.healing === undefined
       ? undefined
@@ -144,7 +146,7 @@ export function buildWorld(topology: Topology, plan: Plan, options: WorldOptions
               used: () => load?.keysToVerify(nemesis.reports()) ?? keysOfSteps(plan.clients),
               reconnect: () => nemesis.reconnect(),
               survey: () => topology.survey?.(host, plan.cluster) ?? Promise.resolve([]),
-              cleanup: cleanupOf(simulation, plan, cluster, (name) => nemesis.isUnharmed(name)),
+              cleanup: cleanupOf(simulation, plan, cluster, (name) => nemesis.isUnharmed(name), clientsFinished),
             },
             verification,
           ),
@@ -188,7 +190,6 @@ export function buildWorld(topology: Topology, plan: Plan, options: WorldOptions
     simulation.at(POLL, () => phases.watch());
   }
 
-  const clientsFinished = (): boolean => clients.every((client) => client.mainFinished);
   return {
     simulation,
     cluster,
@@ -213,6 +214,7 @@ function cleanupOf(
   { cluster: config, healing }: Plan,
   cluster: Cluster,
   isUnharmed: (node: string) => boolean,
+  clientsFinished: () => boolean,
 ): VerifierSurroundings["cleanup"] {
   const { topology, machines } = cluster;
   const promise = topology.promises.find(({ property }) => property === "cleans-up");
@@ -222,10 +224,18 @@ function cleanupOf(
     const count = network.unanswered(host, kernel.now - LONGEST_ANSWER);
     return count === 0 ? [] : [{ kind: "leftover-request", host, count }];
   };
-  const leftovers = (): readonly TraceEvent[] => {
+  const rate = topology.idlePackets?.(config);
+  const idle = rate === undefined ? undefined : new IdleWatch(network, cluster, rate);
+  /** Whether clients were still at work when the cluster's time to clean up began. */
+  let wasUsed: boolean | undefined;
+  const leftovers = (): readonly TraceEvent[] | undefined => {
+    wasUsed ??= !clientsFinished();
     const sound = [...cluster.inspect()].filter(([node]) => machines.get(node)?.paused === false && isUnharmed(node));
     const left = topology.leftovers?.(config, new Map(sound), (node, directory) => cluster.namesIn(node, directory));
-    return [...(left ?? []), ...sound.flatMap(([host]) => unansweredBy(host))];
+    const found = [...(left ?? []), ...sound.flatMap(([host]) => unansweredBy(host))];
+    // Nodes may look for a missing one again and again.
+    const mayWork = wasUsed || sound.length < machines.size;
+    return found.length > 0 || idle === undefined || mayWork ? found : idle.look(kernel.now);
   };
   return { within: promise.within, leftovers };
 }

@@ -30,6 +30,7 @@ export const calmSteps: Scenario = {
   claims: [],
   expectations: new Map(
     hold(
+      "shared-disk:careful",
       "wal-stream:async",
       "wal-stream:semi",
       "wal-stream:semi:supervised",

@@ -22,6 +22,7 @@ import {
 import { buggyTopologies } from "./bugs/catalogue.ts";
 import { bank } from "./bank.ts";
 import { blackouts } from "./blackouts.ts";
+import { calmRequests } from "./calm-requests.ts";
 import { calmSteps } from "./calm-steps.ts";
 import { compactionRace } from "./compaction-race.ts";
 import { counter } from "./counter.ts";
@@ -58,6 +59,7 @@ export const scenarios: ReadonlyMap<string, Scenario> = new Map(
     failover,
     longOutages,
     blackouts,
+    calmRequests,
     calmSteps,
     upgradeChaos,
     ...sharedDiskScenarios,

@@ -29,6 +29,7 @@ export async function serveClients(
       request = protocol.decodeRequest(bytes);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
+      host.trace({ kind: "control-refused", reason: error.message });
       return protocol.encode({ ok: false, outcome: "failed", code: "bad-request", message: error.message });
     }
     return protocol.encode(await answer(request.operation, request.terms));

@@ -211,6 +211,8 @@ export type ModePromise =
   | { readonly property: "cleans-up"; readonly within: Duration }
   /** Nodes give data up as damaged or lost only after a fault that damages or erases data. */
   | { readonly property: "sound-data-kept" }
+  /** Nodes can read every message of the cluster's own nodes, clients and operators. */
+  | { readonly property: "messages-understood" }
   /** A replica never serves a version that is older than the newest durable one by more than this limit. */
   | { readonly property: "version-current"; readonly bound: Duration }
   /** No read misses a write that was acknowledged longer ago than this limit because a file with it is unavailable. */
@@ -276,6 +278,11 @@ export interface OperatorAction {
    * first fault, any other failure is a finding. Undefined if nothing is promised.
    */
   readonly refusals?: readonly string[];
+  /**
+   * For an action that reports success once it has begun: the kind of trace event by which the subject shows that it is complete. In a
+   * cluster to which nothing else happens, this takes at most a second.
+   */
+  readonly completedBy?: string;
   /**
    * Runs the action from an operator's host.
    *
@@ -392,4 +399,11 @@ export interface Topology {
    * @returns for each of them, a message id with its parameters
    */
   leftovers?(config: ClusterConfig, nodes: ReadonlyMap<string, NodeState>, namesIn: NamesIn): readonly TraceEvent[];
+
+  /**
+   * Returns the packets per second that a node sends to another while nobody uses the cluster. If a cluster has no fault,
+   * cleaning up includes a second with no more than these, and no write to a disk. Undefined if the design does not promise that, for
+   * example because it renews leases.
+   */
+  idlePackets?(config: ClusterConfig): number | undefined;
 }

@@ -81,6 +81,8 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "finding-answered-by-former-primary":
     "{host} 以 epoch {epoch} 主节点的身份回答了 {f}({key})，而它收到请求时已不是主节点",
   "finding-sound-data-given-up": "{host} 放弃了自己的数据，而没有任何故障损坏或清除过数据：{reason}",
+  "finding-message-not-understood": "{host} 无法解析来自本集群节点、客户端或运维人员的消息：{reason}",
+  "finding-step-incomplete": "{subject}：尚未发生任何故障，运维操作 {action} 报告成功 {within:duration} 之后却仍未完成",
   "finding-no-progress": "{limit:duration} 之后客户端仍未完成；还有 {open} 个操作没有结果",
 
   "title-table-vanished": "读取失败：SSTable 消失",
@@ -104,6 +106,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "title-not-cleaned-up": "已结束的工作留下残留",
   "title-answered-by-former-primary": "已卸任的主节点仍在应答",
   "title-sound-data-given-up": "节点放弃了未损坏的数据",
+  "title-message-not-understood": "节点无法解析本集群的消息",
   "title-unserved-when-calm": "尚未注入任何故障，操作却未成功",
   "title-step-refused-when-calm": "尚未注入任何故障，运维操作却失败",
 

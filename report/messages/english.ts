@@ -96,6 +96,10 @@ const messages = {
   "finding-answered-by-former-primary":
     "{host} answered {f}({key}) as the primary of epoch {epoch}, but no longer was the primary when it was asked",
   "finding-sound-data-given-up": "{host} gave up its data, although no fault had damaged or erased any: {reason}",
+  "finding-message-not-understood":
+    "{host} could not read a message from its own cluster, clients or operators: {reason}",
+  "finding-step-incomplete":
+    "{subject}: no fault had struck, but {action} was not complete {within:duration} after it had reported success",
 
   "title-table-vanished": "read failed: SSTable vanished",
   "title-table-missing": "read failed: SSTable missing",
@@ -118,6 +122,7 @@ const messages = {
   "title-not-cleaned-up": "remains of finished work stayed",
   "title-answered-by-former-primary": "a former primary answered",
   "title-sound-data-given-up": "a node gave up undamaged data",
+  "title-message-not-understood": "a node could not read a message of its own cluster",
   "title-unserved-when-calm": "operation not served although no fault had struck",
   "title-step-refused-when-calm": "an operator's step failed although no fault had struck",
 

@@ -53,6 +53,7 @@ export const marksEnglish = {
   "mark-move-called-off": "a range stays where it is because its move takes too long",
   "mark-abandoned-lock-cleaned": "a node cleans up the lock of an abandoned transaction",
   "mark-abandoned-decision-cleaned": "a node cleans up the decision of an abandoned transaction",
+  "mark-hot-key-reported": "the balancer reports a key that causes most of its range's load",
 
   "exemption-no-snapshots": "no design takes snapshots; faultline crash tests them",
   "exemption-no-scenario": "no scenario is known to reach it",
@@ -113,6 +114,7 @@ export const marksChinese: Readonly<Record<keyof typeof marksEnglish, string>> =
   "mark-move-called-off": "范围的迁移耗时过长而被取消，范围留在原处",
   "mark-abandoned-lock-cleaned": "节点清理被放弃的事务留下的锁",
   "mark-abandoned-decision-cleaned": "节点清理被放弃的事务留下的决定",
+  "mark-hot-key-reported": "均衡器报告某个键占了所在区间的大部分负载",
 
   "exemption-no-snapshots": "没有哪种设计使用快照；由 faultline crash 测试",
   "exemption-no-scenario": "尚无已知能达到它的场景",

@@ -149,6 +149,10 @@ export const raftEnglish = {
   "leftover-member": "after {within:duration} without clients, {host} had not noticed that member {member} was removed",
   "leftover-learner": "after {within:duration} without clients, {host} still had no vote as member {member}",
   "leftover-request": "after {within:duration} without clients, {host} had left {count} requests without an answer",
+  "leftover-traffic":
+    "after {within:duration} without clients, {host} still sent {count} packets to {to} in a second; heartbeats explain {most}",
+  "leftover-writes":
+    "after {within:duration} without clients, the disk of {host} still got {count} writes and syncs in a second",
   "leftover-copy": "after {within:duration} without clients, {host} still had {path}, which nothing uses",
   "leftover-damage": "after {within:duration} without clients, {host} still kept the damaged data that it had given up",
   "leftover-hold":
@@ -281,6 +285,9 @@ export const raftChinese: Readonly<Record<keyof typeof raftEnglish, string>> = {
   "leftover-member": "客户端停止 {within:duration} 之后，{host} 仍未发现成员 {member} 已被移出",
   "leftover-learner": "客户端停止 {within:duration} 之后，{host} 作为成员 {member} 仍没有投票权",
   "leftover-request": "客户端停止 {within:duration} 之后，{host} 仍有 {count} 个请求没有应答",
+  "leftover-traffic":
+    "客户端停止 {within:duration} 之后，{host} 一秒内仍向 {to} 发送了 {count} 个数据包，而心跳至多需要 {most} 个",
+  "leftover-writes": "客户端停止 {within:duration} 之后，{host} 的磁盘一秒内仍有 {count} 次写入和同步",
   "leftover-copy": "客户端停止 {within:duration} 之后，{host} 仍保留着不再使用的 {path}",
   "leftover-damage": "客户端停止 {within:duration} 之后，{host} 仍保留着它已放弃的受损数据",
   "leftover-hold": "客户端停止 {within:duration} 之后，{host} 仍为已结束的连接或复制保留日志",

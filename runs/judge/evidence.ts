@@ -24,6 +24,8 @@ export interface Evidence {
   readonly steps?: readonly UndisturbedStep[];
   /** True time of the first fault that damages or erases data; Infinity if there was none. */
   readonly damageFrom: number;
+  /** Returns the true time from which nodes may get messages that they cannot read. Default never. */
+  readonly nonsenseFrom?: () => number;
   /** Whether a fault stopped the process of a client for a while. */
   readonly clientsPaused: boolean;
   /** The step invariants that did not hold, in order of time. */

@@ -20,9 +20,10 @@ import { givenUpData, GIVING_UP } from "./given-up-data.ts";
 import { neverCleanedUp } from "./leftovers.ts";
 import { messageOf } from "./message-of.ts";
 import { refusedReads } from "./refused-reads.ts";
-import { OPERATORS_EVENTS, refusedSteps } from "./refused-steps.ts";
+import { incompleteSteps, OPERATORS_EVENTS, refusedSteps } from "./refused-steps.ts";
 import { overdueAnswers, unservedWhenCalm } from "./service.ts";
 import { classifyScans, doubtful, registerHistory } from "./registers.ts";
+import { UNREADABLE, unreadMessages } from "./unread-messages.ts";
 import { untruePositions } from "./untrue-positions.ts";
 import { boundsAsked, epochsBegun, epochsOf, keptPromises, withReads } from "./views.ts";
 import { wronglyOverdrawn } from "./impossible-balances.ts";
@@ -36,6 +37,7 @@ export const OBSERVED_KINDS: readonly string[] = [
   ...CHANGES_OF_PRIMARY,
   ...GIVING_UP,
   ...OPERATORS_EVENTS,
+  ...UNREADABLE,
 ];
 
 /** The result of judging a run. */
@@ -63,7 +65,7 @@ export function judge(evidence: Evidence): Judgement {
     for (const { name, time, event } of evidence.broken) {
       findings.push({ ...findingAt("invariant-broken", "", time, {}), message: messageOf(event, { invariant: name }) });
     }
-    findings.push(...refusedSteps(evidence));
+    findings.push(...refusedSteps(evidence), ...incompleteSteps(evidence));
     const unrecovered = healing !== undefined && healing.recovered === undefined;
     if (!evidence.clientsFinished && !unrecovered) findings.push(unfinished(evidence));
   }
@@ -145,6 +147,8 @@ function brokenPromise(
       return neverCleanedUp(promise.within, evidence, undecided);
     case "sound-data-kept":
       return givenUpData(evidence);
+    case "messages-understood":
+      return unreadMessages(evidence);
     case "staleness-bounded":
       return firstOfEach(staleReads(doubtful(registers), promise.bound)).map(staleRead);
     case "version-current":

@@ -5,17 +5,23 @@ import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt } from "./findings.ts";
 
-/** The events by which operators report refusals, and the person on call each step. */
-export const OPERATORS_EVENTS = ["operator-refused", "operator-step"] as const;
+/** The events by which operators report results, and the person on call each step. */
+export const OPERATORS_EVENTS = ["operator-done", "operator-refused", "operator-step"] as const;
 
 /** The time after which a cluster has dealt with an operator's step, such as a new leader. */
 const REST: Duration = 2 * SECOND;
+
+/** The time in which a sound cluster completes a step that it has begun. */
+const COMPLETION: Duration = SECOND;
 
 /** An operator's step during which nothing else happened to the cluster. Times are true times. */
 export interface UndisturbedStep {
   readonly action: string;
   readonly from: number;
   readonly until: number;
+  readonly subject: string;
+  /** When the next fault struck or the next step began; Infinity if none did. */
+  readonly next: number;
 }
 
 /** Returns the steps on single nodes, up to the first fault, during which and for a while before nothing else struck. */
@@ -27,8 +33,10 @@ export function undisturbedSteps(faults: readonly FaultReport[]): UndisturbedSte
   let quietSince = -Infinity;
   for (const [at, { fault, hosts, from, to }] of struck.entries()) {
     if (fault.kind !== "operator") break;
-    const isAlone = from - quietSince >= REST && (struck[at + 1]?.from ?? Infinity) >= to;
-    if (isAlone && hosts.length === 1) steps.push({ action: fault.action, from, until: to });
+    const next = struck[at + 1]?.from ?? Infinity;
+    const [subject, ...others] = hosts;
+    const isAlone = from - quietSince >= REST && next >= to && others.length === 0;
+    if (isAlone && subject !== undefined) steps.push({ action: fault.action, from, until: to, subject, next });
     quietSince = Math.max(quietSince, to);
   }
   return steps;
@@ -52,5 +60,19 @@ export function refusedSteps({ topology, observed, steps = [] }: Evidence): Find
     >;
     if (refusals.includes(code)) return [];
     return [findingAt("step-refused-when-calm", subject, refused.time, { action, subject, code, reason })];
+  });
+}
+
+/** Finds steps that a sound cluster began but did not complete, although nothing disturbed it; see `OperatorAction.completedBy`. */
+export function incompleteSteps({ topology, observed, steps = [], time: end }: Evidence): Finding[] {
+  return steps.flatMap(({ action, from, until, subject, next }) => {
+    const completedBy = topology.actions.find(({ name }) => name === action)?.completedBy;
+    const due = until + COMPLETION;
+    if (completedBy === undefined || Math.min(next, end) < due) return [];
+    const meanwhile = observed.filter(({ time }) => time >= from && time <= due);
+    const isBegun = meanwhile.some(({ data }) => data.kind === "operator-done");
+    if (!isBegun || meanwhile.some(({ host, data }) => host === subject && data.kind === completedBy)) return [];
+    const message = { id: "finding-step-incomplete", params: { action, subject, within: COMPLETION } };
+    return [{ ...findingAt("step-refused-when-calm", subject, due, {}), message }];
   });
 }

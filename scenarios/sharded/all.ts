@@ -9,6 +9,7 @@ import { lostShards } from "./lost-shard.ts";
 import { movingAccounts } from "./moving-accounts.ts";
 import { nineNodes } from "./nine-nodes.ts";
 import { settledReplicas } from "./settled-replicas.ts";
+import { skewedLoad } from "./skewed-load.ts";
 import { slowReplicas } from "./slow-replicas.ts";
 import { shardChaos } from "./shard-chaos.ts";
 import { shardLoads } from "./shard-load.ts";
@@ -31,6 +32,7 @@ export const shardedScenarios: readonly Scenario[] = [
   settledReplicas,
   movingAccounts,
   wideChanges,
+  skewedLoad,
   ...calmChanges,
   ...lostShards,
   nineNodes,

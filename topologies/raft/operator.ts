@@ -153,9 +153,15 @@ function step(
 
 /** The operator actions of the Raft designs. */
 export const raftActions: readonly OperatorAction[] = [
-  step("transfer-leader", "transfers the leadership to a node", ["leads-already", "no-voter"], (operator, subject) =>
-    operator.transfer(subject),
-  ),
+  {
+    ...step(
+      "transfer-leader",
+      "transfers the leadership to a node",
+      ["leads-already", "no-voter"],
+      (operator, subject) => operator.transfer(subject),
+    ),
+    completedBy: "became-leader",
+  },
   step(
     "add-node",
     "adds a spare node and makes it a voter",

@@ -13,7 +13,7 @@ import { RaftNode } from "./node.ts";
 import { raftActions } from "./operator.ts";
 import { defaultRaftParts, type RaftParts } from "./parts.ts";
 import { RaftClient } from "./raft-client.ts";
-import type { ModeSettings } from "./settings.ts";
+import { heartbeatRate, settingsOf, type ModeSettings } from "./settings.ts";
 
 /** Long enough to read all data of a node. */
 const SURVEY_DEADLINE = 5 * SECOND;
@@ -42,6 +42,7 @@ interface Mode {
 
 const LIVENESS: readonly ModePromise[] = [
   { property: "sound-data-kept" },
+  { property: "messages-understood" },
   { property: "cleans-up", within: CLEANUP },
   { property: "converges", within: CONVERGENCE },
   { property: "progress", within: PROGRESS },
@@ -79,6 +80,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
     startNode: (host, config) => new RaftNode(host, config, settings, parts),
     connect: (host, config, patience) => new RaftClient(host, config, settings, patience),
     survey,
+    idlePackets: (config) => heartbeatRate(settingsOf(config, settings)),
     leftovers: (_config, nodes, namesIn) => raftLeftovers(nodes, namesIn),
     complexity: complexityOf(settings.reads === "local"),
   };

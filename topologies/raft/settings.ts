@@ -58,3 +58,8 @@ export function settingsOf(config: ClusterConfig, mode: ModeSettings): RaftSetti
   }
   return { ...rest, reads };
 }
+
+/** Returns the heartbeats per second that a leader sends to each follower. */
+export function heartbeatRate({ tick, heartbeatTicks }: RaftSettings): number {
+  return SECOND / (tick * heartbeatTicks);
+}

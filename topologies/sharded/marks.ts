@@ -8,4 +8,5 @@ export const SHARDED_MARKS = {
   calledOff: markOf("move-called-off", { kind: "shard-map-changed", what: "move", phase: "called-off" }),
   abandonedLock: markOf("abandoned-lock-cleaned", { kind: "change-cleaned", what: "lock" }),
   abandonedDecision: markOf("abandoned-decision-cleaned", { kind: "change-cleaned", what: "decision" }),
+  hotKey: markOf("hot-key-reported", { kind: "hot-key" }),
 } as const;

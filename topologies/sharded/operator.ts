@@ -230,7 +230,7 @@ export function shardedActions(mode: ModeSettings): readonly OperatorAction[] {
     description: string,
     refusals: readonly string[],
     carryOut: (operator: Operator, subject: string) => Promise<void>,
-    shown: Pick<OperatorAction, "effect" | "members"> = {},
+    shown: Pick<OperatorAction, "effect" | "members" | "completedBy"> = {},
   ): OperatorAction => ({
     name,
     description,
@@ -292,6 +292,7 @@ export function shardedActions(mode: ModeSettings): readonly OperatorAction[] {
       "lets the leader of a group hand over to a node",
       ["leads-already", "no-voter"],
       (operator, node) => operator.transfer(node),
+      { completedBy: "became-leader" },
     ),
   ];
 }

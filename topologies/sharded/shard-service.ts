@@ -62,7 +62,11 @@ export class ShardService {
     return host.net.serve(CLIENT_PORT, async (bytes) => {
       await host.cpu(REQUEST_COST);
       const request = protocol.decodeRequest(bytes);
-      if (request === undefined) return protocol.encodeReply(refusal("bad-request", "no request to a sharded cluster"));
+      if (request === undefined) {
+        const reason = "no request to a sharded cluster";
+        host.trace({ kind: "control-refused", reason });
+        return protocol.encodeReply(refusal("bad-request", reason));
+      }
       const reply = await this.answer(request);
       const isElsewhere = !reply.ok && reply.code === NOT_LEADER && reply.primary !== undefined && request.relay;
       return protocol.encodeReply(

@@ -3,6 +3,7 @@ import { contentsAgree } from "../replication/contents-agree.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks } from "../replication/local-disks.ts";
 import { holding } from "../roles.ts";
 import { raftInvariants } from "../raft/invariants.ts";
+import { heartbeatRate } from "../raft/settings.ts";
 import { SERVICE, type ModePromise, type NodeState, type Topology } from "../topology.ts";
 import { balancerHelps } from "./balance-invariant.ts";
 import { shardedComplexity } from "./complexity.ts";
@@ -47,6 +48,7 @@ const CAREFUL: readonly ModePromise[] = [
   { property: "session-reads", positions: "exact" },
   { property: "fresh-as-asked" },
   { property: "sound-data-kept" },
+  { property: "messages-understood" },
   { property: "cleans-up", within: CLEANUP },
   { property: "converges", within: CONVERGENCE },
   { property: "progress", within: PROGRESS },
@@ -101,6 +103,11 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     connect: (host, config, patience) => new ShardedClient(host, config, settingsOf(config, mode), patience),
     complexity: shardedComplexity(),
     survey: (host, config) => survey(host, config, settingsOf(config, mode)),
+    idlePackets: (config) => {
+      const { balanceEvery, raft } = settingsOf(config, mode);
+      // One frame has the heartbeats of all groups that a node leads, and one its answers for the others. The balancer never rests.
+      return balanceEvery === 0 ? 2 * heartbeatRate(raft) : undefined;
+    },
     leftovers: (config, nodes, namesIn) => shardedLeftovers(config, settingsOf(config, mode), nodes, namesIn),
   };
 }

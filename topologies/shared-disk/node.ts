@@ -177,6 +177,7 @@ export class SharedDiskNode implements TopologyNode {
         request = protocol.decodeRequest(bytes);
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
+        host.trace({ kind: "control-refused", reason: error.message });
         return protocol.encode({ kind: "refused", code: "bad-request", message: error.message });
       }
       return protocol.encode(await this.answerPeer(request));

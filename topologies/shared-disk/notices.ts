@@ -56,6 +56,7 @@ export class Notices {
       } catch (error) {
         // Ignore datagrams that are not notices.
         if (!(error instanceof ProtocolError)) throw error;
+        this.context.host.trace({ kind: "control-refused", reason: error.message });
       }
     }
   }

@@ -20,6 +20,7 @@ export function promoteAction(nodesOf: (config: ClusterConfig) => readonly strin
   return {
     name: "promote",
     description: "makes a replica the primary, whatever happened to the old one",
+    refusals: ["already-primary", "no-node"],
     effect: (subject) => (nodes) => nodes.get(subject)?.role === "primary",
     run: async (host, config, subject) => {
       if (!nodesOf(config).includes(subject)) {

@@ -57,6 +57,7 @@ const CAREFUL_PROMISES: readonly ModePromise[] = [
   { property: "reads-whole" },
   { property: "cleans-up", within: CLEANUP },
   { property: "progress", within: PROGRESS },
+  { property: "messages-understood" },
 ];
 
 const PROPOSED_FAULTS: FaultModel = tolerates(

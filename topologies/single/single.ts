@@ -25,6 +25,7 @@ export const single: Topology = {
     { property: "durable" },
     { property: "progress", within: 10 * SECOND },
     ...SERVICE,
+    { property: "messages-understood" },
   ],
   faultModel: tolerates(...COMMON_AND_FOREIGN),
   roles: [

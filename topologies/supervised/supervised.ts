@@ -45,6 +45,8 @@ export function supervised(id: string, parts?: SupervisorParts): Topology {
     ...design,
     invariants: [...design.invariants, leaseExcludesOthers, leaseCountsFromRequest, leaseEndsPrimary, leaseIsRenewed],
     complexity: supervisedComplexity(),
+    // The lease is read and renewed all the time.
+    idlePackets: () => undefined,
     startNode: (host, config) =>
       new SupervisedNode(host, config, SETTINGS, new AutomaticFailover(host, config, SETTINGS.sync), parts),
   };

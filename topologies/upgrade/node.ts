@@ -200,6 +200,7 @@ export class UpgradableNode implements TopologyNode {
     return this.host.net.serve(CONTROL_PORT, async (bytes) => {
       const request = protocol.decodeRequest(bytes);
       if (request?.ask === "status") return protocol.encode(this.standing());
+      if (request === undefined) this.host.trace({ kind: "control-refused", reason: "not a request of this protocol" });
       const outcome = request === undefined ? refused("bad-request") : await this.carryOut(request);
       return protocol.encode({ ...outcome, standing: this.standing() });
     });

@@ -80,6 +80,7 @@ const CAREFUL: readonly ModePromise[] = [
   { property: "fresh-as-asked" },
   { property: "answered-by-primary" },
   { property: "sound-data-kept" },
+  { property: "messages-understood" },
   { property: "cleans-up", within: CLEANUP },
   ...LIVENESS,
 ];
@@ -180,6 +181,7 @@ export function walStream({
       ? { onCall: (host: Host, config: ClusterConfig, how: OnCall) => onCall(host, operatorTool(host, config), how) }
       : {}),
     survey,
+    idlePackets: (config) => SECOND / settingsOf(config, settings).heartbeat,
     leftovers: (_config, nodes, namesIn) => streamLeftovers(nodes, namesIn),
   };
 }

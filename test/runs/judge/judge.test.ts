@@ -208,6 +208,34 @@ test("a step is undisturbed if nothing else strikes meanwhile, or shortly before
   expect(begun(report(step, 1, 3), report(step, 2, 4), report(step, 9, 10, ["node-1", "node-2"]))).toEqual([]);
 });
 
+test("a sound cluster completes a hand-over that it has begun", () => {
+  const step = { action: "transfer-leader", from: 30, until: 50, subject: "node-2", next: Infinity };
+  const begun = record(1, 50, "operator-1", { kind: "operator-done", subject: "node-2" });
+  const leads = (host: string, time: number) => record(2, time, host, { kind: "became-leader", term: 2 });
+  const found = (observed: TraceRecord[], rest: Partial<Evidence> = {}): string[] =>
+    judged([], observed, raftReadIndex, { steps: [step], time: 5 * SECOND, ...rest }).map(({ message }) => message.id);
+  expect(found([begun, leads("node-2", 90)])).toEqual([]);
+  expect(found([begun, leads("node-3", 90)])).toEqual(["finding-step-incomplete"]);
+  expect(found([begun, leads("node-2", 2 * SECOND)])).toEqual(["finding-step-incomplete"]);
+  // It was refused, a fault struck soon afterwards, or the run ended.
+  expect(found([])).toEqual([]);
+  expect(found([begun], { steps: [{ ...step, next: SECOND / 2 }] })).toEqual([]);
+  expect(found([begun], { time: SECOND / 2 })).toEqual([]);
+});
+
+test("nodes can read every message, unless a stranger may have sent it", () => {
+  const kinds = (data: TraceRecord["data"], rest: Partial<Evidence> = {}): string[] =>
+    judged([], [record(1, 50, "node-1", data)], raftReadIndex, rest).map(({ kind }) => kind);
+  const malformed = { kind: "message-dropped", from: "node-2", reason: "malformed", detail: "it is no list" };
+  expect(kinds(malformed)).toEqual(["message-not-understood"]);
+  expect(kinds({ kind: "control-refused", reason: "malformed" })).toEqual(["message-not-understood"]);
+  expect(kinds(malformed, { nonsenseFrom: () => 60 })).toEqual(["message-not-understood"]);
+  expect(kinds(malformed, { nonsenseFrom: () => 40 })).toEqual([]);
+  // These were read, or never arrived.
+  expect(kinds({ ...malformed, reason: "unexpected" })).toEqual([]);
+  expect(kinds({ kind: "message-dropped", from: "node-2", to: "node-1", cause: "loss" })).toEqual([]);
+});
+
 test("a client that is not stopped gives up in time", () => {
   const kinds = (clientsPaused: boolean, end: number): string[] => {
     const history = [entry(0, "invoke", {}), entry(end, "info", { error: "timeout" })];

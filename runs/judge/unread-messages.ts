@@ -1,0 +1,26 @@
+import type { TraceEvent } from "../../host/trace.ts";
+import type { Finding } from "../scenario.ts";
+import type { Evidence } from "./evidence.ts";
+import { findingAt } from "./findings.ts";
+
+/** What a node traces when it cannot decode a request, a frame or a message. */
+export const UNREADABLE = ["control-refused", "frame-dropped", "frame-refused", "message-dropped"] as const;
+
+/** The reasons of "message-dropped" that mean this. The network drops messages too, and Raft those that come too late. */
+const UNDECODED: ReadonlySet<unknown> = new Set(["malformed", "newer-version", "unknown-kind", "other-cluster"]);
+
+function isUnreadable({ kind, reason }: TraceEvent): boolean {
+  return kind === "message-dropped" ? UNDECODED.has(reason) : UNREADABLE.some((each) => each === kind);
+}
+
+/**
+ * Finds the first message that a node could not read, although only the cluster's own nodes, clients and operators had sent any.
+ * Senders try again or take another way, so nothing else may show that an encoder and its decoder disagree.
+ */
+export function unreadMessages({ observed, nonsenseFrom }: Evidence): Finding[] {
+  const found = observed.find(({ data }) => isUnreadable(data));
+  if (found === undefined || found.time >= (nonsenseFrom?.() ?? Infinity)) return [];
+  const { host, time, data } = found;
+  const reason = String(data["detail"] ?? data["reason"] ?? data["fault"]);
+  return [findingAt("message-not-understood", host, time, { host, reason })];
+}

@@ -1,0 +1,48 @@
+import { MILLISECOND, SECOND } from "../host/time.ts";
+import type { Scenario } from "../runs/scenario.ts";
+import { drawCluster } from "./drawn-cluster.ts";
+import { hold } from "./expectations.ts";
+import { CAREFUL as CAREFUL_RAFT } from "./raft/expectations.ts";
+import { CAREFUL as CAREFUL_SHARDED } from "./sharded/expectations.ts";
+import { CAREFUL as CAREFUL_STREAM } from "./wal-stream/expectations.ts";
+import type { ReadRole } from "./workloads/draw.ts";
+import { dependentClients, registerGroups } from "./workloads/mixed.ts";
+import { scanClients } from "./workloads/scan.ts";
+
+/**
+ * Nothing fails, so every request must succeed. Under faults, a node that always refuses one kind of read looks like a careful one.
+ */
+export const calmRequests: Scenario = {
+  name: "calm-requests",
+  summary: "nothing fails; clients ask primaries and replicas for every kind of read, and each must be answered",
+  claims: [],
+  expectations: new Map(
+    hold(...CAREFUL_STREAM, "wal-stream:semi:supervised", ...CAREFUL_RAFT, ...CAREFUL_SHARDED, "sharded:wal-stream"),
+  ),
+
+  plan(random) {
+    const limits = random("limits");
+    // With long pauses, a replica has heard nothing for longer than its client allows, and must ask the primary first.
+    const common = {
+      keys: 4,
+      steps: 12,
+      bytes: [8, 100],
+      pause: [0, limits.pick([5, 100, 400]) * MILLISECOND],
+    } as const;
+    const targets = (["primary", "replica"] as const).flatMap((role): ReadRole[] => [
+      role,
+      { role, fresh: "session" },
+      { role, fresh: limits.pick([50, 500]) * MILLISECOND },
+    ]);
+    const registers = registerGroups({ random, limits }, common);
+    return {
+      ...drawCluster(limits),
+      clients: [
+        ...targets.flatMap((readFrom, at) => registers(`register${at + 1}`, 1, 4, readFrom)),
+        ...scanClients(random("scan"), { ...common, clients: 1, limit: [1, 5], readFrom: limits.pick(targets) }),
+        ...dependentClients({ random, limits }, common, 1),
+      ],
+      limit: 100 * SECOND,
+    };
+  },
+};
