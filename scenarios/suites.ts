@@ -1,6 +1,4 @@
 import { ENGINE_MARKS } from "../engine/marks.ts";
-import { RAFT_MARKS } from "../topologies/raft/marks.ts";
-import { SHARED_DISK_MARKS } from "../topologies/shared-disk/marks.ts";
 import { WAL_STREAM_MARKS } from "../topologies/wal-stream/marks.ts";
 import { careful } from "./careful-suite.ts";
 import { scenarios } from "./catalogue.ts";
@@ -106,6 +104,7 @@ const nightly: Suite = {
     { scenario: "returning-primary", seeds: 500 },
     { scenario: "restarted-primary", seeds: 500 },
     { scenario: "longer-log", seeds: 500 },
+    { scenario: "interrupted-rewind", seeds: 500 },
     { scenario: "unread-entries", seeds: 500 },
     { scenario: "late-renewals", seeds: 500 },
     { scenario: "unconfirmed-primary", seeds: 500 },
@@ -114,11 +113,13 @@ const nightly: Suite = {
     { scenario: "renewed-replicas", seeds: 500 },
     { scenario: "lone-nodes", seeds: 500 },
     { scenario: "contested-disk", seeds: 500 },
+    { scenario: "rival-promotions", seeds: 500 },
     { scenario: "raft-chaos", seeds: 1250 },
     { scenario: "ranked-raft-chaos", seeds: 1250 },
     { scenario: "rival-logs", seeds: 500 },
     { scenario: "late-messages", seeds: 500 },
     { scenario: "membership", seeds: 1000 },
+    { scenario: "undone-change", seeds: 500 },
     { scenario: "expired-sessions", seeds: 500 },
     { scenario: "passed-on", seeds: 500 },
     { scenario: "full-leaders", seeds: 500 },
@@ -141,10 +142,7 @@ const nightly: Suite = {
     exempt: {
       [ENGINE_MARKS.twoSnapshots.name]: "no-snapshots",
       [ENGINE_MARKS.compactionUnderSnapshot.name]: "no-snapshots",
-      [SHARED_DISK_MARKS.claimLost.name]: "no-scenario",
-      [WAL_STREAM_MARKS.unfinishedRewind.name]: "no-scenario",
       [WAL_STREAM_MARKS.fenced.name]: "no-scenario",
-      [RAFT_MARKS.configurationRolledBack.name]: "no-scenario",
     },
   },
   cases,

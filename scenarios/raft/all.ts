@@ -19,6 +19,7 @@ import { removedLeader } from "./removed-leader.ts";
 import { returningLeader } from "./returning-leader.ts";
 import { rivalLogs } from "./rival-logs.ts";
 import { rottenLog } from "./rotten-log.ts";
+import { undoneChange } from "./undone-change.ts";
 import { writeScaling } from "./write-scaling.ts";
 
 /** Random faults for Raft, and the scenarios that test the document's claims about it, one for each condition. */
@@ -39,6 +40,7 @@ export const raftScenarios: readonly Scenario[] = [
   fullLeaders,
   expiringLeases,
   removedLeader,
+  undoneChange,
   membership,
   localReads,
   earlyAnswers,

@@ -15,6 +15,7 @@ import { lockHeld } from "./lock-held.ts";
 import { networkStorage } from "./network-storage.ts";
 import { openTable } from "./open-table.ts";
 import { readerCache, writerCache } from "./page-cache.ts";
+import { rivalPromotions } from "./rival-promotions.ts";
 import { pausedReplica } from "./paused-replica.ts";
 import { primaryFailure } from "./primary-failure.ts";
 import { printedTimeline } from "./printed-timeline.ts";
@@ -53,6 +54,7 @@ export const sharedDiskScenarios: readonly Scenario[] = [
   lostNotices,
   givenUp,
   contestedDisk,
+  rivalPromotions,
   ...groupLoads,
   ablation,
 ];

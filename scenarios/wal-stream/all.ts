@@ -7,6 +7,7 @@ import { earlyReads } from "./early-reads.ts";
 import { failoverLoss } from "./failover-loss.ts";
 import { fullReplicaReads } from "./full-replica-reads.ts";
 import { interruptedCopies } from "./interrupted-copies.ts";
+import { interruptedRewind } from "./interrupted-rewind.ts";
 import { keptReplica } from "./kept-replica.ts";
 import { lateRenewals } from "./late-renewals.ts";
 import { loneNodes } from "./lone-nodes.ts";
@@ -34,6 +35,7 @@ export const walStreamScenarios: readonly Scenario[] = [
   returningPrimary,
   restartedPrimary,
   longerLog,
+  interruptedRewind,
   unreadEntries,
   unconfirmedPrimary,
   crowdedPrimary,

@@ -41,11 +41,15 @@ export class Founding {
     return false;
   }
 
-  /** Returns the latest epoch that another node leads, follows or has promised, if it is later than this node's. */
-  async laterEpoch({ cluster, history }: Metadata): Promise<number | undefined> {
+  /**
+   * Returns the latest epoch that another node leads, follows or has promised, if it is later than this node's.
+   *
+   * @param when a primary asks when it starts, and later whenever it misses a replica
+   */
+  async laterEpoch({ cluster, history }: Metadata, when: "start" | "later"): Promise<number | undefined> {
     const peers = peersOf(this.context);
     const others = await this.caller.statuses(peers);
-    if (others.length === 0 && peers.length > 0) {
+    if (when === "start" && others.length === 0 && peers.length > 0) {
       this.context.host.trace(WAL_STREAM_MARKS.restartedCutOff.event);
     }
     const latest = others

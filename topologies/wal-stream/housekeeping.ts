@@ -46,7 +46,7 @@ export class Housekeeping {
     const streaming = [...primary.connected.values()].filter((sender) => sender.streaming).length;
     if (streaming === context.nodes.length - 1) return;
     context.host.spawn("ask who leads", async () => {
-      const later = await this.founding.laterEpoch(current);
+      const later = await this.founding.laterEpoch(current, "later");
       if (later !== undefined) primary.overtaken(later);
     });
   }

@@ -199,7 +199,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
       this.becomeReplica();
       return;
     }
-    const later = await founding.laterEpoch(current);
+    const later = await founding.laterEpoch(current, "start");
     if (later === undefined) {
       this.becomePrimary(current);
       return;

@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { runPlan } from "../../scenarios/run-plan.ts";
+
+function run(scenario: string, topology: string, seed: number) {
+  return runPlan(drawPlan(scenarios.get(scenario), topology, seed), { drain: new NodeDrain() });
+}
+
+test.each([
+  ["interrupted-rewind", "wal-stream:async", "replica-with-unfinished-rewind"],
+  ["restarted-primary", "wal-stream:async", "primary-restarts-cut-off"],
+  ["rival-promotions", "shared-disk:careful", "epoch-claimed-by-another"],
+  ["undone-change", "raft:lease", "configuration-rolled-back"],
+  ["skewed-load", "sharded:lease", "hot-key-reported"],
+])("%s on %s soon reaches the mark %s, and holds", async (scenario, topology, mark) => {
+  let marks: readonly string[] = [];
+  for (let seed = 1; seed <= 15 && !marks.includes(mark); seed++) {
+    const report = await run(scenario, topology, seed);
+    expect(report.findings).toEqual([]);
+    ({ marks } = report);
+  }
+  expect(marks).toContain(mark);
+});
+
+test("a primary that is cut off does not count as restarted", async () => {
+  const plan = drawPlan(scenarios.get("restarted-primary"), "wal-stream:async", 1);
+  const cut = { at: 0, lasts: 4e9, duringWrite: false, on: { role: "primary", choice: 0 } };
+  const faults = [{ ...cut, fault: { kind: "partition", shape: "isolate" } }];
+  const healing = { after: 5e9, core: 0 };
+  const steps = [{ wait: 4e9, operation: { op: "read", key: "k00" } }];
+  const clients = [{ name: "reader", workload: "register", steps }];
+  const { marks, time } = await runPlan({ ...plan, clients, faults, healing }, { drain: new NodeDrain() });
+  expect(time).toBeGreaterThan(4e9);
+  expect(marks).not.toContain("primary-restarts-cut-off");
+});
