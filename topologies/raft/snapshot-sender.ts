@@ -30,6 +30,7 @@ export class SnapshotSender {
   private connection: Connection | undefined;
   private timer: Timer | undefined;
   private timedOut = false;
+  private isUnanswered = false;
 
   constructor(driver: RaftDriver, need: SnapshotNeed) {
     this.driver = driver;
@@ -39,6 +40,11 @@ export class SnapshotSender {
   /** The index of the snapshot; undefined until it exists. */
   get index(): number | undefined {
     return this.index_;
+  }
+
+  /** Whether all of the snapshot was sent, and no answer has said what became of it. */
+  get mayHaveArrived(): boolean {
+    return this.isUnanswered;
   }
 
   /**
@@ -112,12 +118,14 @@ export class SnapshotSender {
     const checksums = await sendFiles(fs, directory, files, settings.chunkBytes, (piece) =>
       put({ kind: "piece", ...piece }),
     );
+    this.isUnanswered = true;
     await put({ kind: "end", checksums });
     // The receiver now reads all data, which takes about as long. If it restarts meanwhile, no message arrives that says so.
     this.giveUpAfter(Math.max(PATIENCE, host.clock.monotonic() - began));
     const answer = await connection.receive();
     if (answer === undefined) return false;
     const part = decodePart(codec, cluster, answer);
+    this.isUnanswered = false;
     const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
     const taken = part.kind === "received" && part.taken;
     // Verify the data on the disk. If it is damaged, this throws, and the node fetches a good copy from the others. The

@@ -9,7 +9,7 @@ const CATCH_UP: Duration = 10 * SECOND;
 /** How long the log is kept for a member that does not answer. While it installs a snapshot, its disk may be too busy for answers. */
 const SILENCE: Duration = 10 * SECOND;
 
-/** A snapshot that a member has received. */
+/** A snapshot that a member has received, or may have. */
 interface ReceivedCopy {
   /** The term of the leader that sent it. */
   readonly term: number;
@@ -68,6 +68,9 @@ export class SnapshotTransfers {
       }
       const isLatest = this.latestTo(need.to) === sender;
       this.senders.delete(sender);
+      // If only the answer was lost, the member installs the snapshot nevertheless, and needs the log after it. The core's next probe
+      // shows whether it has. An earlier snapshot comes first: the member may still be installing that one.
+      if (sender.mayHaveArrived && !this.isKeptFor(need.to)) index = sender.index;
       if (index !== undefined) this.keepForCopy(need, index, began);
       // The end of an older transfer says nothing about the latest one. If the core took it for that one's, it would ask for yet another
       // snapshot, whose transfer would break off the latest one, and so on for ever.
@@ -111,6 +114,11 @@ export class SnapshotTransfers {
   private keepForCopy({ to, term }: SnapshotNeed, index: number, began: MonotonicTime): void {
     const now = this.driver.now();
     this.received.set(to, { term, index, until: now + Math.max(CATCH_UP, now - began) });
+  }
+
+  private isKeptFor(member: string): boolean {
+    const copy = this.received.get(member);
+    return copy !== undefined && this.neededAfter(member, copy) !== Infinity;
   }
 
   /** Returns the last entry that a member has; Infinity if it has caught up, does not answer, or is too slow. */
