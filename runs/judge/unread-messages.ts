@@ -9,7 +9,9 @@ export const UNREADABLE = ["control-refused", "frame-dropped", "frame-refused", 
 /** The reasons of "message-dropped" that mean this. The network drops messages too, and Raft those that come too late. */
 const UNDECODED: ReadonlySet<unknown> = new Set(["malformed", "newer-version", "unknown-kind", "other-cluster"]);
 
-function isUnreadable({ kind, reason }: TraceEvent): boolean {
+function isUnreadable({ kind, reason, fault }: TraceEvent): boolean {
+  // WAL streaming also calls a frame foreign that it can read, but has no use for any more.
+  if (kind === "frame-refused") return fault !== "foreign";
   return kind === "message-dropped" ? UNDECODED.has(reason) : UNREADABLE.some((each) => each === kind);
 }
 

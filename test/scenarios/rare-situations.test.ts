@@ -3,6 +3,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
+import { RetainedTrace } from "../../sim/trace.ts";
 
 function run(scenario: string, topology: string, seed: number) {
   return runPlan(drawPlan(scenarios.get(scenario), topology, seed), { drain: new NodeDrain() });
@@ -34,4 +35,12 @@ test("a primary that is cut off does not count as restarted", async () => {
   const { marks, time } = await runPlan({ ...plan, clients, faults, healing }, { drain: new NodeDrain() });
   expect(time).toBeGreaterThan(4e9);
   expect(marks).not.toContain("primary-restarts-cut-off");
+});
+
+test("a copy that has rotted on its sender's disk is no message that its receiver cannot read", async () => {
+  const trace = new RetainedTrace();
+  const plan = drawPlan(scenarios.get("ranked-raft-chaos"), "raft:read-index", 20_261_225_158);
+  const { verdict } = await runPlan(plan, { drain: new NodeDrain(), trace });
+  expect(trace.records.some(({ data }) => data["reason"] === "unusable-copy")).toBe(true);
+  expect(verdict).toBe("holds");
 });

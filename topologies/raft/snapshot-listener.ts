@@ -58,8 +58,8 @@ async function receiveSnapshot(
   };
   try {
     const begin = await receive();
-    if (begin?.kind !== "begin") throw new SnapshotProtocolError("a copy must begin with its description");
-    if (begin.to !== driver.core.id) throw new SnapshotProtocolError(`it is for ${begin.to}`);
+    if (begin?.kind !== "begin") throw new SnapshotError("a copy must begin with its description");
+    if (begin.to !== driver.core.id) throw new SnapshotError(`it is for ${begin.to}`);
     if (!isWelcome(begin.term)) {
       connection.reset();
       return;
@@ -83,7 +83,9 @@ async function receiveSnapshot(
     } else connection.reset();
     if (error instanceof SnapshotError) {
       const from = connection.peer.host;
-      host.trace({ kind: "message-dropped", from, reason: "malformed", detail: error.message });
+      // A sound sender may end early, send to a member that has been replaced, or read its copy from a rotten disk.
+      const reason = error instanceof SnapshotProtocolError ? "malformed" : "unusable-copy";
+      host.trace({ kind: "message-dropped", from, reason, detail: error.message });
     } else if (!isNetworkError(error)) {
       if (!driver.ended) home.fail(error);
       return;

@@ -313,9 +313,9 @@ test("control requests and snapshots from strangers are refused in the same way"
     a copy of a newer build
       node-1 drops a message from client: malformed
     a copy for another node
-      node-1 drops a message from client: malformed
+      node-1 drops a message from client: unusable-copy
     a copy that begins in the middle
-      node-1 drops a message from client: malformed"
+      node-1 drops a message from client: unusable-copy"
   `);
 });
 
@@ -459,6 +459,44 @@ test("a follower continues from its snapshot, even if it takes long to install",
     }
     expect(story.events("full-sync-installed")).toHaveLength(1);
     expect(story.events("full-sync-began")).toHaveLength(1);
+  });
+});
+
+// Seed 20261225040 of ranked-raft-chaos.
+test("a follower continues from its snapshot, even if the leader never learns that it has arrived", async () => {
+  let arrived = (): Promise<void> => Promise.resolve();
+  class Slow extends Storage {
+    override async install(...received: Parameters<Storage["install"]>): Promise<void> {
+      await arrived();
+      return super.install(...received);
+    }
+  }
+  const parts = { ...defaultRaftParts, Storage: Slow };
+  const design = raft({ id: "slow", summary: "takes long to install", settings: {}, promises: [], parts });
+  await new RaftStory(design, { settings: SHORT_LOG }).tell(async (story) => {
+    const leader = await story.leader();
+    const [away = ""] = await story.followers();
+    const { network } = story.simulation;
+    const slow = deliverAfter(20 * MILLISECOND);
+    network.addRule(({ from }) => (from === away ? slow : PASS));
+    arrived = async () => {
+      arrived = () => Promise.resolve();
+      // The answer is still on its way.
+      network.resetConnections(leader, away);
+      await story.host.clock.sleep(3 * SECOND);
+    };
+    const write = (round: number): Promise<unknown> =>
+      story.request(leader, { op: "write", key: `k${round % 7}`, value: "v".repeat(200) }, {});
+    story.machine(away).kill();
+    for (let round = 0; round < 60; round++) await write(round);
+    story.machine(away).restart();
+    for (let round = 0; round < 100; round++) {
+      await write(round);
+      await story.sleep(50);
+    }
+    expect(story.events("full-sync-sent")).toEqual([]);
+    expect(story.events("full-sync-began")).toHaveLength(1);
+    expect(story.events("full-sync-installed")).toHaveLength(1);
   });
 });
 
