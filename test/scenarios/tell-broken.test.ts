@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import { runPlanOn } from "../../runs/run.ts";
+import { explain } from "../../scenarios/explain.ts";
+import { cutHandover } from "../../scenarios/raft/cut-handover.ts";
+import { RetainedTrace } from "../../sim/trace.ts";
+import { raftReadIndex } from "../../topologies/raft/raft.ts";
+
+/** Explains an invariant that breaks as soon as there is a leader of a later term than the first. */
+async function explained(fieldsFor: (leader: string) => object) {
+  const check = (nodes) => {
+    const [leader] = [...nodes].find(([, { core }]) => core?.role === "leader" && core.term > 1) ?? [];
+    return leader === undefined ? undefined : { kind: "second-leader", ...fieldsFor(leader) };
+  };
+  const topology = { ...raftReadIndex, invariants: [{ name: "one-term", watch: () => ({ check }) }] };
+  const trace = new RetainedTrace();
+  const plan = drawPlan(cutHandover, topology.id, 1);
+  const { findings, operations } = await runPlanOn(topology, plan, { drain: new NodeDrain(), trace });
+  const { record, context, finding } = explain(findings[0], operations, trace);
+  return { finding, shown: [...context, record] };
+}
+
+test("a broken invariant is explained by what the node that it names did last", async () => {
+  const { finding, shown } = await explained((leader) => ({ host: leader }));
+  expect(new Set(shown.map(({ host }) => host))).toEqual(new Set([finding.message.params["host"]]));
+  expect(shown.at(-1)).toMatchObject({ time: finding.time });
+  expect(shown.map(({ data }) => data.kind)).toContain("became-leader");
+  // Frequent events do not crowd out the rare ones.
+  const kinds = shown.map(({ data }) => data.kind);
+  expect(kinds.filter((kind, at) => kinds.indexOf(kind) < at && kinds.lastIndexOf(kind) > at)).toEqual([]);
+});
+
+test("an invariant that names no node is explained by what all of them did", async () => {
+  const { shown } = await explained(() => ({ term: 2 }));
+  expect(new Set(shown.map(({ host }) => host)).size).toBeGreaterThan(2);
+  expect(shown.every(({ host }) => host.startsWith("node-"))).toBe(true);
+});
