@@ -82,8 +82,8 @@ async function effortOf(command: OrdinaryCommand, seed: number): Promise<Effort>
 }
 
 /**
- * Returns what to try, beginning with the commands that try the most faults for their processor time. Each further fault and seed
- * of a command is worth less than the one before, so that all commands get their turn.
+ * Returns what to try, beginning with the commands that try the most faults for their processor time. Each further fault, seed
+ * and mode of a scenario is worth less than the one before, so that all scenarios get their turn.
  */
 async function listTries(candidates: readonly OrdinaryCommand[]): Promise<Try[]> {
   const tries: Try[] = [];
@@ -95,7 +95,18 @@ async function listTries(candidates: readonly OrdinaryCommand[]): Promise<Try[]>
     const worth = Math.sqrt(faults + 1) / seconds;
     for (let seed = 1; seed <= seeds; seed++) tries.push({ command, seed, worth: worth / seed });
   }
-  return tries.sort((a, b) => b.worth - a.worth);
+  const earlier = new Map<string, number>();
+  return byWorth(
+    byWorth(tries).map((each) => {
+      const place = (earlier.get(each.command.family) ?? 0) + 1;
+      earlier.set(each.command.family, place);
+      return { ...each, worth: each.worth / place };
+    }),
+  );
+}
+
+function byWorth(tries: readonly Try[]): Try[] {
+  return [...tries].sort((a, b) => b.worth - a.worth);
 }
 
 const orders = new Map<string, readonly Try[]>();

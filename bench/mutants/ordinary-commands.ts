@@ -34,6 +34,8 @@ export interface Outcome {
 export interface OrdinaryCommand {
   /** Whether other seeds give other runs. */
   readonly drawn: boolean;
+  /** The same for commands that test much the same: the scenario, or the kind of a job. */
+  readonly family: string;
   nameWith(seed: number): string;
   /** Whether the command is made to test a folder of topologies/, or the engine. */
   testsFolder(folder: string): boolean;
@@ -66,6 +68,7 @@ interface SeedOutcome extends Outcome {
 /** Runs seeds of a scenario on a topology, as `faultline run` does. */
 class ScenarioCommand implements OrdinaryCommand {
   readonly drawn: boolean;
+  readonly family: string;
   private readonly mode: SuiteMode;
   private readonly onEvent: () => void;
   /** The seeds, starting from the first, that are judged together; undefined if each is judged alone. */
@@ -73,6 +76,7 @@ class ScenarioCommand implements OrdinaryCommand {
 
   constructor(mode: SuiteMode, onEvent: () => void) {
     this.mode = mode;
+    this.family = mode.scenario.name;
     this.onEvent = onEvent;
     const { expectation } = mode;
     const needed =
@@ -179,11 +183,13 @@ function describeProblem(problem: Problem | string): string {
 /** Carries out one job of `faultline crash`. */
 class CrashCommand implements OrdinaryCommand {
   readonly drawn = false;
+  readonly family: string;
   private readonly job: CrashJob;
   private readonly onProgress: () => void;
 
   constructor(job: CrashJob, onProgress: () => void) {
     this.job = job;
+    this.family = job.kind;
     this.onProgress = onProgress;
   }
 
