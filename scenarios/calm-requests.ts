@@ -32,7 +32,7 @@ export const calmRequests: Scenario = {
     const targets = (["primary", "replica"] as const).flatMap((role): ReadRole[] => [
       role,
       { role, fresh: "session" },
-      { role, fresh: limits.pick([50, 500]) * MILLISECOND },
+      { role, fresh: limits.pick([1, 50, 500]) * MILLISECOND },
     ]);
     const registers = registerGroups({ random, limits }, common);
     return {

@@ -118,8 +118,10 @@ export class Reads {
   private async awaitFreshness(bound: Duration | undefined): Promise<ClientReply | undefined> {
     if (bound === undefined) return undefined;
     const { home } = this;
-    const { clock } = home.context.host;
-    const fresh = (): boolean => home.leads || this.isFresh(home.freshness.asOf, clock.monotonic(), bound);
+    // Staleness counts from the start of a read. If the waiting counted too, an answer of the primary that takes longer than the bound
+    // would be too old when it arrives, and the read would be refused although nothing is wrong.
+    const asked = home.context.host.clock.monotonic();
+    const fresh = (): boolean => home.leads || this.isFresh(home.freshness.asOf, asked, bound);
     if (fresh()) return undefined;
     home.ping();
     await this.until(fresh);

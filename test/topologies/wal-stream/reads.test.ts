@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { deliverAfter, PASS } from "../../../sim/network/rule.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { walStreamAsync, walStreamFull } from "../../../topologies/wal-stream/wal-stream.ts";
 import { Story } from "./support/story.ts";
@@ -75,6 +76,21 @@ test("a session is told if a failover dropped something it has seen", async () =
     write k=b: unknown: timeout
     read k from replica 1, session: failed: position-lost"
   `);
+});
+
+// Seed 20261225041 of ranked-failover on sharded:wal-stream.
+test("a replica answers a read whose limit is shorter than the time that it takes to ask the primary", async () => {
+  const told = await new Story(walStreamAsync).tell(async (story) => {
+    await story.write("k", "a");
+    await story.level();
+    const slow = deliverAfter(30 * MILLISECOND);
+    story.simulation.network.addRule(({ from, to }) => (from === "node-1" && to === "node-3" ? slow : PASS));
+    await story.sleep(500);
+    await story.write("k", "b");
+    await story.sleep(25);
+    await story.read("k", bound(1, 20));
+  });
+  expect(told).toContain('read k from replica 1, bound: ok "b" at 1/2');
 });
 
 test("a replica knows the maximum age of its data and refuses reads that need fresher data", async () => {
