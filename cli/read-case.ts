@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { CASE_SCHEMA, expectationOf, parseCase, type Case } from "../runs/case.ts";
-import { scenarios, topologies } from "../scenarios/catalogue.ts";
+import { scenarios } from "../scenarios/catalogue.ts";
 import { PlanError } from "../runs/cluster.ts";
 import { keptCases } from "../scenarios/kept-cases.ts";
 import { topologyOf } from "../scenarios/run-plan.ts";
 import type { Plan } from "../runs/plan.ts";
 import { parsePlan, PlanShapeError } from "../runs/plan-schema.ts";
 import { checkMachineNames } from "../runs/machine-names.ts";
-import { oneOf } from "./arguments.ts";
+import { findTopology } from "./commands/choose.ts";
 import type { Subject } from "./commands/replay-plan.ts";
 import { isDataFile, looksLikePlan, looksLikeTrace } from "./scenario-word.ts";
 import { isTopologyFile, loadTopology } from "./load-topology.ts";
@@ -47,7 +47,7 @@ export async function readSubject(path: string): Promise<FileSubject> {
     const topology = topologyFound(read.plan.topology, path);
     const subject = { ...read, plan: { ...read.plan, topology } };
     if (isTopologyFile(topology)) await loadTopology(topology);
-    else oneOf("topology", topology, topologies);
+    else findTopology(topology);
     checkMachineNames(topologyOf(subject.plan), subject.plan);
     return subject;
   } catch (error) {

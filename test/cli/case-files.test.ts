@@ -24,6 +24,14 @@ test("a plan printed by replay can be run from a file, with the same fingerprint
   expect(fingerprint(read.out)).toBe(fingerprint(drawn.out));
 });
 
+test("a plan of a mode with switches can be run from a file too", async () => {
+  const mode = "shared-disk:careful+no-epochs";
+  writeFileSync(at("switches.json"), (await answer(`replay reader-cache --topology ${mode} --seed 1 --plan`)).out);
+  const { code, out, err } = await answer(`replay ${at("switches.json")}`);
+  expect([code, err]).toEqual([0, ""]);
+  expect(out).toContain(mode);
+});
+
 test("a saved case still shows its finding, and its history can be checked", async () => {
   const words = `replay scenarios/cases/stale-manifest.json --history ${at("history.jsonl")}`;
   const { code, out } = await answer(words);
