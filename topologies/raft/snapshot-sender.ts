@@ -118,8 +118,8 @@ export class SnapshotSender {
     const checksums = await sendFiles(fs, directory, files, settings.chunkBytes, (piece) =>
       put({ kind: "piece", ...piece }),
     );
-    this.isUnanswered = true;
     await put({ kind: "end", checksums });
+    this.isUnanswered = true;
     // The receiver now reads all data, which takes about as long. If it restarts meanwhile, no message arrives that says so.
     this.giveUpAfter(Math.max(PATIENCE, host.clock.monotonic() - began));
     const answer = await connection.receive();

@@ -69,9 +69,10 @@ export class SnapshotTransfers {
       const isLatest = this.latestTo(need.to) === sender;
       this.senders.delete(sender);
       // If only the answer was lost, the member installs the snapshot nevertheless, and needs the log after it. The core's next probe
-      // shows whether it has. An earlier snapshot comes first: the member may still be installing that one.
-      if (sender.mayHaveArrived && !this.isKeptFor(need.to)) index = sender.index;
-      if (index !== undefined) this.keepForCopy(need, index, began);
+      // shows whether it has. It may also still be installing an earlier one.
+      const earlier = sender.mayHaveArrived ? this.keptFor(need.to) : Infinity;
+      if (sender.mayHaveArrived) index = sender.index;
+      if (index !== undefined) this.keepForCopy(need, Math.min(index, earlier), began);
       // The end of an older transfer says nothing about the latest one. If the core took it for that one's, it would ask for yet another
       // snapshot, whose transfer would break off the latest one, and so on for ever.
       if (isLatest) driver.snapshotSent(need.to, index);
@@ -116,9 +117,10 @@ export class SnapshotTransfers {
     this.received.set(to, { term, index, until: now + Math.max(CATCH_UP, now - began) });
   }
 
-  private isKeptFor(member: string): boolean {
+  /** Returns the index after which the log is kept for a member's last snapshot; Infinity if it is not. */
+  private keptFor(member: string): number {
     const copy = this.received.get(member);
-    return copy !== undefined && this.neededAfter(member, copy) !== Infinity;
+    return copy === undefined ? Infinity : this.neededAfter(member, copy);
   }
 
   /** Returns the last entry that a member has; Infinity if it has caught up, does not answer, or is too slow. */
