@@ -24,7 +24,7 @@ import { EffectWatch } from "./effect-watch.ts";
 import { InvariantWatch } from "./invariant-watch.ts";
 import { judge, OBSERVED_KINDS } from "./judge/judge.ts";
 import type { CheckBudget } from "./judge/order.ts";
-import { undisturbedSteps } from "./judge/refused-steps.ts";
+import { completionsOf, undisturbedSteps } from "./judge/refused-steps.ts";
 import { fullLoad } from "./load/load.ts";
 import { PreparedDatabases } from "./load/prepared-database.ts";
 import { MARK_KINDS, marksReached } from "./marks.ts";
@@ -159,9 +159,9 @@ function ofAnotherRun({ related: _related, ...finding }: Finding): Finding {
 }
 
 async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions): Promise<RunReport> {
-  const completions = topology.actions.flatMap(({ completedBy }) => completedBy ?? []);
+  const completions = completionsOf(topology, plan);
   const observed =
-    options.trace ?? new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...MARK_KINDS, ...completions]);
+    options.trace ?? new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...MARK_KINDS, ...completions.values()]);
   const { nodes } = topology.place(plan.cluster);
   const effects = new EffectWatch();
   // Looking at the nodes after each step takes an eighth of the time, and without a verdict nobody asks for the result.
@@ -243,6 +243,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
     ),
     calmUntil: firstStrike(faults),
     steps: undisturbedSteps(faults),
+    completions,
     damageFrom: firstStrike(faults.filter(({ planned }) => definitionOf(planned.fault.kind).damage !== undefined)),
     nonsenseFrom: () =>
       hasInvalidStep(plan) ? 0 : firstStrike(faults.filter(({ planned }) => planned.fault.kind === "foreign-messages")),

@@ -280,9 +280,9 @@ export interface OperatorAction {
   readonly refusals?: readonly string[];
   /**
    * For an action that reports success once it has begun: the kind of trace event by which the subject shows that it is complete. In a
-   * cluster to which nothing else happens, this takes at most a second.
+   * cluster with ordinary hardware to which nothing else happens, this takes at most a second. Undefined if the settings allow more.
    */
-  readonly completedBy?: string;
+  readonly completedBy?: (config: ClusterConfig) => string | undefined;
   /**
    * Runs the action from an operator's host.
    *

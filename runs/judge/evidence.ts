@@ -22,6 +22,8 @@ export interface Evidence {
   readonly calmUntil: number;
   /** The operator's steps during which nothing else happened to the cluster. Default none. */
   readonly steps?: readonly UndisturbedStep[];
+  /** For the actions that must be complete soon, the kinds of events that show it. Default none. */
+  readonly completions?: ReadonlyMap<string, string>;
   /** True time of the first fault that damages or erases data; Infinity if there was none. */
   readonly damageFrom: number;
   /** Returns the true time from which nodes may get messages that they cannot read. Default never. */

@@ -1,6 +1,8 @@
 import { SECOND, type Duration } from "../../host/time.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
 import { OPERATOR } from "../machine-names.ts";
+import type { Plan } from "../plan.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt } from "./findings.ts";
@@ -63,10 +65,25 @@ export function refusedSteps({ topology, observed, steps = [] }: Evidence): Find
   });
 }
 
+/**
+ * Returns the actions that must be complete soon in a plan, with the kind of event that shows it. There are none under a measuring load,
+ * or with hardware that the plan describes by its own numbers: either may be arbitrarily slow.
+ */
+export function completionsOf({ actions }: Topology, plan: Plan): ReadonlyMap<string, string> {
+  const { cluster, disks, network, processors, load } = plan;
+  const isOrdinary = typeof disks.local === "string" && typeof network === "string" && processors === undefined;
+  const completions = new Map<string, string>();
+  for (const { name, completedBy } of isOrdinary && load === undefined ? actions : []) {
+    const kind = completedBy?.(cluster);
+    if (kind !== undefined) completions.set(name, kind);
+  }
+  return completions;
+}
+
 /** Finds steps that a sound cluster began but did not complete, although nothing disturbed it; see `OperatorAction.completedBy`. */
-export function incompleteSteps({ topology, observed, steps = [], time: end }: Evidence): Finding[] {
+export function incompleteSteps({ completions, observed, steps = [], time: end }: Evidence): Finding[] {
   return steps.flatMap(({ action, from, until, subject, next }) => {
-    const completedBy = topology.actions.find(({ name }) => name === action)?.completedBy;
+    const completedBy = completions?.get(action);
     const due = until + COMPLETION;
     if (completedBy === undefined || Math.min(next, end) < due) return [];
     const meanwhile = observed.filter(({ time }) => time >= from && time <= due);

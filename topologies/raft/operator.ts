@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type MemberChange, type OperatorAction } from "../topology.ts";
 import { ControlCaller, type ControlRequest, type NodeStatus } from "./control-protocol.ts";
-import { membersChange } from "./step-effects.ts";
+import { handOverShows, membersChange } from "./step-effects.ts";
 
 /** The operations that an operator can perform. */
 export type RaftStep = "transfer-leader" | "add-node" | "remove-node" | "replace-node";
@@ -160,7 +160,7 @@ export const raftActions: readonly OperatorAction[] = [
       ["leads-already", "no-voter"],
       (operator, subject) => operator.transfer(subject),
     ),
-    completedBy: "became-leader",
+    completedBy: handOverShows,
   },
   step(
     "add-node",

@@ -13,7 +13,7 @@ import { RaftNode } from "./node.ts";
 import { raftActions } from "./operator.ts";
 import { defaultRaftParts, type RaftParts } from "./parts.ts";
 import { RaftClient } from "./raft-client.ts";
-import { heartbeatRate, settingsOf, type ModeSettings } from "./settings.ts";
+import { idleRate, settingsOf, type ModeSettings } from "./settings.ts";
 
 /** Long enough to read all data of a node. */
 const SURVEY_DEADLINE = 5 * SECOND;
@@ -80,7 +80,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
     startNode: (host, config) => new RaftNode(host, config, settings, parts),
     connect: (host, config, patience) => new RaftClient(host, config, settings, patience),
     survey,
-    idlePackets: (config) => heartbeatRate(settingsOf(config, settings)),
+    idlePackets: (config) => idleRate(settingsOf(config, settings)),
     leftovers: (_config, nodes, namesIn) => raftLeftovers(nodes, namesIn),
     complexity: complexityOf(settings.reads === "local"),
   };

@@ -59,7 +59,11 @@ export function settingsOf(config: ClusterConfig, mode: ModeSettings): RaftSetti
   return { ...rest, reads };
 }
 
-/** Returns the heartbeats per second that a leader sends to each follower. */
-export function heartbeatRate({ tick, heartbeatTicks }: RaftSettings): number {
-  return SECOND / (tick * heartbeatTicks);
+/**
+ * Returns the packets per second that an idle leader sends to each follower. Undefined if connections count as silent between two
+ * heartbeats, and are replaced all the time.
+ */
+export function idleRate({ tick, heartbeatTicks, silence }: RaftSettings): number | undefined {
+  const period = tick * heartbeatTicks;
+  return silence > 2 * period ? SECOND / period : undefined;
 }

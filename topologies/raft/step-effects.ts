@@ -1,4 +1,4 @@
-import type { MemberChange, NodeState, OperatorAction } from "../topology.ts";
+import type { ClusterConfig, MemberChange, NodeState, OperatorAction } from "../topology.ts";
 import { latestMembers } from "./leftovers.ts";
 import { hostOf, hostsOf } from "./members.ts";
 import type { RaftNodeState } from "./node.ts";
@@ -14,6 +14,14 @@ export function membersChange(members: MemberChange): NonNullable<OperatorAction
       );
     };
   };
+}
+
+/**
+ * Returns how a node shows that it has taken over; see {@link OperatorAction.completedBy}. With another election timeout, an election may
+ * take longer than a second, or be given up before its votes arrive.
+ */
+export function handOverShows({ settings = {} }: ClusterConfig): string | undefined {
+  return "tick" in settings || "electionTicks" in settings ? undefined : "became-leader";
 }
 
 /** Reports whether a node knows a committed configuration in which a host has, or has not, a vote. */

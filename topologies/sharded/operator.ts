@@ -1,6 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { ControlCaller } from "../raft/control-protocol.ts";
+import { handOverShows } from "../raft/step-effects.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type OperatorAction } from "../topology.ts";
 import { COORDINATOR, groupsOf } from "./layout.ts";
@@ -292,7 +293,7 @@ export function shardedActions(mode: ModeSettings): readonly OperatorAction[] {
       "lets the leader of a group hand over to a node",
       ["leads-already", "no-voter"],
       (operator, node) => operator.transfer(node),
-      { completedBy: "became-leader" },
+      { completedBy: handOverShows },
     ),
   ];
 }

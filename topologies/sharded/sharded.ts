@@ -3,7 +3,7 @@ import { contentsAgree } from "../replication/contents-agree.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks } from "../replication/local-disks.ts";
 import { holding } from "../roles.ts";
 import { raftInvariants } from "../raft/invariants.ts";
-import { heartbeatRate } from "../raft/settings.ts";
+import { idleRate } from "../raft/settings.ts";
 import { SERVICE, type ModePromise, type NodeState, type Topology } from "../topology.ts";
 import { balancerHelps } from "./balance-invariant.ts";
 import { shardedComplexity } from "./complexity.ts";
@@ -105,8 +105,9 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     survey: (host, config) => survey(host, config, settingsOf(config, mode)),
     idlePackets: (config) => {
       const { balanceEvery, raft } = settingsOf(config, mode);
+      const rate = idleRate(raft);
       // One frame has the heartbeats of all groups that a node leads, and one its answers for the others. The balancer never rests.
-      return balanceEvery === 0 ? 2 * heartbeatRate(raft) : undefined;
+      return balanceEvery === 0 && rate !== undefined ? 2 * rate : undefined;
     },
     leftovers: (config, nodes, namesIn) => shardedLeftovers(config, settingsOf(config, mode), nodes, namesIn),
   };

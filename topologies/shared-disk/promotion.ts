@@ -15,12 +15,17 @@ const CHECK_DEADLINE: Duration = 800 * MILLISECOND;
 /**
  * Returns the action that makes a replica the primary. Only an operator can decide this, because no node can tell a
  * failed primary from a slow one.
+ *
+ * @param hasEpochs without epochs, a live primary may keep the database locked, so success is not promised
  */
-export function promoteAction(nodesOf: (config: ClusterConfig) => readonly string[]): OperatorAction {
+export function promoteAction(
+  nodesOf: (config: ClusterConfig) => readonly string[],
+  hasEpochs: boolean,
+): OperatorAction {
   return {
     name: "promote",
     description: "makes a replica the primary, whatever happened to the old one",
-    refusals: ["already-primary", "no-node"],
+    ...(hasEpochs ? { refusals: ["already-primary", "no-node"] } : {}),
     effect: (subject) => (nodes) => nodes.get(subject)?.role === "primary",
     run: async (host, config, subject) => {
       if (!nodesOf(config).includes(subject)) {

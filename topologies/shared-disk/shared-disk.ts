@@ -125,7 +125,9 @@ export function sharedDisk(
       ...(switches.epochs && !switches["unsynced-writes"] ? [acknowledgedIsKept] : []),
       ...(switches.leases ? [leasedTablesStay, readsReleaseTables] : []),
     ],
-    actions: switches.promotion ? [promoteAction((config) => groups(config).flatMap(({ nodes }) => nodes))] : [],
+    actions: switches.promotion
+      ? [promoteAction((config) => groups(config).flatMap(({ nodes }) => nodes), switches.epochs)]
+      : [],
     place: (config) => ({
       nodes: groups(config).flatMap(({ nodes }) => nodes.map((name) => ({ name, mounts: ["shared"] }))),
       sharedDisk: posix ? undefined : DISK,

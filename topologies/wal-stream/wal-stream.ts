@@ -181,7 +181,11 @@ export function walStream({
       ? { onCall: (host: Host, config: ClusterConfig, how: OnCall) => onCall(host, operatorTool(host, config), how) }
       : {}),
     survey,
-    idlePackets: (config) => SECOND / settingsOf(config, settings).heartbeat,
+    idlePackets: (config) => {
+      const { heartbeat, silence } = settingsOf(config, settings);
+      // Otherwise, streams count as silent between two heartbeats, and are replaced all the time.
+      return silence > 2 * heartbeat ? SECOND / heartbeat : undefined;
+    },
     leftovers: (_config, nodes, namesIn) => streamLeftovers(nodes, namesIn),
   };
 }

@@ -10,7 +10,8 @@ import type { Evidence } from "../../../runs/judge/evidence.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
 import { judge } from "../../../runs/judge/judge.ts";
-import { undisturbedSteps } from "../../../runs/judge/refused-steps.ts";
+import { calmSteps } from "../../../scenarios/calm-steps.ts";
+import { completionsOf, undisturbedSteps } from "../../../runs/judge/refused-steps.ts";
 import { paddedValue, valueLabel, type Plan } from "../../../runs/plan.ts";
 import { buildWorld } from "../../../runs/world.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
@@ -210,10 +211,14 @@ test("a step is undisturbed if nothing else strikes meanwhile, or shortly before
 
 test("a sound cluster completes a hand-over that it has begun", () => {
   const step = { action: "transfer-leader", from: 30, until: 50, subject: "node-2", next: Infinity };
+  const plan = drawPlan(calmSteps, raftReadIndex.id, 1);
+  const completions = completionsOf(raftReadIndex, plan);
   const begun = record(1, 50, "operator-1", { kind: "operator-done", subject: "node-2" });
   const leads = (host: string, time: number) => record(2, time, host, { kind: "became-leader", term: 2 });
   const found = (observed: TraceRecord[], rest: Partial<Evidence> = {}): string[] =>
-    judged([], observed, raftReadIndex, { steps: [step], time: 5 * SECOND, ...rest }).map(({ message }) => message.id);
+    judged([], observed, raftReadIndex, { completions, steps: [step], time: 5 * SECOND, ...rest }).map(
+      ({ message }) => message.id,
+    );
   expect(found([begun, leads("node-2", 90)])).toEqual([]);
   expect(found([begun, leads("node-3", 90)])).toEqual(["finding-step-incomplete"]);
   expect(found([begun, leads("node-2", 2 * SECOND)])).toEqual(["finding-step-incomplete"]);
@@ -221,6 +226,10 @@ test("a sound cluster completes a hand-over that it has begun", () => {
   expect(found([])).toEqual([]);
   expect(found([begun], { steps: [{ ...step, next: SECOND / 2 }] })).toEqual([]);
   expect(found([begun], { time: SECOND / 2 })).toEqual([]);
+  // The user's own timeouts or disks may make a sound election slower than that.
+  const slowTicks = { cluster: { ...plan.cluster, settings: { tick: SECOND } } };
+  const slowDisks = { disks: { ...plan.disks, local: { sync: SECOND } } };
+  for (const slow of [slowTicks, slowDisks]) expect(completionsOf(raftReadIndex, { ...plan, ...slow }).size).toBe(0);
 });
 
 test("nodes can read every message, unless a stranger may have sent it", () => {
