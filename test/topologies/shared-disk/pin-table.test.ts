@@ -31,6 +31,16 @@ describe("pins", () => {
     expect(pins.pinned(1)).toEqual([4, 6]);
   });
 
+  // Seed 20261225037 of ranked-failover: a compaction had removed the table from the version, but it did not count as obsolete yet.
+  test("are renewed for a table that is pinned, even if nothing else says that it exists", () => {
+    const pins = new PinTable(LEASE);
+    pins.state({ holder: "r", number: 1, tables: [4] }, 0, everything);
+    const nothing = (): boolean => false;
+    expect(pins.state({ holder: "r", number: 2, tables: [4] }, 50, nothing)).toEqual({ granted: true, missing: [] });
+    expect(pins.isPinned(4, 120)).toBe(true);
+    expect(pins.state({ holder: "r", number: 3, tables: [4] }, 150, nothing)).toEqual({ granted: true, missing: [4] });
+  });
+
   test("match a simple model that remembers every statement", () => {
     const step = fc.record({
       wait: fc.integer({ min: 0, max: 60 }),
