@@ -21,7 +21,7 @@ import { neverCleanedUp } from "./leftovers.ts";
 import { messageOf } from "./message-of.ts";
 import { refusedReads } from "./refused-reads.ts";
 import { incompleteSteps, OPERATORS_EVENTS, refusedSteps } from "./refused-steps.ts";
-import { overdueAnswers, unservedWhenCalm } from "./service.ts";
+import { LEFT_BEHIND, overdueAnswers, unservedWhenCalm } from "./service.ts";
 import { classifyScans, doubtful, registerHistory } from "./registers.ts";
 import { UNREADABLE, unreadMessages } from "./unread-messages.ts";
 import { untruePositions } from "./untrue-positions.ts";
@@ -34,6 +34,7 @@ export const OBSERVED_KINDS: readonly string[] = [
   "version-installed",
   "get-failed",
   "epoch-began",
+  LEFT_BEHIND,
   ...CHANGES_OF_PRIMARY,
   ...GIVING_UP,
   ...OPERATORS_EVENTS,

@@ -7,8 +7,10 @@ import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt } from "./findings.ts";
 
-/** The events by which operators report results, and the person on call each step. */
-export const OPERATORS_EVENTS = ["operator-done", "operator-refused", "operator-step"] as const;
+/** The events by which the person on call reports each step. */
+const STEPS: readonly string[] = ["operator-begins", "operator-step"];
+/** These, and the events by which other operators report their results. */
+export const OPERATORS_EVENTS: readonly string[] = ["operator-done", "operator-refused", ...STEPS];
 
 /** The time after which a cluster has dealt with an operator's step, such as a new leader. */
 const REST: Duration = 2 * SECOND;
@@ -49,8 +51,7 @@ export function undisturbedSteps(faults: readonly FaultReport[]): UndisturbedSte
  * on call acts too, their steps may exclude each other.
  */
 export function refusedSteps({ topology, observed, steps = [] }: Evidence): Finding[] {
-  const onCall =
-    observed.find(({ host, data }) => host === OPERATOR && data.kind === "operator-step")?.time ?? Infinity;
+  const onCall = observed.find(({ host, data }) => host === OPERATOR && STEPS.includes(data.kind))?.time ?? Infinity;
   return steps.flatMap(({ action, from, until }) => {
     const refusals = topology.actions.find(({ name }) => name === action)?.refusals;
     const refused = observed.find(

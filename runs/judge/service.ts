@@ -14,17 +14,26 @@ const IMPOSSIBLE: ReadonlySet<string | undefined> = new Set([
   "cross-shard",
 ]);
 
+/** What a primary traces when a replica is so slow that the log would outgrow its limit. The replica must then copy all data. */
+export const LEFT_BEHIND = "slot-dropped";
+
+/** Whether a replica refused a read because its data was too old, after the limit of the log had left it behind. */
+function isLeftBehind({ node, error, completed }: RecordedOperation, observed: Evidence["observed"]): boolean {
+  if (error !== "too-stale" && error !== "behind") return false;
+  return observed.some(({ time, data }) => data.kind === LEFT_BEHIND && data["replica"] === node && time <= completed);
+}
+
 /**
  * Finds the first operation that did not succeed in time although nothing had happened to the cluster yet. Operations that
  * were still open when the first fault struck do not count. Neither do those of a measuring load: it may ask more than any
  * cluster can do, and its clients give up sooner than the promise allows.
  */
-export function unservedWhenCalm(within: Duration, { operations, calmUntil, time }: Evidence): Finding[] {
+export function unservedWhenCalm(within: Duration, { operations, observed, calmUntil, time }: Evidence): Finding[] {
   const unserved = operations.find((operation) => {
     const { by, request, invoked, outcome, error } = operation;
     const waited = waitOf(operation, time);
     if (by !== "client" || request !== undefined || invoked + Math.min(waited, within) >= calmUntil) return false;
-    return waited > within || (outcome !== "ok" && !IMPOSSIBLE.has(error));
+    return waited > within || (outcome !== "ok" && !IMPOSSIBLE.has(error) && !isLeftBehind(operation, observed));
   });
   if (unserved === undefined) return [];
   const { invoked, error = "" } = unserved;

@@ -90,6 +90,8 @@ async function candidates(host: Host, nodes: readonly string[]): Promise<string[
 }
 
 async function tryToPromote(host: Host, node: string): Promise<boolean> {
+  // The step is traced with its outcome, which may be long after it has disturbed another operator's.
+  host.trace({ kind: "operator-begins", action: "promote", subject: node });
   const step = { kind: "operator-step", action: "promote", subject: node };
   try {
     await promote(host, node);

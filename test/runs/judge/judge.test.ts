@@ -179,6 +179,21 @@ test("while nothing happens to a cluster, every operation succeeds in time, unle
   expect(judged([], [], raftReadIndex, { calmUntil: Infinity, operations })).toEqual([]);
 });
 
+// Seed 20261225112 of ranked-failover on sharded:wal-stream.
+test("a replica that was too slow for the limit of the log may refuse reads that need recent data", () => {
+  const kinds = (error: string, ...observed: TraceRecord[]): string[] => {
+    const refused = recorded([entry(10, "invoke", {}), entry(90, "fail", { error })]);
+    const operations = refused.map((operation) => ({ ...operation, node: "node-3" }));
+    return judged([], observed, raftReadIndex, { calmUntil: Infinity, operations }).map(({ kind }) => kind);
+  };
+  const dropped = (time: number, replica: string) => record(1, time, "node-1", { kind: "slot-dropped", replica });
+  expect(kinds("too-stale", dropped(5, "node-3"))).toEqual([]);
+  expect(kinds("too-stale")).toEqual(["unserved-when-calm"]);
+  expect(kinds("too-stale", dropped(5, "node-2"))).toEqual(["unserved-when-calm"]);
+  expect(kinds("too-stale", dropped(95, "node-3"))).toEqual(["unserved-when-calm"]);
+  expect(kinds("timeout", dropped(5, "node-3"))).toEqual(["unserved-when-calm"]);
+});
+
 test("a sound cluster carries out an operator's step, or refuses it for a foreseen reason", () => {
   const kinds = (code: string, rest: Partial<Evidence>, ...others: TraceRecord[]): string[] => {
     const refusal = record(2, 40, "operator-1", { kind: "operator-refused", subject: "node-2", code, reason: "" });
@@ -191,6 +206,8 @@ test("a sound cluster carries out an operator's step, or refuses it for a forese
   expect(kinds("no-leader", {})).toEqual([]);
   // The person on call may have been quicker.
   expect(kinds("no-leader", { steps: [step] }, record(1, 20, "operator", { kind: "operator-step" }))).toEqual([]);
+  // Seed 20261225090 of long-outages: on a shared disk, that person's step was still under way.
+  expect(kinds("no-leader", { steps: [step] }, record(1, 35, "operator", { kind: "operator-begins" }))).toEqual([]);
 });
 
 test("a step is undisturbed if nothing else strikes meanwhile, or shortly before", () => {
