@@ -207,8 +207,9 @@ class CrashCommand implements OrdinaryCommand {
       this.onProgress();
       return stop();
     });
-    const { calls, points, states, errors, recoveries, bits, noticed, runs = 0, hashes, failures } = result;
-    const checks = this.job.kind === "costs" ? 1 : runs;
+    const { calls, points, states, errors, recoveries, bits, noticed, runs, hashes, failures } = result;
+    // Other jobs count no runs; in the released version, they lack the field.
+    const checks = this.job.kind === "runs" ? runs : Number(this.job.kind === "costs");
     const sum = hashes.reduce((total, hash) => total + hash, 0);
     return {
       alarm: failures[0] && describeProblem(failures[0].problem),

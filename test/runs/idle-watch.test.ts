@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Host } from "../../host/host.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
@@ -22,7 +23,7 @@ async function complaints(topology: Topology, plan = resting): Promise<string[]>
 }
 
 /** The same design with a node that also does something every 50 ms, for ever. */
-function busyWith(work): Topology {
+function busyWith(work: (host: Host) => Promise<void> | void): Topology {
   return {
     ...walStreamSemi,
     startNode(host, config) {
@@ -54,7 +55,10 @@ test("a cluster that nobody uses leaves its disks alone", async () => {
 });
 
 test("a cluster may work as long as clients use it", async () => {
-  const write = (value) => ({ wait: 300 * MILLISECOND, operation: { op: "write", key: "k00", value, bytes: 0 } });
+  const write = (value: string) => ({
+    wait: 300 * MILLISECOND,
+    operation: { op: "write", key: "k00", value, bytes: 0 },
+  });
   const steps = Array.from({ length: 150 }, (_, step) => write(`late-${step}`));
   expect(await complaints(walStreamSemi, { ...resting, clients: [{ ...client, steps }] })).toEqual([]);
 });

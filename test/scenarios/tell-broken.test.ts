@@ -2,14 +2,16 @@ import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { runPlanOn } from "../../runs/run.ts";
+import type { Finding } from "../../runs/scenario.ts";
 import { explain } from "../../scenarios/explain.ts";
 import { cutHandover } from "../../scenarios/raft/cut-handover.ts";
-import { RetainedTrace } from "../../sim/trace.ts";
+import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
+import type { RaftNodeState } from "../../topologies/raft/node.ts";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";
 
 /** Explains an invariant that breaks as soon as there is a leader of a later term than the first. */
-async function explained(fieldsFor: (leader: string) => object) {
-  const check = (nodes) => {
+async function explained(fieldsFor: (leader: string) => object): Promise<{ finding: Finding; shown: TraceRecord[] }> {
+  const check = (nodes: ReadonlyMap<string, RaftNodeState>) => {
     const [leader] = [...nodes].find(([, { core }]) => core?.role === "leader" && core.term > 1) ?? [];
     return leader === undefined ? undefined : { kind: "second-leader", ...fieldsFor(leader) };
   };
