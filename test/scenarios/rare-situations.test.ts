@@ -44,3 +44,7 @@ test("a copy that has rotted on its sender's disk is no message that its receive
   expect(trace.records.some(({ data }) => data["reason"] === "unusable-copy")).toBe(true);
   expect(verdict).toBe("holds");
 });
+
+test("a short lease outlasts a split vote in the group that stores it", async () => {
+  expect((await run("late-renewals", "wal-stream:semi:supervised", 20_261_225_124)).findings).toEqual([]);
+});

@@ -3,7 +3,7 @@ import { RaftClient } from "../raft/raft-client.ts";
 import { RaftNode } from "../raft/node.ts";
 import { ScopedHost, type Scope } from "../scoped-host.ts";
 import type { ClusterClient, ClusterConfig } from "../topology.ts";
-import { STORE_MODE, supervisorSettingsOf } from "./settings.ts";
+import { storeModeOf, supervisorSettingsOf } from "./settings.ts";
 
 /**
  * Starts this node's member of the Raft group that stores leases.
@@ -15,7 +15,9 @@ export function startLeaseStore(host: Host, config: ClusterConfig, scope: Scope)
   // The engine's and the streaming's settings are not meant for the store.
   const storeConfig: ClusterConfig = { replicas: config.replicas, engine: {} };
   const scoped = new ScopedHost(host, scope);
-  const store = new RaftNode(scoped, storeConfig, STORE_MODE);
+  const settings = supervisorSettingsOf(config);
+  const mode = storeModeOf(settings);
+  const store = new RaftNode(scoped, storeConfig, mode);
   host.spawn("store the lease", () => store.run());
-  return new RaftClient(scoped, storeConfig, STORE_MODE, supervisorSettingsOf(config).leasePatience);
+  return new RaftClient(scoped, storeConfig, mode, settings.leasePatience);
 }

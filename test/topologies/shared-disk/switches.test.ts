@@ -58,5 +58,6 @@ test("modes based on the careful one have its promises, and the others those of 
     "reads-whole",
     "cleans-up",
     "progress",
+    "messages-understood",
   ]);
 });
