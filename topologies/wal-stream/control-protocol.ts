@@ -59,12 +59,17 @@ export type ControlRequest =
   /** Read all data, to report its digest. */
   | { readonly ask: "survey" };
 
+/** The code of an answer if the disk failed during the request. The request may have taken effect once the node has recovered. */
+export const DISK_FAILED = "disk-failed";
+
 /** Whether the request was carried out, and if not, why. */
 export interface ControlAnswer {
   readonly done: boolean;
   readonly code: string;
   readonly reason: string;
   readonly status: NodeStatus;
+  /** For "resync": the id of the copy that is to be replaced. */
+  readonly copy?: number;
 }
 
 /** Encodes and decodes control messages. Each host uses one instance. */
@@ -104,12 +109,12 @@ export class ControlProtocol extends ControlMessages {
 
   /** @returns undefined if the bytes are not an answer */
   decodeAnswer(bytes: Uint8Array): ControlAnswer | undefined {
-    const { done, code, reason, status } = this.fields(bytes);
+    const { done, code, reason, status, copy } = this.fields(bytes);
     const told = typeof status === "object" && status !== null ? statusOf(status) : undefined;
     if (typeof done !== "boolean" || typeof code !== "string" || typeof reason !== "string" || told === undefined) {
       return undefined;
     }
-    return { done, code, reason, status: told };
+    return { done, code, reason, status: told, ...(isNatural(copy) ? { copy } : {}) };
   }
 }
 

@@ -2,7 +2,13 @@ import type { Host } from "../../host/host.ts";
 import type { Service } from "../../host/network.ts";
 import { positionOf } from "../position.ts";
 import type { SurveyAnswer } from "../replication/local-disks.ts";
-import { CONTROL_PORT, ControlProtocol, type CopyInUse, type NodeStatus } from "./control-protocol.ts";
+import {
+  CONTROL_PORT,
+  ControlProtocol,
+  type ControlAnswer,
+  type CopyInUse,
+  type NodeStatus,
+} from "./control-protocol.ts";
 import { isDiskError } from "./disk-error.ts";
 import type { EpochHistory } from "./epoch-history.ts";
 import type { LocalCopy } from "./local-copy.ts";
@@ -34,7 +40,8 @@ export function serveControl(host: Host, node: ControlledNode): Service {
   const protocol = new ControlProtocol();
   return host.net.serve(CONTROL_PORT, async (bytes) => {
     const request = protocol.decodeRequest(bytes);
-    const answer = (outcome: ControlOutcome): Uint8Array => protocol.encode({ ...outcome, status: node.status() });
+    const answer = (outcome: Omit<ControlAnswer, "status">): Uint8Array =>
+      protocol.encode({ ...outcome, status: node.status() });
     switch (request?.ask) {
       case undefined:
         host.trace({ kind: "control-refused", reason: "not a request of this protocol" });
@@ -49,7 +56,7 @@ export function serveControl(host: Host, node: ControlledNode): Service {
       case "promote":
         return answer(await node.promote(request.promised, request.by));
       case "resync":
-        return answer(await node.resync());
+        return answer({ ...(await node.resync()), copy: node.copyInUse.copy });
       case "survey":
         return protocol.encode(await survey(node));
     }

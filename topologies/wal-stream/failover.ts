@@ -2,7 +2,13 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type SyncMode } from "../topology.ts";
-import { ControlCaller, type NodeStatus, STATUS_DEADLINE } from "./control-protocol.ts";
+import {
+  ControlCaller,
+  DISK_FAILED,
+  type ControlAnswer,
+  type NodeStatus,
+  STATUS_DEADLINE,
+} from "./control-protocol.ts";
 import { comparePositions, nextRound } from "./epoch-history.ts";
 
 /** How long a node may take to stop its role and make that durable. */
@@ -88,17 +94,18 @@ export class Failover {
   async resync(subject: string): Promise<void> {
     const { clock } = this.host;
     this.step("resync", subject);
-    const before = await this.caller.copy(subject, COMMAND_DEADLINE);
     // Nobody has asked it to do anything yet.
-    if (before === undefined) throw refusal("no-answer", `${subject} does not answer`);
+    if ((await this.caller.copy(subject, COMMAND_DEADLINE)) === undefined)
+      throw refusal("no-answer", `${subject} does not answer`);
     const answer = await this.caller.command(subject, { ask: "resync" }, COMMAND_DEADLINE);
-    if (answer === undefined) throw unclear(subject);
+    if (answer === undefined || answer.code === DISK_FAILED) throw unclear(subject, answer);
     if (!answer.done) throw refusal(answer.code, answer.reason);
     const since = clock.monotonic();
     while (clock.monotonic() - since < COPY_PATIENCE) {
       await clock.sleep(CHECK_PERIOD);
       const now = await this.caller.copy(subject, STATUS_DEADLINE);
-      if (now?.whole === true && now.copy !== before.copy) return;
+      // Compare with the copy that it had when it agreed: an earlier one may have arrived just before.
+      if (now?.whole === true && now.copy !== answer.copy) return;
     }
     throw new OperationError("unknown", "not-copied", `${subject} still uses its former data; check again`);
   }
@@ -147,7 +154,7 @@ export class Failover {
   private async promote(node: string, promised: number, by: string): Promise<void> {
     this.step("promote", node);
     const answer = await this.caller.command(node, { ask: "promote", promised, by }, COMMAND_DEADLINE);
-    if (answer === undefined) throw unclear(node);
+    if (answer === undefined || answer.code === DISK_FAILED) throw unclear(node, answer);
     if (!answer.done) throw refusal(answer.code, answer.reason);
   }
 
@@ -169,6 +176,7 @@ function refusal(code: string, message: string): OperationError {
   return new OperationError("failed", code, message);
 }
 
-function unclear(node: string): OperationError {
+function unclear(node: string, answer: ControlAnswer | undefined): OperationError {
+  if (answer !== undefined) return new OperationError("unknown", answer.code, `${node}: ${answer.reason}; check again`);
   return new OperationError("unknown", "no-answer", `${node} has not answered; check again`);
 }

@@ -270,8 +270,12 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
     });
   }
 
-  /** Runs a change of the node's state exclusively. A disk error fails the node instead of the caller. */
-  async alone<T>(change: () => Promise<T>): Promise<T> {
+  /**
+   * Runs a change of the node's state exclusively. A disk error fails the node instead of the caller.
+   *
+   * @param whenFailed gives the result in that case. Without it, the caller never continues: it belongs to the role that has ended
+   */
+  async alone<T>(change: () => Promise<T>, whenFailed?: () => T): Promise<T> {
     const outcome = await this.changes.run(async () => {
       try {
         return { value: await change() };
@@ -281,7 +285,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
         return undefined;
       }
     });
-    // A failed node does not answer.
-    return outcome === undefined ? new Promise<T>(() => undefined) : outcome.value;
+    if (outcome !== undefined) return outcome.value;
+    return whenFailed === undefined ? new Promise<T>(() => undefined) : whenFailed();
   }
 }

@@ -6,7 +6,7 @@ import { failed, refusalOf, refusedRead } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import { serveClients } from "../serve.ts";
 import type { ClusterConfig, TopologyNode } from "../topology.ts";
-import type { CopyInUse, NodeStatus } from "./control-protocol.ts";
+import { DISK_FAILED, type CopyInUse, type NodeStatus } from "./control-protocol.ts";
 import { serveControl, type ControlOutcome } from "./control-service.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { beginsRound, type EpochHistory, epochFor } from "./epoch-history.ts";
@@ -172,7 +172,7 @@ export class WalStreamNode implements TopologyNode {
       this.host.trace({ kind: "epoch-promised", epoch, by });
       roles.becomeReplica();
       return DONE;
-    });
+    }, diskFailed);
   }
 
   promote(promised: number, by: string): Promise<ControlOutcome> {
@@ -193,7 +193,7 @@ export class WalStreamNode implements TopologyNode {
       const epoch = epochFor(this.context.nodes.indexOf(this.host.name), promised);
       roles.becomePrimary(await roles.data.beginEpoch(epoch, copy.log.last.lsn, current));
       return DONE;
-    });
+    }, diskFailed);
   }
 
   resync(): Promise<ControlOutcome> {
@@ -208,20 +208,23 @@ export class WalStreamNode implements TopologyNode {
         return refused("no-primary", "it follows no primary that could send it the data");
       await roles.renewCopy();
       return DONE;
-    });
+    }, diskFailed);
   }
 
   /** Stops being the primary and waits for one, even after a restart. A failover can promote the node again. */
   demote(): Promise<void> {
     const { roles } = this;
-    return roles.alone(async () => {
-      const { primary } = roles;
-      if (primary === undefined) return;
-      this.host.trace({ kind: "demoted", epoch: primary.epoch });
-      await roles.end("demoted");
-      await roles.data.promise(primary.epoch, "");
-      roles.becomeReplica();
-    });
+    return roles.alone(
+      async () => {
+        const { primary } = roles;
+        if (primary === undefined) return;
+        this.host.trace({ kind: "demoted", epoch: primary.epoch });
+        await roles.end("demoted");
+        await roles.data.promise(primary.epoch, "");
+        roles.becomeReplica();
+      },
+      () => undefined,
+    );
   }
 
   /** Reports whether the node may make a promise: only for a later epoch, or again to the same operator. */
@@ -274,6 +277,10 @@ export class WalStreamNode implements TopologyNode {
 }
 
 const DONE: ControlOutcome = { done: true, code: "", reason: "" };
+
+function diskFailed(): ControlOutcome {
+  return refused(DISK_FAILED, "its disk has failed or is full");
+}
 
 function refused(code: string, reason: string): ControlOutcome {
   return { done: false, code, reason };

@@ -13,3 +13,11 @@ test.each([
   const plan = drawPlan(scenarios.get(name) as Scenario, topology, seed);
   expect(await runPlan(plan, { drain: new NodeDrain() })).toMatchObject({ verdict: "holds", findings: [] });
 });
+
+test.each([
+  ["a node whose disk is full answers the request for a promise", "blackouts", 20_261_225_154],
+  ["resync does not take an earlier copy for its own", "renewed-replicas", 20_261_225_139],
+])("%s", async (_what, name, seed) => {
+  const plan = drawPlan(scenarios.get(name) as Scenario, "wal-stream:semi", seed);
+  expect(await runPlan(plan, { drain: new NodeDrain() })).toMatchObject({ verdict: "holds", findings: [] });
+});

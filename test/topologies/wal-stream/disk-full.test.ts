@@ -95,3 +95,15 @@ test("a database that failed because of a full disk is reopened once there is ro
     write k=d: ok at 1/3"
   `);
 });
+
+test("an operator learns at once that a node cannot record a request, and that its result is unknown", async () => {
+  await new Story(walStreamAsync).tell(async (story) => {
+    await story.write("k", "a");
+    await story.level();
+    story.disk("node-3").setCapacity(0);
+    expect(await story.operate("resync", "node-3")).toContain("disk-failed");
+    story.disk("node-3").setCapacity(MUCH);
+    await story.ready();
+    await story.agree();
+  });
+});
