@@ -48,3 +48,7 @@ test("a copy that has rotted on its sender's disk is no message that its receive
 test("a short lease outlasts a split vote in the group that stores it", async () => {
   expect((await run("late-renewals", "wal-stream:semi:supervised", 20_261_225_124)).findings).toEqual([]);
 });
+
+test("a node that waits for a slow disk before it trims its log does not count as one that never trims", async () => {
+  expect((await run("ranked-failover", "wal-stream:full", 20_261_225_187)).findings).toEqual([]);
+});

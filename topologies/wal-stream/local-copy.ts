@@ -41,6 +41,7 @@ export class LocalCopy {
   private readonly writes = new Mutex();
   private consistentFrom_: Position;
   private durable: Position;
+  private awaitingDurable = 0;
   private readonly appliedBytes: number;
 
   /**
@@ -163,10 +164,20 @@ export class LocalCopy {
     return this.durable.lsn;
   }
 
+  /** Whether {@link makeDurable} waits for the engine, which may have other flushes and compactions to finish first. */
+  get isBecomingDurable(): boolean {
+    return this.awaitingDurable > 0;
+  }
+
   async makeDurable(): Promise<void> {
-    await this.writes.run(async () => {
-      this.durable = await this.store.makeDurable();
-    });
+    this.awaitingDurable++;
+    try {
+      await this.writes.run(async () => {
+        this.durable = await this.store.makeDurable();
+      });
+    } finally {
+      this.awaitingDurable--;
+    }
   }
 
   /** Closes everything, even if something fails. @returns the first error; undefined if there was none */

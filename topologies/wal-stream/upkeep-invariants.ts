@@ -47,6 +47,8 @@ export const logsAreTrimmed: StepInvariant = {
             long.delete(host);
             continue;
           }
+          // The node has begun to trim, and how long that takes depends on its disk alone.
+          if (copy.isBecomingDurable) continue;
           const { log } = copy;
           const { base, synced } = { base: log.base.lsn, synced: log.synced };
           const before = long.get(host);
