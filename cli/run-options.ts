@@ -171,7 +171,7 @@ export function requestSuite(
     modes,
     cases,
     claims: coveredBy(
-      [...ledger.values()],
+      suite.judgesClaims === false ? [] : [...ledger.values()],
       modes.map(({ scenario, topology: id, seeds }) => ({ scenario: scenario.name, topology: id, seeds })),
     ),
     tables: suite.tables ?? [],

@@ -38,6 +38,8 @@ export interface Suite {
   readonly cases: readonly SuiteCase[];
   /** Comparisons of the entries' results. Default none. */
   readonly tables?: readonly TableDefinition[];
+  /** Whether the claims that its modes cover are judged. Default true. */
+  readonly judgesClaims?: boolean;
   /** The marks that its runs must reach. Default none. */
   readonly marks?: MarkNeeds;
 }

@@ -83,4 +83,6 @@ export const careful: Suite = {
   summary: "100,000 seeds with faults over all careful modes, none of which may raise an alarm: for a few hours",
   entries,
   cases: [],
+  // Claims are recorded for far fewer seeds, and the longest time of a thousand runs exceeds that of twenty.
+  judgesClaims: false,
 };

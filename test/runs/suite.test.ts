@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { requestSuite } from "../../cli/run-options.ts";
 import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { drawSeeds, modesOf, SuiteError, type Suite } from "../../runs/suite.ts";
@@ -91,6 +92,13 @@ test("suite careful has 100,000 seeds, with faults, for every mode that is not a
   const isCalm = ({ scenario, topology }: (typeof modes)[number]) =>
     [1, 2, 3].every((seed) => drawPlan(scenario, topology, seed).faults.length === 0);
   expect(modes.filter(isCalm).map(({ scenario }) => scenario.name)).toEqual([]);
+});
+
+test("suite careful judges no claims, although its modes cover some", () => {
+  const careful = suites.get("careful") as Suite;
+  const claimsOf = (suite: Suite) => requestSuite(suite, {}, undefined).claims;
+  expect(claimsOf(careful)).toEqual([]);
+  expect(claimsOf({ ...careful, judgesClaims: true })).not.toEqual([]);
 });
 
 describe("seeds are drawn", () => {
