@@ -242,6 +242,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
         planned.fault.kind === "pause" && strike?.hosts.some((host) => !cluster.machines.has(host)) === true,
     ),
     calmUntil: firstStrike(faults),
+    isSlowed: plan.priorities === true,
     steps: undisturbedSteps(faults),
     completions,
     damageFrom: firstStrike(faults.filter(({ planned }) => definitionOf(planned.fault.kind).damage !== undefined)),

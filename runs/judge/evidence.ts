@@ -28,6 +28,8 @@ export interface Evidence {
   readonly damageFrom: number;
   /** Returns the true time from which nodes may get messages that they cannot read. Default never. */
   readonly nonsenseFrom?: () => number;
+  /** Whether priorities made some processors, disks or links late at every step. Default false. */
+  readonly isSlowed?: boolean;
   /** Whether a fault stopped the process of a client for a while. */
   readonly clientsPaused: boolean;
   /** The step invariants that did not hold, in order of time. */

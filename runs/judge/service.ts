@@ -26,13 +26,16 @@ function isLeftBehind({ node, error, completed }: RecordedOperation, observed: E
 /**
  * Finds the first operation that did not succeed in time although nothing had happened to the cluster yet. Operations that
  * were still open when the first fault struck do not count. Neither do those of a measuring load: it may ask more than any
- * cluster can do, and its clients give up sooner than the promise allows.
+ * cluster can do, and its clients give up sooner than the promise allows. Machines that are late at every step must
+ * still serve, but their speed says nothing about the design.
  */
-export function unservedWhenCalm(within: Duration, { operations, observed, calmUntil, time }: Evidence): Finding[] {
+export function unservedWhenCalm(within: Duration, evidence: Evidence): Finding[] {
+  const { operations, observed, calmUntil, time, isSlowed = false } = evidence;
   const unserved = operations.find((operation) => {
     const { by, request, invoked, outcome, error } = operation;
     const waited = waitOf(operation, time);
     if (by !== "client" || request !== undefined || invoked + Math.min(waited, within) >= calmUntil) return false;
+    if (isSlowed && outcome === "ok") return false;
     return waited > within || (outcome !== "ok" && !IMPOSSIBLE.has(error) && !isLeftBehind(operation, observed));
   });
   if (unserved === undefined) return [];

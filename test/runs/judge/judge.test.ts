@@ -173,6 +173,10 @@ test("while nothing happens to a cluster, every operation succeeds in time, unle
   const slow = [entry(0, "invoke", {}), entry(3 * SECOND, "ok", { value: null })];
   expect(kinds(slow, Infinity, 4 * SECOND)).toEqual(["unserved-when-calm"]);
   expect(kinds(slow, SECOND, 4 * SECOND)).toEqual([]);
+  // Seed 20261225118 of ranked-failover on sharded:lease: a node took 10 ms for every step.
+  const slowed = { calmUntil: Infinity, time: 4 * SECOND, isSlowed: true };
+  expect(judged(slow, [], raftReadIndex, slowed)).toEqual([]);
+  expect(judged(refused, [], raftReadIndex, slowed)).toHaveLength(1);
   // A measuring load may ask too much, and gives up early.
   const request = { due: 10, measured: true };
   const operations = recorded(refused).map((operation) => ({ ...operation, request }));
