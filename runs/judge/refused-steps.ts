@@ -68,13 +68,13 @@ export function refusedSteps({ topology, observed, steps = [] }: Evidence): Find
 
 /**
  * Returns the actions that must be complete soon in a plan, with the kind of event that shows it. There are none under a measuring load,
- * or with hardware that the plan describes by its own numbers: either may be arbitrarily slow.
+ * with priorities, or with hardware that the plan describes by its own numbers: each of them may be arbitrarily slow.
  */
 export function completionsOf({ actions }: Topology, plan: Plan): ReadonlyMap<string, string> {
-  const { cluster, disks, network, processors, load } = plan;
+  const { cluster, disks, network, processors, load, priorities } = plan;
   const isOrdinary = typeof disks.local === "string" && typeof network === "string" && processors === undefined;
   const completions = new Map<string, string>();
-  for (const { name, completedBy } of isOrdinary && load === undefined ? actions : []) {
+  for (const { name, completedBy } of isOrdinary && load === undefined && priorities !== true ? actions : []) {
     const kind = completedBy?.(cluster);
     if (kind !== undefined) completions.set(name, kind);
   }

@@ -247,10 +247,12 @@ test("a sound cluster completes a hand-over that it has begun", () => {
   expect(found([])).toEqual([]);
   expect(found([begun], { steps: [{ ...step, next: SECOND / 2 }] })).toEqual([]);
   expect(found([begun], { time: SECOND / 2 })).toEqual([]);
-  // The user's own timeouts or disks may make a sound election slower than that.
+  // The user's own timeouts or disks, or priorities, may make a sound election slower than that.
   const slowTicks = { cluster: { ...plan.cluster, settings: { tick: SECOND } } };
   const slowDisks = { disks: { ...plan.disks, local: { sync: SECOND } } };
-  for (const slow of [slowTicks, slowDisks]) expect(completionsOf(raftReadIndex, { ...plan, ...slow }).size).toBe(0);
+  for (const slow of [slowTicks, slowDisks, { priorities: true }]) {
+    expect(completionsOf(raftReadIndex, { ...plan, ...slow }).size).toBe(0);
+  }
 });
 
 test("nodes can read every message, unless a stranger may have sent it", () => {
