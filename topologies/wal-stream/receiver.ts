@@ -13,6 +13,7 @@ import { SnapshotError } from "../replication/copy-receiver.ts";
 import {
   decodeMessage,
   encodeMessage,
+  LIFE_SIGN,
   type Entries,
   type Fetched,
   type SnapshotBegin,
@@ -51,7 +52,7 @@ export interface ReplicaHome {
 /** The phase of a replica's stream. */
 export type ReceiverPhase = "greeting" | "rewinding" | "copying" | "streaming";
 
-/** How often a replica that is busy with a copy tells its primary so, within the time that the primary waits. */
+/** How often a replica without a stream gives a sign of life, within the time that the primary waits. */
 const LIFE_SIGNS = 4;
 
 const ignore = (): void => undefined;
@@ -173,8 +174,9 @@ export class Receiver {
     } else if (this.streaming) {
       const applied = this.home.copy?.store.applied.lsn ?? 0;
       if (applied > this.reportedApplied || now - this.lastSent >= settings.heartbeat) this.acknowledge(false);
-    } else if (!this.waiting && now - this.lastSent >= settings.copySilence / LIFE_SIGNS) {
-      this.giveLifeSign();
+    } else if (!this.over && now - this.lastSent >= settings.copySilence / LIFE_SIGNS) {
+      // Also while it waits: a primary that has lost power only resets a connection on which something is sent.
+      this.tell(LIFE_SIGN);
     }
   }
 
@@ -329,13 +331,6 @@ export class Receiver {
       clock: clock.monotonic(),
       ping,
     });
-  }
-
-  /** Shows the primary that this node is busy with a copy or a rewind. Its next hello says what it has then. */
-  private giveLifeSign(): void {
-    if (this.over || (this.phase !== "copying" && this.phase !== "rewinding")) return;
-    const clock = this.home.context.host.clock.monotonic();
-    this.tell({ kind: "ack", received: 0, flushed: 0, applied: 0, consistent: false, clock, ping: false });
   }
 
   private tell(message: StreamMessage): void {

@@ -11,6 +11,7 @@ import type { LogHolder } from "./retention.ts";
 import {
   decodeMessage,
   encodeMessage,
+  isLifeSign,
   type Acknowledgement,
   type Entries,
   type Fetch,
@@ -214,8 +215,8 @@ export class Sender implements LogHolder {
       const message = await this.receive();
       if (message === undefined) return undefined;
       if (message.kind === "hello") return message;
-      if (message.kind === "fetch") await this.answerFetch(message);
-      else if (message.kind !== "ack") throw new FrameError("foreign", `a frame '${message.kind}' from a replica`);
+      if (message.kind !== "fetch") throw new FrameError("foreign", `a frame '${message.kind}' from a replica`);
+      await this.answerFetch(message);
     }
   }
 
@@ -333,14 +334,18 @@ export class Sender implements LogHolder {
     return this.connection.send(encodeMessage(primary.context.frames, primary.cluster, message));
   }
 
-  /** @throws FrameError, also for a message from another cluster */
+  /** Returns the next message that is more than a sign of life. @throws FrameError, also for one from another cluster */
   private async receive(): Promise<StreamMessage | undefined> {
     const { primary } = this;
-    const bytes = await this.connection.receive();
-    if (bytes === undefined) return undefined;
-    this.heard_ = primary.context.host.clock.monotonic();
-    const { cluster, message } = decodeMessage(bytes);
-    if (cluster !== primary.cluster) throw new FrameError("foreign", `a frame of cluster ${cluster}`);
-    return message;
+    for (;;) {
+      const bytes = await this.connection.receive();
+      if (bytes === undefined) return undefined;
+      this.heard_ = primary.context.host.clock.monotonic();
+      const { cluster, message } = decodeMessage(bytes);
+      // A new replica belongs to no cluster until its first copy is complete.
+      if (isLifeSign(message)) continue;
+      if (cluster !== primary.cluster) throw new FrameError("foreign", `a frame of cluster ${cluster}`);
+      return message;
+    }
   }
 }

@@ -37,6 +37,22 @@ export interface Acknowledgement {
   readonly ping: boolean;
 }
 
+/** What a replica sends before its stream begins, to show that it is still there. Its next hello says what it has. */
+export const LIFE_SIGN: Acknowledgement = {
+  kind: "ack",
+  received: 0,
+  flushed: 0,
+  applied: 0,
+  consistent: false,
+  clock: 0,
+  ping: false,
+};
+
+/** Whether a message tells nothing but that its sender is still there. */
+export function isLifeSign(message: StreamMessage): boolean {
+  return message.kind === "ack" && message.received === 0 && !message.consistent && !message.ping;
+}
+
 /** Asks for the values of keys, to undo changes of a diverged log. */
 export interface Fetch {
   readonly kind: "fetch";

@@ -230,6 +230,18 @@ describe("all data is copied", () => {
     expect(story.events("full-sync-began")).toHaveLength(3);
   });
 
+  test("also to a new replica whose disk takes longer than that", async () => {
+    const story = new Story(walStreamAsync, { settings: { copySilence: 400 * MILLISECOND } });
+    await story.tell(async () => {
+      for (let round = 0; round < 20; round++) await story.write(`k${round}`, "v".repeat(50_000));
+      story.machine("node-3").wipe();
+      story.disk("node-3").slowDown(1000);
+      story.machine("node-3").restart();
+      await story.ready();
+    });
+    expect(story.events("frame-refused")).toEqual([]);
+  });
+
   test("and whatever is left of other copies counts as not cleaned up", async () => {
     const story = new Story(walStreamAsync);
     await story.tell(async () => {
@@ -297,6 +309,23 @@ describe("all data is copied", () => {
 
 // Found by seed 200625 of failover on wal-stream:semi: the connection broke right after the copy, which was then
 // deleted although it was already in use.
+test("a replica that waits for an answer soon notices that its primary has lost power", async () => {
+  const story = new Story(walStreamAsync);
+  await story.tell(async () => {
+    await story.write("k", "a");
+    // The primary cannot prepare the copy that node-3 needs.
+    story.disk("node-1").stall();
+    story.machine("node-3").wipe();
+    story.machine("node-3").restart();
+    await story.sleep(500);
+    story.machine("node-1").powerLoss();
+    story.disk("node-1").release();
+    story.machine("node-1").restart();
+    await story.until(() => story.state("node-3")?.ready === true, 4);
+  });
+  expect(story.events("stream-left").map(({ data }) => data["code"])).toContain("ECONNRESET");
+});
+
 test("a copy that is already in use is kept if the sender disconnects before the stream continues", async () => {
   const told = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
