@@ -10,8 +10,8 @@ export const UNREADABLE = ["control-refused", "frame-dropped", "frame-refused", 
 const UNDECODED: ReadonlySet<unknown> = new Set(["malformed", "newer-version", "unknown-kind", "other-cluster"]);
 
 function isUnreadable({ kind, reason, fault }: TraceEvent): boolean {
-  // WAL streaming also calls a frame foreign that it can read, but has no use for any more.
-  if (kind === "frame-refused") return fault !== "foreign";
+  // WAL streaming also refuses frames that it can read, but has no use for.
+  if (kind === "frame-refused") return fault !== "out-of-place";
   return kind === "message-dropped" ? UNDECODED.has(reason) : UNREADABLE.some((each) => each === kind);
 }
 

@@ -36,10 +36,13 @@ const MAGIC = 0x53574c46;
 const CHECKSUM = 18;
 const HEADER = 22;
 
-/** Why bytes are not a valid frame. */
-export type FrameFault = "foreign" | "newer-version" | "cut-short" | "corrupt";
+/**
+ * Why a frame is refused. Only "out-of-place" happens between sound nodes: the frame is valid, but its receiver has lost its
+ * data since it asked, or follows another epoch or cluster.
+ */
+export type FrameFault = "out-of-place" | "foreign" | "newer-version" | "cut-short" | "corrupt";
 
-/** The bytes are damaged or are not a frame of this protocol. Nothing in them was used. */
+/** The bytes are damaged, or are no frame that this node can use. Nothing in them was used. */
 export class FrameError extends Error {
   override readonly name = "FrameError";
   readonly fault: FrameFault;

@@ -230,7 +230,8 @@ export class Receiver {
   private async begin(history: EpochHistory): Promise<boolean> {
     const { home } = this;
     const { copy } = home;
-    if (copy === undefined || this.phase !== "greeting") throw new FrameError("foreign", "an unexpected 'welcome'");
+    if (copy === undefined || this.phase !== "greeting")
+      throw new FrameError("out-of-place", "an unexpected 'welcome'");
     if (!(await home.follow(history))) return false;
     this.entries = new ReceivedEntries(home, copy, {
       acknowledge: () => this.acknowledge(false),
@@ -246,7 +247,7 @@ export class Receiver {
 
   private async rewind(epoch: number, ancestor: number): Promise<boolean> {
     const { context, copy } = this.home;
-    if (copy === undefined) throw new FrameError("foreign", "no data to rewind");
+    if (copy === undefined) throw new FrameError("out-of-place", "no data to rewind");
     this.phase = "rewinding";
     // Switch timelines before truncating anything, because this node has acknowledged these entries to a primary of an
     // earlier epoch.
@@ -275,7 +276,7 @@ export class Receiver {
     const { parts } = home.context;
     this.phase = "copying";
     const sender = this.heardCluster;
-    if (cluster !== 0 && cluster !== sender) throw new FrameError("foreign", `a copy of cluster ${sender}`);
+    if (cluster !== 0 && cluster !== sender) throw new FrameError("out-of-place", `a copy of cluster ${sender}`);
     const generation = home.nextGeneration();
     const receiver = new parts.SnapshotReceiver(home.context, generation);
     let whole: boolean;
@@ -299,7 +300,7 @@ export class Receiver {
   private take(frame: Entries): void {
     const { entries } = this;
     if (entries === undefined || this.phase !== "streaming" || frame.epoch !== this.epoch) {
-      throw new FrameError("foreign", `entries of epoch ${frame.epoch} where epoch ${this.epoch} is followed`);
+      throw new FrameError("out-of-place", `entries of epoch ${frame.epoch} where epoch ${this.epoch} is followed`);
     }
     const { previous, published, echo } = frame;
     if (!this.continues(previous, entries.last)) {
@@ -354,7 +355,7 @@ export class Receiver {
     this.heard_ = this.home.context.host.clock.monotonic();
     const { cluster, message } = decodeMessage(bytes);
     if (this.cluster !== 0 && cluster !== this.cluster)
-      throw new FrameError("foreign", `a frame of cluster ${cluster}`);
+      throw new FrameError("out-of-place", `a frame of cluster ${cluster}`);
     this.heardCluster = cluster;
     return message;
   }

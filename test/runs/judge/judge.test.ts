@@ -265,7 +265,8 @@ test("nodes can read every message, unless a stranger may have sent it", () => {
   expect(kinds(malformed, { nonsenseFrom: () => 40 })).toEqual([]);
   // These were read, or never arrived.
   expect(kinds({ ...malformed, reason: "unexpected" })).toEqual([]);
-  expect(kinds({ kind: "frame-refused", fault: "foreign", reason: "no data to rewind" })).toEqual([]);
+  expect(kinds({ kind: "frame-refused", fault: "out-of-place", reason: "no data to rewind" })).toEqual([]);
+  expect(kinds({ kind: "frame-refused", fault: "foreign", reason: "a frame of kind 99" })).toHaveLength(1);
   expect(kinds({ kind: "message-dropped", from: "node-2", to: "node-1", cause: "loss" })).toEqual([]);
 });
 
