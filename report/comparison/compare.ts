@@ -1,7 +1,7 @@
 import type { Message } from "../../checkers/message.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { worstFinding } from "../../runs/tally.ts";
-import type { ModePromise } from "../../topologies/topology.ts";
+import type { ModePromise } from "../../topologies/promises.ts";
 import type { MessageId } from "../messages/english.ts";
 import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";
 import { COLUMNS, evaluate, type Column, type ColumnId, type MetricSource } from "./columns.ts";

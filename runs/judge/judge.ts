@@ -7,7 +7,7 @@ import { foreignValues } from "../../checkers/values.ts";
 import { staleVersions, unflushedReads, type DurableVersion } from "../../checkers/versions.ts";
 import { describeError } from "../../sim/failure.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { ModePromise } from "../../topologies/topology.ts";
+import type { ModePromise } from "../../topologies/promises.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import { WORKLOAD_KINDS } from "../plan.ts";
 import type { Finding } from "../scenario.ts";

@@ -1,7 +1,8 @@
 import type { TraceRecord } from "../../sim/trace.ts";
 import { type EpochOrigin, lastKept } from "../../topologies/epoch-origin.ts";
 import { epochOf, placeOf } from "../../topologies/position.ts";
-import type { ModePromise, SyncMode } from "../../topologies/topology.ts";
+import type { ModePromise } from "../../topologies/promises.ts";
+import type { SyncMode } from "../../topologies/topology.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 
 /**

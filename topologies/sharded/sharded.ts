@@ -4,7 +4,8 @@ import { toleratesLostDisks, nodeNames, onLocalDisks } from "../replication/loca
 import { holding } from "../roles.ts";
 import { raftInvariants } from "../raft/invariants.ts";
 import { idleRate } from "../raft/settings.ts";
-import { SERVICE, type ModePromise, type NodeState, type Topology } from "../topology.ts";
+import { SERVICE, type ModePromise } from "../promises.ts";
+import type { NodeState, Topology } from "../topology.ts";
 import { balancerHelps } from "./balance-invariant.ts";
 import { shardedComplexity } from "./complexity.ts";
 import { inEachGroup, moveInvariants, shardInvariants } from "./invariants.ts";

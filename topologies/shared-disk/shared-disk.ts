@@ -7,7 +7,8 @@ import { isReadOnly } from "../operation.ts";
 import { positionsNeverRegress } from "../position-invariant.ts";
 import { holding } from "../roles.ts";
 import { RoutedClient } from "../routed-client.ts";
-import type { ClusterClient, ClusterConfig, ModePromise, Topology } from "../topology.ts";
+import type { ModePromise } from "../promises.ts";
+import type { ClusterClient, ClusterConfig, Topology } from "../topology.ts";
 import {
   leasedTablesStay,
   positionsRiseWithinEpoch,

@@ -5,7 +5,8 @@ import { tolerates, COMMON_AND_FOREIGN } from "../fault-model.ts";
 import { ReadWriteNode } from "../read-write-node.ts";
 import { positionsNeverRegress } from "../position-invariant.ts";
 import { holding } from "../roles.ts";
-import { SERVICE, type ClusterClient, type ClusterConfig, type Topology } from "../topology.ts";
+import { SERVICE } from "../promises.ts";
+import type { ClusterClient, ClusterConfig, Topology } from "../topology.ts";
 
 const NODE = "primary";
 

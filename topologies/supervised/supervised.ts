@@ -1,6 +1,7 @@
 import { SECOND } from "../../host/time.ts";
 import { complexityOf as complexityOfRaft } from "../raft/complexity.ts";
-import type { Complexity, ModePromise, Topology } from "../topology.ts";
+import type { ModePromise } from "../promises.ts";
+import type { Complexity, Topology } from "../topology.ts";
 import { complexityOf } from "../wal-stream/complexity.ts";
 import { walStream, walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { AutomaticFailover } from "./automatic-failover.ts";

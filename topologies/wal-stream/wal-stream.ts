@@ -7,15 +7,8 @@ import { contentsAgree } from "../replication/contents-agree.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks, surveyed } from "../replication/local-disks.ts";
 import { holding } from "../roles.ts";
 import { RoutedClient } from "../routed-client.ts";
-import {
-  SERVICE,
-  type ClusterConfig,
-  type ModePromise,
-  type OnCall,
-  type OperatorAction,
-  type ReplicaReport,
-  type Topology,
-} from "../topology.ts";
+import { SERVICE, type ModePromise } from "../promises.ts";
+import type { ClusterConfig, OnCall, OperatorAction, ReplicaReport, Topology } from "../topology.ts";
 import { complexityOf } from "./complexity.ts";
 import { acknowledgementsAreTrue } from "./acknowledgement-invariant.ts";
 import { ControlCaller } from "./control-protocol.ts";

@@ -1,0 +1,79 @@
+import { SECOND, type Duration } from "../host/time.ts";
+import type { SyncMode } from "./topology.ts";
+
+/**
+ * A property that a mode promises to its clients. Never weaken a promise to make a run pass: that would change the
+ * design.
+ */
+export type ModePromise =
+  /** Within the fault model, every read is answered without an error. */
+  | { readonly property: "reads-answered" }
+  /** Reads return only values that were written, never damaged data. */
+  | { readonly property: "values-written" }
+  /**
+   * All operations take effect at one moment between their call and their answer. With `of: "primary"`, reads of
+   * replicas are exempt. With `between: "failovers"`, this holds only among operations answered in the same epoch.
+   */
+  | { readonly property: "linearizable"; readonly of?: "all" | "primary"; readonly between?: "failovers" }
+  /**
+   * Acknowledged changes are present at the end unless a later change replaced them. With `except`, a change may also
+   * be missing if the primary of a later epoch started without it. With `sync`, changes that asked for less
+   * acknowledgement are exempt.
+   */
+  | { readonly property: "durable"; readonly except?: "unreplicated-tail"; readonly sync?: SyncMode }
+  /**
+   * No change that a read returned is undone later, even if the change was never acknowledged. Changes that asked for
+   * less acknowledgement than `sync` are exempt.
+   */
+  | { readonly property: "no-dirty-reads"; readonly sync: SyncMode }
+  /**
+   * If a client asks for it, its reads include its own writes and everything it has read before. With `positions`, every
+   * answer to a read, whether a client asked for that or not, has exactly the position of the data it came from.
+   */
+  | { readonly property: "session-reads"; readonly positions?: "exact" }
+  /**
+   * Changes, and reads that ask the primary, are answered only by a node that is the primary at some moment between the call
+   * and the answer. One that has been replaced and does not know it still is a primary, of an earlier epoch.
+   */
+  | { readonly property: "answered-by-primary" }
+  /**
+   * If a read asks for a limit on staleness, it stays within it, compared with the acknowledged writes of its own
+   * epoch.
+   */
+  | { readonly property: "fresh-as-asked" }
+  /** Once a core is healed, all its nodes have the same data within this time. */
+  | { readonly property: "converges"; readonly within: Duration }
+  /** Once a core is healed, a change succeeds within this time. Then, so does a read of everything that clients used. */
+  | { readonly property: "progress"; readonly within: Duration }
+  /**
+   * Until the first fault strikes or an operator acts, every operation succeeds within this time, unless its data does not
+   * allow it, or it belongs to a measuring load.
+   */
+  | { readonly property: "serves-when-calm"; readonly within: Duration }
+  /** Every operation ends within this time, if only with an error or an unknown result. */
+  | { readonly property: "answers-in-time"; readonly within: Duration }
+  /** No read is staler than this limit. */
+  | { readonly property: "staleness-bounded"; readonly bound: Duration }
+  /**
+   * Once a core is healed and nobody uses the cluster, nothing remains of finished or abandoned work after this time; see
+   * `Topology.leftovers`.
+   */
+  | { readonly property: "cleans-up"; readonly within: Duration }
+  /** Nodes give data up as damaged or lost only after a fault that damages or erases data. */
+  | { readonly property: "sound-data-kept" }
+  /** Nodes can read every message of the cluster's own nodes, clients and operators. */
+  | { readonly property: "messages-understood" }
+  /** A replica never serves a version that is older than the newest durable one by more than this limit. */
+  | { readonly property: "version-current"; readonly bound: Duration }
+  /** No read misses a write that was acknowledged longer ago than this limit because a file with it is unavailable. */
+  | { readonly property: "acknowledged-readable"; readonly bound: Duration }
+  /** A read of several keys returns values that all existed at one position in the order of writes. */
+  | { readonly property: "reads-whole" };
+
+/** What careful designs promise about the time that clients wait. */
+export const SERVICE: readonly ModePromise[] = [
+  // Much longer than any operation takes in a cluster that nothing disturbs.
+  { property: "serves-when-calm", within: 2 * SECOND },
+  // Twice the time after which a client gives up, because its clock may be slow.
+  { property: "answers-in-time", within: 10 * SECOND },
+];
