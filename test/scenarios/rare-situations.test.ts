@@ -52,3 +52,11 @@ test("a short lease outlasts a split vote in the group that stores it", async ()
 test("a node that waits for a slow disk before it trims its log does not count as one that never trims", async () => {
   expect((await run("ranked-failover", "wal-stream:full", 20_261_225_187)).findings).toEqual([]);
 });
+
+test("a follower that late entries have brought as far as its snapshot continues from the log", async () => {
+  const trace = new RetainedTrace();
+  const plan = drawPlan(scenarios.get("ranked-raft-chaos"), "raft:read-index", 30_000_225);
+  const { findings } = await runPlan(plan, { drain: new NodeDrain(), trace });
+  expect(trace.records.some(({ data }) => data.kind === "full-sync-sent" && data["taken"] === false)).toBe(true);
+  expect(findings).toEqual([]);
+});

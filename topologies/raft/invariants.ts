@@ -142,7 +142,7 @@ const snapshotsCanBeContinued: StepInvariant = {
 /** The number of ticks within which a copied member must get the entries that were written during the transfer. */
 const FOLLOW_UP = 250;
 
-/** A snapshot that a member is being sent, or has received lately. */
+/** A snapshot that a member has been sent lately. */
 interface FollowedCopy {
   readonly term: number;
   readonly index: number;

@@ -30,21 +30,21 @@ export class SnapshotSender {
   private connection: Connection | undefined;
   private timer: Timer | undefined;
   private timedOut = false;
-  private isUnanswered = false;
+  private isAnswered = false;
 
   constructor(driver: RaftDriver, need: SnapshotNeed) {
     this.driver = driver;
     this.need = need;
   }
 
-  /** The index of the snapshot; undefined until it exists. */
+  /** The index of the snapshot; undefined until all of it is sent. */
   get index(): number | undefined {
     return this.index_;
   }
 
-  /** Whether all of the snapshot was sent, and no answer has said what became of it. */
-  get mayHaveArrived(): boolean {
-    return this.isUnanswered;
+  /** Whether the receiver has said what became of the snapshot. */
+  get answered(): boolean {
+    return this.isAnswered;
   }
 
   /**
@@ -64,7 +64,6 @@ export class SnapshotSender {
       host.trace({ kind: "full-sync-began", replica: need.to, reason: "log-compacted" });
       const { applied, digest } = await driver.storage.store.checkpoint(directory);
       if (applied.lsn < need.minimum || driver.ended) return undefined;
-      this.index_ = applied.lsn;
       const snapshot = driver.core.snapshotAt(applied.lsn);
       return (await this.send(directory, snapshot, digest)) ? applied.lsn : undefined;
     } catch (error) {
@@ -119,13 +118,13 @@ export class SnapshotSender {
       put({ kind: "piece", ...piece }),
     );
     await put({ kind: "end", checksums });
-    this.isUnanswered = true;
+    this.index_ = index;
     // The receiver now reads all data, which takes about as long. If it restarts meanwhile, no message arrives that says so.
     this.giveUpAfter(Math.max(PATIENCE, host.clock.monotonic() - began));
     const answer = await connection.receive();
     if (answer === undefined) return false;
     const part = decodePart(codec, cluster, answer);
-    this.isUnanswered = false;
+    this.isAnswered = true;
     const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
     const taken = part.kind === "received" && part.taken;
     // Verify the data on the disk. If it is damaged, this throws, and the node fetches a good copy from the others. The

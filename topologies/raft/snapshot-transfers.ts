@@ -68,11 +68,12 @@ export class SnapshotTransfers {
       }
       const isLatest = this.latestTo(need.to) === sender;
       this.senders.delete(sender);
-      // If only the answer was lost, the member installs the snapshot nevertheless, and needs the log after it. The core's next probe
-      // shows whether it has. It may also still be installing an earlier one.
-      const earlier = sender.mayHaveArrived ? this.keptFor(need.to) : Infinity;
-      if (sender.mayHaveArrived) index = sender.index;
-      if (index !== undefined) this.keepForCopy(need, Math.min(index, earlier), began);
+      // A member may need the log after a snapshot that it is not known to have taken: only its answer was lost, or late entries have
+      // brought it as far already. It may also still be installing an earlier one.
+      const earlier = index === undefined ? this.keptFor(need.to) : Infinity;
+      if (sender.index !== undefined) this.keepForCopy(need, Math.min(sender.index, earlier), began);
+      // Without an answer, the core's next probe shows whether the member has installed it.
+      if (!sender.answered) index = sender.index;
       // The end of an older transfer says nothing about the latest one. If the core took it for that one's, it would ask for yet another
       // snapshot, whose transfer would break off the latest one, and so on for ever.
       if (isLatest) driver.snapshotSent(need.to, index);
