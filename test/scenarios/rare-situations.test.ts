@@ -53,6 +53,10 @@ test("a node that waits for a slow disk before it trims its log does not count a
   expect((await run("ranked-failover", "wal-stream:full", 20_261_225_187)).findings).toEqual([]);
 });
 
+test("nor does one whose disk takes long for a deletion, while it completes later writes", async () => {
+  expect((await run("failover", "wal-stream:semi:supervised", 20_261_226_276)).findings).toEqual([]);
+});
+
 test("a follower that late entries have brought as far as its snapshot continues from the log", async () => {
   const trace = new RetainedTrace();
   const plan = drawPlan(scenarios.get("ranked-raft-chaos"), "raft:read-index", 30_000_225);

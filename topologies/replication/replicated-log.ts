@@ -64,6 +64,7 @@ export class ReplicatedLog {
   /** The number of truncations in progress or waiting. Appends and syncs wait until it is 0. */
   private cutsDue = 0;
   private readonly cutsDone = new Condition();
+  private dropping = false;
   /** The number of truncations so far. A concurrent read from a file may be incomplete if it changes. */
   private cuts = 0;
 
@@ -133,6 +134,11 @@ export class ReplicatedLog {
   canDropBefore(lsn: number): boolean {
     const [, next] = this.segments;
     return next !== undefined && this.mayDrop(next, lsn);
+  }
+
+  /** Whether {@link dropBefore} waits for the disk to delete a segment. */
+  get isDropping(): boolean {
+    return this.dropping;
   }
 
   /** Whether a write or sync has failed. The log can still be read but no longer written. */
@@ -284,7 +290,12 @@ export class ReplicatedLog {
         this.segments.shift();
         this.epochs_.dropUpTo(next.base, this.lastLsn);
         this.recent.dropBefore(next.first);
-        await this.guarded(() => this.files.remove([oldest.name]));
+        this.dropping = true;
+        try {
+          await this.guarded(() => this.files.remove([oldest.name]));
+        } finally {
+          this.dropping = false;
+        }
         this.context.host.trace({ kind: "log-trimmed", log: this.context.directory, first: next.first });
       }
     });
