@@ -27,12 +27,13 @@ const SECTOR_BYTES = 512;
  * @param bytes the fragment, followed by as many bytes as it may extend to; they are unchanged afterwards
  * @param offset the fragment's offset in its file
  * @param logNumber the number of the log that it would belong to
+ * @param mayEndAnywhere whether zeros from any byte on count as a crash too; a write that was short leaves them
  */
-export function hasFlippedBit(bytes: Uint8Array, offset: number, logNumber: number): boolean {
+export function hasFlippedBit(bytes: Uint8Array, offset: number, logNumber: number, mayEndAnywhere: boolean): boolean {
   if (bytes.length < LOG_HEADER_BYTES) return false;
   return suspects(bytes, offset).some((bit) => {
     flip(bytes, bit);
-    const good = isFragment(bytes, offset, logNumber) && !isAloneInSector(bytes, bit, offset);
+    const good = isFragment(bytes, offset, logNumber) && !isAloneInSector(bytes, bit, offset, mayEndAnywhere);
     flip(bytes, bit);
     return good;
   });
@@ -67,12 +68,17 @@ function isFragment(bytes: Uint8Array, offset: number, logNumber: number): boole
   );
 }
 
-/** Whether a bit is the only one that is set in its sector, as far as that belongs to the fragment. */
-function isAloneInSector(bytes: Uint8Array, bit: number, offset: number): boolean {
+/**
+ * Whether a bit is the only one that is set in its sector, as far as that belongs to the fragment.
+ *
+ * @param fromItsByte whether to ignore the bytes before its own
+ */
+function isAloneInSector(bytes: Uint8Array, bit: number, offset: number, fromItsByte: boolean): boolean {
   const at = bit >>> 3;
   const before = at - ((offset + at) % SECTOR_BYTES);
   const end = Math.min(before + SECTOR_BYTES, LOG_HEADER_BYTES + fragmentLength(bytes, 0));
-  for (let i = Math.max(0, before); i < end; i++) if (bytes[i] !== (i === at ? 1 << (bit & 7) : 0)) return false;
+  const from = fromItsByte ? at : Math.max(0, before);
+  for (let i = from; i < end; i++) if (bytes[i] !== (i === at ? 1 << (bit & 7) : 0)) return false;
   return true;
 }
 

@@ -20,10 +20,12 @@ import {
  *
  * - `torn`: the newest log of a writer that is gone, and the one before if the newest did not have its final name yet.
  *   A crash may have torn what was not synced.
+ * - `begun`: the same, for a record that may be lost as long as nothing follows it. If both a flipped bit and a write
+ *   that was cut short explain it, it counts as torn, whereas `torn` takes it for corruption.
  * - `complete`: a log that was synced to its end before the next got its name. Any damage is corruption.
  * - `growing`: a log that another instance is writing. A torn or missing end means "not yet": read again later.
  */
-export type LogTail = "torn" | "complete" | "growing";
+export type LogTail = "torn" | "begun" | "complete" | "growing";
 
 const FIRST_READ_BYTES = 4_096;
 const MAX_READ_BYTES = 262_144;
@@ -137,7 +139,7 @@ export class LogReader {
     if (this.tail === "complete") return true;
     if (this.highestSynced > offset) return true;
     // Data that is being written may look like a flipped bit, so check this only if nobody is writing.
-    if (this.tail === "torn" && (await this.hasRotted(offset))) return true;
+    if (this.tail !== "growing" && (await this.hasRotted(offset))) return true;
     await this.scanBeyond(offset);
     return this.highestSynced > offset;
   }
@@ -147,7 +149,8 @@ export class LogReader {
     const room = LOG_BLOCK_BYTES - (offset % LOG_BLOCK_BYTES);
     const available = await this.load(offset, room);
     const at = offset - this.base;
-    return hasFlippedBit(this.window.slice(at, at + Math.min(available, room)), offset, this.number);
+    const bytes = this.window.slice(at, at + Math.min(available, room));
+    return hasFlippedBit(bytes, offset, this.number, this.tail === "begun");
   }
 
   /** Ends this reading at a bad fragment: as the log's torn end, or with an error. */

@@ -118,7 +118,8 @@ export class LogRecovery {
   }
 
   private async readHeader(name: SegmentName, limit: number | undefined): Promise<SegmentHeader | undefined> {
-    const reader = await SegmentReader.open(this.context, name, this.mayBeTorn(limit) ? "torn" : "complete");
+    // A header has so few bits set that half of one is often a single bit away from the whole.
+    const reader = await SegmentReader.open(this.context, name, this.mayBeTorn(limit) ? "begun" : "complete");
     try {
       const header = await reader.header();
       if (header === undefined && !this.mayBeTorn(limit)) throw reader.corruption("it has no header");

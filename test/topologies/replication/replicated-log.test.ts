@@ -357,6 +357,24 @@ describe("replicated log", () => {
     );
   });
 
+  // Seed 20261226217 of upgrade-chaos.
+  it("drops a new segment whose header was written in parts, of which a crash has kept only the first", async () => {
+    for (let kept = 1; kept < 21; kept++) {
+      const disk = new MemoryDisk();
+      await (await filled(disk, 1)).close();
+      // The file has the size of a header, and its base is entry 0, so only the version is not zero.
+      disk.damage(`${DIRECTORY}/${segments(disk).at(-1) as string}`, (content) => content.slice(0, 21).fill(0, kept));
+      expect((await openLog(machineOf(disk))).last.lsn).toBe(0);
+    }
+  });
+
+  it("but reports the same bytes as corruption if entries follow", async () => {
+    const disk = new MemoryDisk();
+    await (await filled(disk, 1)).close();
+    disk.damage(`${DIRECTORY}/${segments(disk).at(-1) as string}`, (content) => content.fill(0, 17, 21));
+    await expect(openLog(machineOf(disk))).rejects.toThrow(LogCorruptionError);
+  });
+
   it("detects a missing segment", async () => {
     const disk = new MemoryDisk();
     await filled(disk, 40);
