@@ -17,9 +17,12 @@ const IMPOSSIBLE: ReadonlySet<string | undefined> = new Set([
 /** What a primary traces when a replica is so slow that the log would outgrow its limit. The replica must then copy all data. */
 export const LEFT_BEHIND = "slot-dropped";
 
+/** The errors of a replica that has waited in vain for data as recent as a read needs. */
+const LAGGING: ReadonlySet<string | undefined> = new Set(["too-stale", "behind"]);
+
 /** Whether a replica refused a read because its data was too old, after the limit of the log had left it behind. */
 function isLeftBehind({ node, error, completed }: RecordedOperation, observed: Evidence["observed"]): boolean {
-  if (error !== "too-stale" && error !== "behind") return false;
+  if (!LAGGING.has(error)) return false;
   return observed.some(({ time, data }) => data.kind === LEFT_BEHIND && data["replica"] === node && time <= completed);
 }
 
@@ -27,7 +30,7 @@ function isLeftBehind({ node, error, completed }: RecordedOperation, observed: E
  * Finds the first operation that did not succeed in time although nothing had happened to the cluster yet. Operations that
  * were still open when the first fault struck do not count. Neither do those of a measuring load: it may ask more than any
  * cluster can do, and its clients give up sooner than the promise allows. Machines that are late at every step must
- * still serve, but their speed says nothing about the design.
+ * still serve, but their speed says nothing about the design, and neither does the lag of such a replica.
  */
 export function unservedWhenCalm(within: Duration, evidence: Evidence): Finding[] {
   const { operations, observed, calmUntil, time, isSlowed = false } = evidence;
@@ -35,7 +38,7 @@ export function unservedWhenCalm(within: Duration, evidence: Evidence): Finding[
     const { by, request, invoked, outcome, error } = operation;
     const waited = waitOf(operation, time);
     if (by !== "client" || request !== undefined || invoked + Math.min(waited, within) >= calmUntil) return false;
-    if (isSlowed && outcome === "ok") return false;
+    if (isSlowed && (outcome === "ok" || LAGGING.has(error))) return false;
     return waited > within || (outcome !== "ok" && !IMPOSSIBLE.has(error) && !isLeftBehind(operation, observed));
   });
   if (unserved === undefined) return [];

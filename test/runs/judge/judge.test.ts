@@ -177,6 +177,10 @@ test("while nothing happens to a cluster, every operation succeeds in time, unle
   const slowed = { calmUntil: Infinity, time: 4 * SECOND, isSlowed: true };
   expect(judged(slow, [], raftReadIndex, slowed)).toEqual([]);
   expect(judged(refused, [], raftReadIndex, slowed)).toHaveLength(1);
+  // Seed 20261226914 of ranked-failover on wal-stream:full: such a replica lagged by more than a read waits.
+  const lagging = [entry(0, "invoke", {}), entry(SECOND / 2, "fail", { error: "behind" })];
+  expect(judged(lagging, [], raftReadIndex, slowed)).toEqual([]);
+  expect(kinds(lagging, Infinity, 4 * SECOND)).toEqual(["unserved-when-calm"]);
   // A measuring load may ask too much, and gives up early.
   const request = { due: 10, measured: true };
   const operations = recorded(refused).map((operation) => ({ ...operation, request }));
