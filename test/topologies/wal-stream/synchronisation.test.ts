@@ -307,8 +307,7 @@ describe("all data is copied", () => {
   });
 });
 
-// Found by seed 200625 of failover on wal-stream:semi: the connection broke right after the copy, which was then
-// deleted although it was already in use.
+// Found by seed 20261225437 of failover on wal-stream:semi.
 test("a replica that waits for an answer soon notices that its primary has lost power", async () => {
   const story = new Story(walStreamAsync);
   await story.tell(async () => {
@@ -326,6 +325,8 @@ test("a replica that waits for an answer soon notices that its primary has lost 
   expect(story.events("stream-left").map(({ data }) => data["code"])).toContain("ECONNRESET");
 });
 
+// Found by seed 200625 of failover on wal-stream:semi: the connection broke right after the copy, which was then
+// deleted although it was already in use.
 test("a copy that is already in use is kept if the sender disconnects before the stream continues", async () => {
   const told = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
