@@ -74,7 +74,8 @@ export function completionsOf({ actions }: Topology, plan: Plan): ReadonlyMap<st
   const { cluster, disks, network, processors, load, priorities } = plan;
   const isOrdinary = typeof disks.local === "string" && typeof network === "string" && processors === undefined;
   const completions = new Map<string, string>();
-  for (const { name, completedBy } of isOrdinary && load === undefined && priorities !== true ? actions : []) {
+  if (!isOrdinary || load !== undefined || priorities === true) return completions;
+  for (const { name, completedBy } of actions) {
     const kind = completedBy?.(cluster);
     if (kind !== undefined) completions.set(name, kind);
   }
