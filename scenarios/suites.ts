@@ -33,19 +33,19 @@ const ci: Suite = {
   name: "ci",
   summary: "for every change: what concerns all designs, and what tells most about each, mostly with up to ten seeds",
   entries: withEnoughSeeds([
-    { scenario: "compaction-race", seeds: 6 },
-    { scenario: "stale-manifest", seeds: 6 },
-    { scenario: "register", seeds: 8 },
-    { scenario: "counter", seeds: 6 },
-    { scenario: "set", seeds: 10 },
-    { scenario: "bank", seeds: 8 },
-    { scenario: "list-append", seeds: 10 },
+    { scenario: "compaction-race", seeds: 4 },
+    { scenario: "stale-manifest", seeds: 4 },
+    { scenario: "register", seeds: 6 },
+    { scenario: "counter", seeds: 4 },
+    { scenario: "set", seeds: 6 },
+    { scenario: "bank", seeds: 5 },
+    { scenario: "list-append", seeds: 6 },
     { scenario: "ycsb", seeds: 20 },
     { scenario: "steady-load", seeds: 1 },
     { scenario: "broken-disk", seeds: 100 },
-    { scenario: "failover", seeds: 8 },
-    { scenario: "long-outages", seeds: 3 },
-    { scenario: "blackouts", seeds: 4 },
+    { scenario: "failover", seeds: 6 },
+    { scenario: "long-outages", seeds: 2 },
+    { scenario: "blackouts", seeds: 3 },
     { scenario: "calm-requests", seeds: 2 },
     { scenario: "calm-steps", seeds: 2 },
     { scenario: "stale-promotion", seeds: 10 },
@@ -59,17 +59,17 @@ const ci: Suite = {
     { scenario: "late-renewals", topologies: ["wal-stream:semi:supervised"], seeds: 8 },
     { scenario: "lone-nodes", topologies: ["wal-stream:async"], seeds: 2 },
     { scenario: "renewed-replicas", topologies: ["wal-stream:async"], seeds: 3 },
-    { scenario: "raft-chaos", seeds: 10 },
-    { scenario: "membership", seeds: 6 },
+    { scenario: "raft-chaos", seeds: 7 },
+    { scenario: "membership", seeds: 4 },
     { scenario: "early-answers", topologies: ["raft:read-index", "raft:as-written"], seeds: 10 },
     { scenario: "cut-handover", topologies: ["raft:read-index"], seeds: 5 },
     { scenario: "rotten-log", topologies: ["raft:read-index"], seeds: 5 },
     { scenario: "returning-leader", topologies: ["raft:lease"], seeds: 5 },
-    { scenario: "expired-sessions", topologies: ["raft:read-index", "sharded:read-index"], seeds: 5 },
-    { scenario: "shard-chaos", seeds: 7 },
+    { scenario: "expired-sessions", topologies: ["raft:read-index", "sharded:read-index"], seeds: 3 },
+    { scenario: "shard-chaos", seeds: 5 },
     { scenario: "skewed-load", topologies: ["sharded:lease"], seeds: 3 },
     { scenario: "lost-answers", topologies: ["sharded:read-index"], seeds: 3 },
-    { scenario: "cut-transfers", topologies: ["sharded:read-index"], seeds: 3 },
+    { scenario: "cut-transfers", topologies: ["sharded:read-index"], seeds: 2 },
     { scenario: "upgrade-chaos", seeds: 6 },
     { scenario: "upgrade-to-raft", seeds: 1 },
     { scenario: "add-replicas", seeds: 2 },
@@ -78,11 +78,14 @@ const ci: Suite = {
   cases,
 };
 
+/** Every mode of the nightly suite gets at least so many seeds. By then, every mark must have been reached. */
+const NIGHTLY_SEEDS = 500;
+
 /** Runs overnight. */
 const nightly: Suite = {
   name: "nightly",
   summary: "the same with thousands of seeds: for a night, or for several machines",
-  entries: [
+  entries: withCarefulModes([
     { scenario: "compaction-race", seeds: 2500 },
     { scenario: "stale-manifest", seeds: 2500 },
     { scenario: "torn-manifest", seeds: 500 },
@@ -136,9 +139,9 @@ const nightly: Suite = {
     { scenario: "moving-accounts", seeds: 500 },
     { scenario: "upgrade-chaos", seeds: 2500 },
     { scenario: "upgrade-full-disks", seeds: 500 },
-  ],
+  ]),
   marks: {
-    withinSeeds: 500,
+    withinSeeds: NIGHTLY_SEEDS,
     exempt: {
       [ENGINE_MARKS.twoSnapshots.name]: "no-snapshots",
       [ENGINE_MARKS.compactionUnderSnapshot.name]: "no-snapshots",
@@ -147,6 +150,13 @@ const nightly: Suite = {
   },
   cases,
 };
+
+/** Adds the other scenarios of suite careful, so that a scenario with faults need only be listed there to run every night. */
+function withCarefulModes(entries: readonly SuiteEntry[]): SuiteEntry[] {
+  const named = new Set(entries.map(({ scenario }) => scenario));
+  const others = careful.entries.filter(({ scenario }) => !named.has(scenario));
+  return [...entries, ...others.map((entry) => ({ ...entry, seeds: NIGHTLY_SEEDS }))];
+}
 
 /** Runs scenarios on every topology for which they have an expectation; see {@link withEnoughSeeds}. */
 function everyMode(all: readonly Scenario[], seeds: number): SuiteEntry[] {

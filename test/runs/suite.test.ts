@@ -94,6 +94,12 @@ test("suite careful has 100,000 seeds, with faults, for every mode that is not a
   expect(modes.filter(isCalm).map(({ scenario }) => scenario.name)).toEqual([]);
 });
 
+test("suite nightly runs every mode of suite careful", () => {
+  const namesIn = (name: string) =>
+    modesOf(suites.get(name) as Suite, scenarios).map(({ scenario, topology }) => `${scenario.name} ${topology}`);
+  expect(namesIn("nightly")).toEqual(expect.arrayContaining(namesIn("careful")));
+});
+
 test("suite careful judges no claims, although its modes cover some", () => {
   const careful = suites.get("careful") as Suite;
   const claimsOf = (suite: Suite) => requestSuite(suite, {}, undefined).claims;
