@@ -6,7 +6,7 @@ import { tellForeignWriter } from "./shared-disk/tell-foreign-writer.ts";
 import { tellLocked } from "./shared-disk/tell-locked.ts";
 import { tellUnflushed } from "./shared-disk/tell-unflushed.ts";
 import { printedLabels, printedSteps } from "./shared-disk/printed-steps.ts";
-import { tellBroken } from "./tell-broken.ts";
+import { tellLastSteps } from "./tell-last-steps.ts";
 import { tellBehind } from "./wal-stream/tell-behind.ts";
 import { tellLeftBehind } from "./wal-stream/tell-left-behind.ts";
 import type { Finding, Shown, Telling } from "../runs/scenario.ts";
@@ -18,7 +18,8 @@ export interface Explanation extends Shown {
 
 /** Explains a finding from a full trace. If nothing is known about its cause, the finding's own sentence remains. */
 export function explain(finding: Finding, operations: readonly RecordedOperation[], trace: RetainedTrace): Explanation {
-  if (finding.kind === "invariant-broken") return { finding, ...tellBroken(finding, trace.records) };
+  const isOfWholeRun = finding.host === "" && finding.operation === undefined;
+  if (isOfWholeRun) return { finding, ...tellLastSteps(finding, trace.records) };
   const operation = finding.operation === undefined ? undefined : operations[finding.operation];
   const record =
     operation === undefined

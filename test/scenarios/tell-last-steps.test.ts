@@ -38,3 +38,17 @@ test("an invariant that names no node is explained by what all of them did", asy
   expect(new Set(shown.map(({ host }) => host)).size).toBeGreaterThan(2);
   expect(shown.every(({ host }) => host.startsWith("node-"))).toBe(true);
 });
+
+test("what a node did not clean up is explained by what it did last, too", async () => {
+  const leftovers = () => [{ kind: "leftover-copy", host: "node-2", path: "/old" }];
+  const trace = new RetainedTrace();
+  const drawn = drawPlan(cutHandover, raftReadIndex.id, 1);
+  const plan = { ...drawn, healing: { ...drawn.healing, rest: true } };
+  const { findings, operations } = await runPlanOn({ ...raftReadIndex, leftovers }, plan, {
+    drain: new NodeDrain(),
+    trace,
+  });
+  expect(findings).toMatchObject([{ kind: "not-cleaned-up" }]);
+  const { record, context } = explain(findings[0], operations, trace);
+  expect(new Set([...context, record].map(({ host }) => host))).toEqual(new Set(["node-2"]));
+});

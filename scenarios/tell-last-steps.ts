@@ -8,10 +8,10 @@ const OF_EACH_KIND = 2;
 const MOST_RECORDS = 30;
 
 /**
- * Shows what the nodes that a broken invariant names did last, and the faults that struck them. An invariant concerns no operation that
- * could be followed back. If it names no node, all nodes are shown.
+ * Shows what the nodes that a finding names did last, and the faults that struck them. This serves findings about the whole run, such as
+ * a broken invariant, which concern no operation that could be followed back. If the finding names no node, all nodes are shown.
  */
-export function tellBroken({ claim, message, time }: Finding, records: readonly TraceRecord[]): Shown {
+export function tellLastSteps({ claim, message, time }: Finding, records: readonly TraceRecord[]): Shown {
   const before = records.filter((record) => record.time <= time);
   const nodes = new Set(before.flatMap(({ host, data }) => (isOfEngine(data) ? host : [])));
   const named = Object.values(message.params)
