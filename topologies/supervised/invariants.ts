@@ -15,7 +15,7 @@ function leaseOf(state: NodeState): LeaseState | undefined {
 /** The latest renewal of the lease. */
 interface Renewal {
   readonly holder: string;
-  /** When the holder asked for it, on the clock of each node. */
+  /** When the holder asked for it, on the clock of each supervisor that ran. See {@link clockOf}. */
   readonly at: ReadonlyMap<string, number>;
 }
 
@@ -40,7 +40,7 @@ export const leaseExcludesOthers: StepInvariant = {
           if (begins) acting.add(host);
           else if (!acts) acting.delete(host);
           if (begins && (renewed === undefined || now - renewed > term)) return { kind: "invariant-no-lease", host };
-          const passed = (renewed ?? -Infinity) - (latest?.at.get(host) ?? -Infinity);
+          const passed = (renewed ?? -Infinity) - (latest?.at.get(clockOf(host, lease)) ?? -Infinity);
           // Otherwise the node still has the lease, or does not know yet that it has lost it.
           if (renewed === undefined || passed <= 0) continue;
           if (latest !== undefined && latest.holder !== host && passed < PART * term)
@@ -53,9 +53,19 @@ export const leaseExcludesOthers: StepInvariant = {
   },
 };
 
-/** Returns the time that was `age` ago on the clock of each node. */
+/** Names a supervisor's clock. Times from before a restart cannot be compared with later ones: a power loss resets the clock. */
+function clockOf(host: string, { incarnation }: LeaseState): string {
+  return `${host}/${incarnation}`;
+}
+
+/** Returns the time that was `age` ago on the clock of each supervisor. */
 function timesOf(nodes: ReadonlyMap<string, NodeState>, age: number): ReadonlyMap<string, number> {
-  return new Map([...nodes].map(([host, state]) => [host, (leaseOf(state)?.now ?? Infinity) - age]));
+  const times = new Map<string, number>();
+  for (const [host, state] of nodes) {
+    const lease = leaseOf(state);
+    if (lease !== undefined) times.set(clockOf(host, lease), lease.now - age);
+  }
+  return times;
 }
 
 /** A lease counts from when its holder asked for it. If it counted from the answer, it would last longer here than for the others. */

@@ -14,6 +14,8 @@ export interface LeaseState {
   /** When the node asked for its last renewal, and the time now, on its own clock; undefined without the lease. */
   readonly renewed: MonotonicTime | undefined;
   readonly now: MonotonicTime;
+  /** The process to which these times belong. */
+  readonly incarnation: number;
   /** When it last asked the store to change the lease. */
   readonly requested: MonotonicTime;
   /** Whether it has given the lease back, so that others need not wait for its end. */
@@ -74,7 +76,8 @@ export class Supervisor {
     const { renewed, requested, released } = lease;
     const { leaseTerm: term, leaseInterval } = settings;
     const due = leaseInterval + 1.5 * Math.min(WATCH, leaseInterval);
-    return { renewed, requested, released, now: host.clock.monotonic(), term, asked, due, acts };
+    const { incarnation, clock } = host;
+    return { renewed, requested, released, now: clock.monotonic(), incarnation, term, asked, due, acts };
   }
 
   /** How long the primary may go on without a renewal. It must stop before its lease expires. */

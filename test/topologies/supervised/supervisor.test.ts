@@ -4,7 +4,11 @@ import { supervised, walStreamSupervised } from "../../../topologies/supervised/
 import { NODE_SENTENCES, type Sentences } from "../wal-stream/support/sentences.ts";
 import { Story } from "../wal-stream/support/story.ts";
 import type { NodeState } from "../../../topologies/topology.ts";
-import { leaseCountsFromRequest, leaseIsRenewed } from "../../../topologies/supervised/invariants.ts";
+import {
+  leaseCountsFromRequest,
+  leaseExcludesOthers,
+  leaseIsRenewed,
+} from "../../../topologies/supervised/invariants.ts";
 import { primary, said } from "../wal-stream/support/states.ts";
 
 const SENTENCES: Sentences = {
@@ -157,6 +161,25 @@ describe("a mistake in the supervisor breaks an invariant:", () => {
     });
     expect(broken).toMatch(/lease-(ends-primary|excludes-others)/);
   });
+});
+
+// Found by seed 20261228114 of long-outages on wal-stream:semi:supervised.
+describe("after a power loss has reset the clocks of both nodes,", () => {
+  const at = (incarnation: number, now: number, renewed?: number): NodeState =>
+    ({ ...primary({}), lease: { incarnation, now, renewed, term: 30, released: false, acts: false } }) as NodeState;
+
+  /** Node a renews its lease at 50, and at 10 on the new clock. Then it is lost. */
+  const takenAt = (time: number): unknown =>
+    said(
+      leaseExcludesOthers,
+      { a: at(1, 50, 50), b: at(1, 50) },
+      { a: at(2, 10, 10), b: at(2, 10) },
+      { b: at(2, time, time) },
+    );
+
+  test("a node may take the lease a term after the last renewal", () => expect(takenAt(55)).toBeUndefined());
+
+  test("and no earlier", () => expect(takenAt(20)).toEqual({ kind: "invariant-lease-shared", host: "b", other: "a" }));
 });
 
 test("a lease counts from when its holder asked for it", () => {
