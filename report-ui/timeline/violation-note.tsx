@@ -1,7 +1,13 @@
+import { useSignal } from "@preact/signals";
 import { formatMoment } from "../../report/format.ts";
 import { render } from "../../report/messages/render.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
 import { KeyHistory } from "./key-history.tsx";
 import type { RunView } from "./run-view.ts";
+
+/** A longer list of events would push the timeline off the screen. */
+const MOST_EVENTS = 10;
+const LATEST_EVENTS = 6;
 
 /** Summarises what the run shows, with a button that goes to the violation. */
 export function ViolationNote({ view }: { readonly view: RunView }) {
@@ -29,18 +35,38 @@ export function ViolationNote({ view }: { readonly view: RunView }) {
         {record === undefined || title === undefined || record.data.kind === "get-failed" ? null : (
           <KeyHistory view={view} violation={record} />
         )}
-        {context.length === 0 ? null : (
-          <ol class="violation-context" aria-label={view.say("timeline-explained")}>
-            {context.map((other) => (
-              <li key={other.index}>
-                <button type="button" class="chip" onClick={() => view.select(other.index)}>
-                  <span class="chip-time">{formatMoment(other.time)}</span> <b>{other.host}</b> {view.sentence(other)}
-                </button>
-              </li>
-            ))}
-          </ol>
-        )}
+        {context.length === 0 ? null : <Mentioned view={view} records={context} />}
       </div>
     </div>
+  );
+}
+
+/** Lists the events of an explanation. Of a long list, it shows the latest ones until the reader asks for all. */
+function Mentioned({ view, records }: { readonly view: RunView; readonly records: readonly TraceRecord[] }) {
+  const unfolded = useSignal(false);
+  const earlier = records.length > MOST_EVENTS ? records.length - LATEST_EVENTS : 0;
+  return (
+    <ol class="violation-context" aria-label={view.say("timeline-explained")}>
+      {earlier === 0 ? null : (
+        <li>
+          <button
+            type="button"
+            class="chip"
+            aria-expanded={unfolded.value}
+            onClick={() => (unfolded.value = !unfolded.value)}
+          >
+            <span aria-hidden="true">{unfolded.value ? "▾" : "▸"}</span>{" "}
+            {view.say("timeline-earlier", { count: earlier })}
+          </button>
+        </li>
+      )}
+      {records.slice(unfolded.value ? 0 : earlier).map((other) => (
+        <li key={other.index}>
+          <button type="button" class="chip" onClick={() => view.select(other.index)}>
+            <span class="chip-time">{formatMoment(other.time)}</span> <b>{other.host}</b> {view.sentence(other)}
+          </button>
+        </li>
+      ))}
+    </ol>
   );
 }
