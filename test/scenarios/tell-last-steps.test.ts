@@ -50,5 +50,6 @@ test("what a node did not clean up is explained by what it did last, too", async
   });
   expect(findings).toMatchObject([{ kind: "not-cleaned-up" }]);
   const { record, context } = explain(findings[0], operations, trace);
-  expect(new Set([...context, record].map(({ host }) => host))).toEqual(new Set(["node-2"]));
+  expect(record).toMatchObject({ host: "node-2" });
+  expect(new Set(context.map(({ host }) => host))).toEqual(new Set(["node-2"]));
 });
