@@ -73,7 +73,8 @@ export const storageClaims: readonly Claim[] = [
           condition: condition(`${metric === "write-latency" ? "writes" : "reads"}-while-${name}`, { replicas }),
           scenario: contentionName(replicas, true),
           topology: mode,
-          seeds: 12,
+          // Where the disk is crowded, means vary so much between seeds that a dozen decide nothing.
+          seeds: replicas > 2 && mode !== AS_WRITTEN ? 60 : 12,
           measure: { of: "metric", metric, take: "mean" },
           baseline: { topology: mode, scenario: contentionName(replicas, false) },
           threshold: { is: "at-least", than: { times: SLOWED_DOWN } },
