@@ -19,7 +19,7 @@ interface Outcome {
 export function faultline(words: string, interruptAfter?: string, input?: string | Uint8Array): Promise<Outcome> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [LAUNCHER, ...words.split(" ")], {
-      env: { ...process.env, LC_ALL: "C", NO_COLOR: "1", FORCE_COLOR: "" },
+      env: { ...process.env, LC_ALL: "C", NO_COLOR: "1", FORCE_COLOR: undefined },
     });
     // A program that stops reading at the first mistake closes the pipe, which is no error here.
     child.stdin.on("error", () => undefined);

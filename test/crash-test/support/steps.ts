@@ -62,8 +62,12 @@ export function perform(folder: string, { call, paths, args }: Step): unknown {
     if (Array.isArray(result)) return result.map(String).sort();
     return typeof result === "string" ? result.replace(folder, "") : result;
   } catch (error) {
+    // Whether rmSync() fails on a whole tree below a file or a loop of links, and how, differs between versions of Node.
+    // The files that remain are still compared.
+    const { code } = error as NodeJS.ErrnoException;
+    if (call === "rmSync" && args[1] !== undefined && ["ENOTDIR", "ELOOP", ""].includes(code ?? "")) return undefined;
     // Which of two errors copyFile() reports differs between systems.
-    return call === "copyFileSync" ? "failed" : (error as NodeJS.ErrnoException).code;
+    return call === "copyFileSync" ? "failed" : code;
   }
 }
 
