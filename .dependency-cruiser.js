@@ -15,21 +15,32 @@ export const LAYERS = {
   checkers: [],
   runs: ["checkers", "topologies", "engine", "sim", "host"],
   crash: ["checkers", "engine", "sim", "host"],
-  "crash-test": ["checkers", "crash", "sim", "host"],
   "node-api": ["crash", "engine", "sim", "host"],
   scenarios: ["runs", "crash", "checkers", "topologies", "engine", "sim", "host"],
   evaluation: ["scenarios", "runs", "crash", "checkers", "topologies", "engine", "sim", "host"],
   report: BELOW_REPORT,
-  cli: ["crash-test", "report", ...BELOW_REPORT],
+  cli: ["report", ...BELOW_REPORT],
   "report-ui": ["report", ...BELOW_REPORT],
 };
 
 /** The parts of the engine, lowest first. Each may import from earlier parts; files directly in engine/ may import from all. */
 const ENGINE_PARTS = ["base", "log", "table", "version"];
 
+/** The files in topologies/ that put a design together from its protocol code and its checks. */
+const DESIGN_DEFINITIONS = [
+  "index",
+  "single/single",
+  "shared-disk/shared-disk",
+  "wal-stream/(wal-stream|as-written/as-written|supervised/supervised)",
+  "raft/(raft|operator)",
+  "sharded/(sharded|operator|wal-stream/sharded-wal-stream)",
+  "upgrade/(single-to-wal-stream|wal-stream-to-raft|raft-to-sharded)",
+];
+
 /** Folders whose code runs on one platform only, and the folders that may import from them. */
 const PLATFORMS = [
   { path: "host/nodejs", importers: ["host/nodejs", "node-api", "cli", "test", "bench"] },
+  { path: "crash/library", importers: ["crash/library", "cli", "test", "bench"] },
   { path: "host/browser", importers: ["host/browser", "report-ui", "test", "bench"] },
 ];
 
@@ -75,6 +86,28 @@ export default {
     ...engineParts,
     ...platforms,
     {
+      name: "no-checks-in-protocol",
+      comment:
+        "protocol code must run without its checks; only the files that define a design or its operator name them",
+      severity: "error",
+      from: { path: "^topologies/", pathNot: ["/checks/", `^topologies/(${DESIGN_DEFINITIONS.join("|")})\\.ts$`] },
+      to: { path: "^topologies/(.+/)?checks/" },
+    },
+    {
+      name: "raft-core-is-pure",
+      comment: "the Raft core is a state machine without input or output; group/ and the node drive it",
+      severity: "error",
+      from: { path: "^topologies/raft/core/" },
+      to: { path: "^topologies/raft/", pathNot: "^topologies/raft/core/" },
+    },
+    {
+      name: "crash-parts",
+      comment: "the explorers of the engine and of libraries share crash/states/, and nothing else",
+      severity: "error",
+      from: { path: "^crash/([^/]+)/" },
+      to: { path: "^crash/", pathNot: "^crash/($1|states)/" },
+    },
+    {
       name: "no-cycle",
       comment: "modules that import one another cannot be understood, or loaded, one at a time",
       severity: "error",
@@ -83,11 +116,11 @@ export default {
     },
     {
       name: "no-node-in-layers",
-      comment: "layers 0 to 5 run in a browser too, so Node's modules are for host/nodejs only",
+      comment: "these folders run in a browser too, so Node's modules are for host/nodejs and crash/library only",
       severity: "error",
       from: {
         path: "^(host|engine|sim|topologies|checkers|runs|crash|scenarios|evaluation|report)/",
-        pathNot: "^host/nodejs/",
+        pathNot: "^(host/nodejs|crash/library)/",
       },
       to: { dependencyTypes: ["core"] },
     },

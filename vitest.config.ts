@@ -8,7 +8,7 @@ export default defineConfig({
     // Tests run commands in their own process. The threads and processes that a command starts need the bundle.
     alias: [
       {
-        find: /^\.{1,2}\/worker-program\.ts$/,
+        find: /^\.{1,2}\/(workers\/)?worker-program\.ts$/,
         replacement: join(import.meta.dirname, "test/cli/support/worker-program.ts"),
       },
     ],

@@ -2,7 +2,7 @@
  * Asks whether a choice depends on the seeds that happened to run: splits those of the saved comparison into random halves, and counts
  * what one half says and the other denies.
  */
-import { MAIN_DESIGNS } from "../cli/main-designs.ts";
+import { MAIN_DESIGNS } from "../cli/compare/main-designs.ts";
 import { compareFigures, FIGURE_IDS, figureOf, LEAST_SEEDS } from "../evaluation/figures/figures.ts";
 import type { Measurements } from "../evaluation/saved/measurements.ts";
 import { shippedMeasurements } from "../evaluation/saved/shipped.ts";

@@ -1,7 +1,7 @@
 import { NO_HARD_STATE } from "../topologies/raft/core/core-settings.ts";
 import { initialConfiguration } from "../topologies/raft/core/configuration.ts";
 import { LOG_ORIGIN } from "../topologies/raft/core/entry.ts";
-import { coreInvariants } from "../topologies/raft/core/invariants.ts";
+import { coreInvariants } from "../topologies/raft/checks/core-invariants.ts";
 import type { Message } from "../topologies/raft/core/messages.ts";
 import { RaftCore } from "../topologies/raft/core/raft-core.ts";
 import { NamedStream } from "../sim/random.ts";

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { chooseAny } from "../cli/commands/choose.ts";
-import { requestScenario } from "../cli/run-options.ts";
-import { SuiteRun } from "../cli/suite-run.ts";
+import { chooseAny } from "../cli/files/choose.ts";
+import { requestScenario } from "../cli/run/run-options.ts";
+import { SuiteRun } from "../cli/run/suite-runner.ts";
 import { medians, print } from "./measure.ts";
 
 const [name = "compaction-race", topology = "single", count = "400", rounds = "5"] = process.argv.slice(2);

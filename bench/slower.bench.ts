@@ -2,8 +2,8 @@
  * Asks whether the comparison notices that a design is 1.25 times slower. It measures a design on the default system,
  * and on one whose disks, links and processors take that much longer, and repeats this with other seeds. Arguments choose designs.
  */
-import { databases } from "../cli/prepared-databases.ts";
-import { MAIN_DESIGNS } from "../cli/main-designs.ts";
+import { databases } from "../cli/workers/prepared-databases.ts";
+import { MAIN_DESIGNS } from "../cli/compare/main-designs.ts";
 import { EXPERIMENTS } from "../evaluation/experiments.ts";
 import { compareFigures, figureOf, LEAST_SEEDS, type Figure } from "../evaluation/figures/figures.ts";
 import { noMeasurements, withSeed } from "../evaluation/saved/measurements.ts";

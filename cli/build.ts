@@ -5,5 +5,5 @@ declare const __FAULTLINE_BUILD__: string;
 /** The version of the package. */
 export const { version } = manifest;
 
-/** Short hash of the sources that determine what a seed does (layers 0 to 4 and their dependencies). */
+/** Short hash of the sources that determine what a seed does (the simulated folders and their dependencies). */
 export const build: string = __FAULTLINE_BUILD__.slice(0, 7);

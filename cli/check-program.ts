@@ -1,6 +1,6 @@
 /** The program of the process that judges histories for `faultline check`, one at a time. */
-import type { CheckRequest, FromChecker } from "./check-messages.ts";
-import { judgeFile } from "./judge-file.ts";
+import type { CheckRequest, FromChecker } from "./check/check-messages.ts";
+import { judgeFile } from "./check/judge-file.ts";
 
 /** The minimum number of operations between two progress messages. */
 const REPORT_EVERY = 10_000;

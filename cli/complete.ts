@@ -4,10 +4,10 @@ import { languages, type Language } from "../report/messages/render.ts";
 import { FINDING_KINDS } from "../runs/scenario.ts";
 import { scenarios, topologies } from "../scenarios/catalogue.ts";
 import { suites } from "../scenarios/suites.ts";
-import type { Command, CommandTable } from "./commands/command.ts";
+import type { Command, CommandTable } from "./terminal/command.ts";
 import { descriptionOf, GENERAL_OPTIONS, summaryOf } from "./print-help.ts";
 import { REPORTER_NAMES } from "./reporters/reporter-set.ts";
-import type { Terminal } from "./terminal.ts";
+import type { Terminal } from "./terminal/terminal.ts";
 
 /** A word that may come next, and what it means. */
 export interface Candidate {

@@ -1,6 +1,6 @@
 import { parentPort } from "node:worker_threads";
-import type { FromCrashWorker, ToCrashWorker } from "./crash-messages.ts";
-import { runCrashJob } from "./run-crash-job.ts";
+import type { FromCrashWorker, ToCrashWorker } from "./crash/crash-messages.ts";
+import { runCrashJob } from "./crash/run-crash-job.ts";
 
 const REPORT_EVERY = 200;
 

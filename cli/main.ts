@@ -1,7 +1,7 @@
-import { ExitCode } from "./exit-code.ts";
-import { languageOf } from "./language.ts";
+import { ExitCode } from "./terminal/exit-code.ts";
+import { languageOf } from "./terminal/language.ts";
 import { runCommand } from "./run-command.ts";
-import { terminal } from "./terminal.ts";
+import { terminal } from "./terminal/terminal.ts";
 
 /** A closed pipe must not change the exit code, but a failed write must. */
 function watchOutput(stream: NodeJS.WriteStream): void {

@@ -1,6 +1,6 @@
-import { oneOf } from "./arguments.ts";
-import type { Command, CommandTable, HelpLine } from "./commands/command.ts";
-import { displayWidth, fit, wrap, type Terminal } from "./terminal.ts";
+import { oneOf } from "./terminal/arguments.ts";
+import type { Command, CommandTable, HelpLine } from "./terminal/command.ts";
+import { displayWidth, fit, wrap, type Terminal } from "./terminal/terminal.ts";
 
 /** The maximum width of the left column. Longer commands and options get a line of their own. */
 const WIDEST_WORDS = 30;

@@ -1,12 +1,12 @@
-import { oneOf } from "./arguments.ts";
+import { oneOf } from "./terminal/arguments.ts";
 import { build, version } from "./build.ts";
 import { commands } from "./commands/all.ts";
-import type { CommandContext } from "./commands/command.ts";
-import { ExitCode } from "./exit-code.ts";
+import type { CommandContext } from "./terminal/command.ts";
+import { ExitCode } from "./terminal/exit-code.ts";
 import { printHelp } from "./print-help.ts";
-import { takeLanguage } from "./language.ts";
-import { labelled, speaking, wrap } from "./terminal.ts";
-import { SaidError, UsageError, wordsOf } from "./usage-error.ts";
+import { takeLanguage } from "./terminal/language.ts";
+import { labelled, speaking, wrap } from "./terminal/terminal.ts";
+import { SaidError, UsageError, wordsOf } from "./terminal/usage-error.ts";
 
 const HELP_WORDS: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 const VERSION_WORDS: ReadonlySet<string> = new Set(["version", "--version", "-v"]);

@@ -7,12 +7,12 @@ import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
 import type { Finding, Scenario } from "../runs/scenario.ts";
 import { spoken } from "../checkers/said.ts";
-import { describeDivergence } from "./describe-divergence.ts";
-import { loadScenario } from "./load-scenario.ts";
-import { loadTopology } from "./load-topology.ts";
-import { databases } from "./prepared-databases.ts";
-import { serveSeeds, type Watched } from "./serve-seeds.ts";
-import type { SeedJob, SeedResult } from "./worker-messages.ts";
+import { describeDivergence } from "./replay/describe-divergence.ts";
+import { loadScenario } from "./files/load-scenario.ts";
+import { loadTopology } from "./files/load-topology.ts";
+import { databases } from "./workers/prepared-databases.ts";
+import { serveSeeds, type Watched } from "./workers/serve-seeds.ts";
+import type { SeedJob, SeedResult } from "./workers/worker-messages.ts";
 
 /** The scenarios that this thread has loaded, by name or path, so that a user's module is loaded only once. */
 const loaded = new Map<string, Scenario>();

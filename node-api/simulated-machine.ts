@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { NO_NETWORK } from "../crash/no-network.ts";
+import { NO_NETWORK } from "../crash/engine/no-network.ts";
 import type { LocalHost } from "../host/host.ts";
 import type { EventAction } from "../sim/event-queue.ts";
 import { VirtualDisk } from "../sim/fs/virtual-disk.ts";

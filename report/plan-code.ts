@@ -2,7 +2,7 @@ import { deflateSync, inflateSync, strFromU8, strToU8 } from "fflate/browser";
 import type { Plan } from "../runs/plan.ts";
 import { parsePlan, PlanShapeError } from "../runs/plan-schema.ts";
 import { shortened } from "./format.ts";
-import { MomentCodeError } from "./moment-code.ts";
+import { MomentCodeError } from "./timeline/moment-code.ts";
 
 /** The maximum size of a plan in a code, as JSON. Without a limit, a short code could fill the memory. */
 const LARGEST = 16 * 1024 * 1024;

@@ -3,7 +3,7 @@ import type { Duration } from "../host/time.ts";
 import type { MountableDisk } from "../sim/device.ts";
 import { DISK_PROFILES, type DiskProfile } from "../sim/fs/disk-profile.ts";
 import { diskProfile, type DiskNumbers, type DiskProfileName } from "./hardware.ts";
-import { SharedDisk, type MountOptions } from "../sim/fs/shared-disk.ts";
+import { SharedDisk, type MountOptions } from "../sim/fs/shared/shared-disk.ts";
 import { Errno } from "../sim/fs/errno.ts";
 import { VirtualDisk } from "../sim/fs/virtual-disk.ts";
 import type { Machine } from "../sim/machine.ts";

@@ -1,7 +1,7 @@
 import { ENGINE_MARKS } from "../engine/marks.ts";
 import { MARK_REACHED, type Mark } from "../host/mark.ts";
 import type { TraceEvent } from "../host/trace.ts";
-import { RAFT_MARKS } from "../topologies/raft/marks.ts";
+import { RAFT_MARKS } from "../topologies/raft/core/marks.ts";
 import { SHARDED_MARKS } from "../topologies/sharded/marks.ts";
 import { SHARED_DISK_MARKS } from "../topologies/shared-disk/marks.ts";
 import { WAL_STREAM_MARKS } from "../topologies/wal-stream/marks.ts";

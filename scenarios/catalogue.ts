@@ -1,14 +1,14 @@
 import { raftAsWritten, raftLeader, raftLease, raftReadIndex } from "../topologies/raft/raft.ts";
 import { shardedAsWritten, shardedLease, shardedMode, shardedReadIndex } from "../topologies/sharded/sharded.ts";
-import { shardedWalStream } from "../topologies/sharded-stream/sharded-stream.ts";
+import { shardedWalStream } from "../topologies/sharded/wal-stream/sharded-wal-stream.ts";
 import { single } from "../topologies/single/single.ts";
 import { sharedDiskAsWritten } from "../topologies/shared-disk/as-written.ts";
 import { sharedDiskCareful } from "../topologies/shared-disk/careful.ts";
 import { sharedDiskMode } from "../topologies/shared-disk/shared-disk.ts";
 import { ownTopologies } from "./own-topologies.ts";
 import type { Topology } from "../topologies/topology.ts";
-import { walStreamAsWritten } from "../topologies/drawn-stream/drawn-stream.ts";
-import { walStreamSupervised } from "../topologies/supervised/supervised.ts";
+import { walStreamAsWritten } from "../topologies/wal-stream/as-written/as-written.ts";
+import { walStreamSupervised } from "../topologies/wal-stream/supervised/supervised.ts";
 import { raftToSharded } from "../topologies/upgrade/raft-to-sharded.ts";
 import { singleToWalStream } from "../topologies/upgrade/single-to-wal-stream.ts";
 import { asyncToRaft, semiToRaft } from "../topologies/upgrade/wal-stream-to-raft.ts";

@@ -1,7 +1,7 @@
 import { isOfEngine } from "../engine/base/events.ts";
 import type { Finding, Shown } from "../runs/scenario.ts";
 import type { TraceRecord } from "../sim/trace.ts";
-import { hostOf } from "../topologies/raft/members.ts";
+import { hostOf } from "../topologies/raft/group/members.ts";
 
 /** Of each kind of event on a node, only this many are shown. Otherwise, frequent ones would hide an election or a copy. */
 const OF_EACH_KIND = 2;

@@ -38,7 +38,7 @@ export class PackageMismatchError extends Error {
  */
 
 /**
- * Computes the hash that identifies a build. It depends only on the sources of layers 0 to 4 and on the versions of the
+ * Computes the hash that identifies a build. It depends only on the simulated sources and on the versions of the
  * packages that they use, directly or indirectly, and not on where the repository is.
  *
  * @param {string} root the repository's directory

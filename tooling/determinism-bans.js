@@ -1,5 +1,5 @@
 /**
- * Language features and APIs that are banned in layers 0 to 4, because their results differ between runs, machines or
+ * Language features and APIs that are banned in simulated code, because their results differ between runs, machines or
  * JavaScript engines. The message of each ban names the alternative.
  */
 import { isBuiltin } from "node:module";

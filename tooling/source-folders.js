@@ -1,4 +1,4 @@
-/** The folders that determine the course of a run: layers 0 to 4, and the experiments of evaluation/. */
+/** The folders that determine the course of a run. */
 export const SIMULATED_FOLDERS = [
   "host",
   "engine",
@@ -19,6 +19,7 @@ export const SIMULATED_FOLDERS = [
 export const NOT_SIMULATED = [
   "host/nodejs",
   "host/browser",
+  "crash/library",
   "checkers/formats",
   "scenarios/cases",
   "scenarios/claims/outcomes.json",
@@ -28,7 +29,7 @@ export const NOT_SIMULATED = [
 ];
 
 /** The folders that the command line is bundled from. */
-export const BUNDLED_FOLDERS = [...SIMULATED_FOLDERS, "crash-test", "report", "cli"];
+export const BUNDLED_FOLDERS = [...SIMULATED_FOLDERS, "report", "cli"];
 
 /** Other files that the bundle depends on. The third is npm's record of the installed packages. */
 export const BUNDLE_SETTINGS = [

@@ -21,7 +21,7 @@ export { tolerates, COMMON_FAULTS, type FaultLimit, type FaultModel } from "./fa
 export { KeyLocks } from "./key-locks.ts";
 export { isReadOnly, keysOf, type ClientOperation, type DataValue } from "./operation.ts";
 export { OperationExecutor } from "./operation-executor.ts";
-export { positionsNeverRegress } from "./position-invariant.ts";
+export { positionsNeverRegress } from "./checks/position-invariant.ts";
 export type { ClientReply, RequestTerms } from "./protocol.ts";
 export { findKeys, readOperation, type Readable } from "./read-operation.ts";
 export { ReadWriteNode } from "./read-write-node.ts";

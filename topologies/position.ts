@@ -1,3 +1,4 @@
+import type { MonotonicTime } from "../host/time.ts";
 /**
  * The position of a write in the order of all writes, as a single number that clients and checkers can compare. It
  * combines an epoch (one per primary; Raft's term) with a place within that epoch (an LSN, index or sequence number).
@@ -19,4 +20,12 @@ export function epochOf(position: number): number {
 
 export function placeOf(position: number): number {
   return position % PLACES;
+}
+
+/** The part of a replica that knows how recent its data is. */
+export interface FreshReader {
+  /** The data includes everything that the primary showed before this time, on the replica's clock. Undefined if nothing is known. */
+  readonly asOf: MonotonicTime | undefined;
+  /** The time now, on the same clock. */
+  readonly now: MonotonicTime;
 }

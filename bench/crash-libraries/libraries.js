@@ -14,7 +14,7 @@ import { join } from "node:path";
  */
 const load = (name) => import(name);
 
-/** @typedef {import("../../crash-test/index.ts").CrashTestOptions<number>} Options */
+/** @typedef {import("../../crash/library/index.ts").CrashTestOptions<number>} Options */
 /** @typedef {Pick<Options, "workload" | "check" | "setup">} Program */
 
 /** More than a block of the disk, so that a full disk can have room for a part of it. */

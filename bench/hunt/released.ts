@@ -9,7 +9,7 @@ export const RELEASED = "f301471c";
 const V8_OPTIONS = ["--max-inlined-bytecode-size-cumulative=300", "--semi-space-growth-factor=1"];
 /** Modules that have moved since, with their place in the released version. */
 const MOVED = {
-  "crash/library.ts": "scenarios/crash/library.ts",
+  "crash/engine/workloads.ts": "scenarios/crash/library.ts",
   "runs/agreement.ts": "scenarios/agreement.ts",
   "runs/draw-plan.ts": "scenarios/draw-plan.ts",
   "runs/faults/fault-report.ts": "scenarios/faults/activation.ts",
@@ -19,7 +19,7 @@ const MOVED = {
 };
 /** Modules that the released version lacks, made from what it has. */
 const ADDED = {
-  "cli/crash-jobs.ts":
+  "cli/crash/crash-jobs.ts":
     'export { MODELS as CRASH_MODELS, DEFAULT_BOUND, jobsOf as crashJobs } from "./commands/crash.ts";\n',
   "runs/load/prepared-database.ts": "export class PreparedDatabases {}\n",
   "runs/run.ts": `import { runPlan } from "../scenarios/run-plan.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Worker } from "node:worker_threads";
-import { OrdinaryCommands, type OrdinaryCommand, type Outcome } from "./ordinary-commands.ts";
+import { designFolderOf, OrdinaryCommands, type OrdinaryCommand, type Outcome } from "./ordinary-commands.ts";
 import { OWN_FAULT, type Baseline, type Effort, type FromJudge, type Judged, type ToJudge } from "./messages.ts";
 import { activate, eventBegins, firstMutant, hasLooped, ranWhileLoading, watchReached } from "./switches.ts";
 
@@ -118,7 +118,7 @@ const orders = new Map<string, readonly Try[]>();
  * @param reaching these commands so far, each with the last of its seeds that was tried
  */
 async function* triesFor(file: string, reaching: ReadonlyMap<OrdinaryCommand, number>): AsyncGenerator<Try> {
-  const folder = file.startsWith("engine/") ? "engine" : (file.split("/")[1] ?? "");
+  const folder = file.startsWith("engine/") ? "engine" : designFolderOf(file);
   for (const fitting of [true, false]) {
     const name = `${folder} ${fitting}`;
     const order =

@@ -7,8 +7,7 @@ import { join } from "node:path";
  */
 
 const FOLDERS = ["engine", "topologies"];
-const LEFT_OUT =
-  /(^|\/)(settings|complexity|([a-z-]+-)?invariants?|contents-agree|inspection|group-views|leftovers|step-effects|fault-model|majorities|index)\.ts$/;
+const LEFT_OUT = /\/checks\/|(^|\/)(settings|inspection|fault-model|index)\.ts$/;
 
 /** Lists the files to mutate, sorted, with "/" as the separator. */
 export function mutatedFiles(root: string): string[] {

@@ -1,9 +1,9 @@
 // With --released, this module is also compiled in the released version; see ../hunt/released.ts.
-import { CRASH_MODELS, crashJobs, DEFAULT_BOUND } from "../../cli/crash-jobs.ts";
-import type { CrashJob } from "../../cli/crash-messages.ts";
-import { runCrashJob } from "../../cli/run-crash-job.ts";
-import { crashWorkloads } from "../../crash/library.ts";
-import type { Problem } from "../../crash/problem.ts";
+import { CRASH_MODELS, crashJobs, DEFAULT_BOUND } from "../../cli/crash/crash-jobs.ts";
+import type { CrashJob } from "../../cli/crash/crash-messages.ts";
+import { runCrashJob } from "../../cli/crash/run-crash-job.ts";
+import { crashWorkloads } from "../../crash/engine/workloads.ts";
+import type { Problem } from "../../crash/engine/problem.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { judgeCounts, type Judgement } from "../../runs/agreement.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
@@ -56,8 +56,16 @@ const FEW_SEEDS = 10;
 /** The designs that use the code of a folder, if that has another name. */
 const USERS: ReadonlyMap<string, readonly string[]> = new Map([
   ["replication", ["wal-stream", "raft"]],
-  ["drawn-stream", ["wal-stream:async:as-written"]],
+  ["wal-stream/as-written", ["wal-stream:async:as-written"]],
+  ["wal-stream/supervised", ["supervised"]],
+  ["sharded/wal-stream", ["sharded:wal-stream"]],
 ]);
+
+/** Returns the folder in topologies/ that decides which designs use a file. */
+export function designFolderOf(file: string): string {
+  const [, design = "", part = ""] = file.split("/");
+  return USERS.has(`${design}/${part}`) ? `${design}/${part}` : design;
+}
 
 interface SeedOutcome extends Outcome {
   /** The kinds of its findings. */

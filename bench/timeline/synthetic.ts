@@ -1,4 +1,4 @@
-import { causalGraph } from "../../report/causality.ts";
+import { causalGraph } from "../../report/timeline/causality.ts";
 import type { RunSource } from "../../report-ui/timeline/run-source.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 

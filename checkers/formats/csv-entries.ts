@@ -1,10 +1,10 @@
 import { CsvError, csvFields, CsvRecords, isSpaced, type CsvRecord } from "../csv-records.ts";
 import { endsInsideField } from "../cut-off.ts";
 import { said } from "../said.ts";
-import { cellValue } from "./cell-value.ts";
+import { cellValue } from "./syntax/cell-value.ts";
 import { HistoryFormatError } from "./format-error.ts";
-import { LineSplitter } from "./line-splitter.ts";
-import type { TextParts } from "./text-parts.ts";
+import { LineSplitter } from "./syntax/line-splitter.ts";
+import type { TextParts } from "./syntax/text-parts.ts";
 import { untimedEntry } from "./untimed-entry.ts";
 import { entryRoleOf, plainName, roleOf, type Fields } from "./usual-fields.ts";
 

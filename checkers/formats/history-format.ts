@@ -1,11 +1,11 @@
 import { assumedColumns } from "./assumed-columns.ts";
 import { csvHeader, type ColumnNames } from "./csv-entries.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
-import { requireValid } from "./invalid-byte.ts";
+import { requireValid } from "./syntax/invalid-byte.ts";
 import { isLogLine, readLogMap } from "./jepsen-log.ts";
 import { readLogFields } from "./log-fields.ts";
-import { pythonLiteral } from "./python-literal.ts";
-import { RecordLines } from "./record-lines.ts";
+import { pythonLiteral } from "./syntax/python-literal.ts";
+import { RecordLines } from "./syntax/record-lines.ts";
 import { said } from "../said.ts";
 import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 

@@ -1,4 +1,4 @@
-import { HISTORY_NAMES } from "./lines-within.ts";
+import { HISTORY_NAMES } from "./syntax/lines-within.ts";
 import { isOperation, plainName, roleOf, told, type Fields } from "./usual-fields.ts";
 
 const LIST_NAME = new RegExp(`^(?:${HISTORY_NAMES})$`, "i");

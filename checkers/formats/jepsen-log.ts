@@ -1,7 +1,7 @@
-import { parseLeadingEdn } from "./edn.ts";
-import type { EdnNames } from "./edn-names.ts";
+import { parseLeadingEdn } from "./syntax/edn.ts";
+import type { EdnNames } from "./syntax/edn-names.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
-import { requireValid } from "./invalid-byte.ts";
+import { requireValid } from "./syntax/invalid-byte.ts";
 import { typeInMessage } from "./recorder-events.ts";
 import { said } from "../said.ts";
 

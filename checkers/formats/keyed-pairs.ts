@@ -1,7 +1,7 @@
 import type { HistoryValue } from "../history.ts";
 import { identityOf } from "../identity.ts";
 import { said } from "../said.ts";
-import { EdnSet } from "./edn-names.ts";
+import { EdnSet } from "./syntax/edn-names.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { keyText, type OperationRecord } from "./operation-record.ts";
 

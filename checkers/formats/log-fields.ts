@@ -1,5 +1,5 @@
 import { said } from "../said.ts";
-import { cellValue } from "./cell-value.ts";
+import { cellValue } from "./syntax/cell-value.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { printedRecords } from "./printed-records.ts";
 import { typeInMessage, typeOf } from "./recorder-events.ts";

@@ -3,7 +3,7 @@ import type { HistoryEntry, HistoryValue } from "../history.ts";
 import { toldBy } from "./call-values.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { isTransaction } from "../transactions/micro-operation.ts";
-import { plainValue, requireExact } from "./plain-value.ts";
+import { plainValue, requireExact } from "./syntax/plain-value.ts";
 import { withReplyAsStatus } from "./reported-outcome.ts";
 import { said, type Said } from "../said.ts";
 import { nameOrNumber, told, type Fields } from "./usual-fields.ts";

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { isAnswerTime } from "./entry-clock.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { plainTime } from "./plain-time.ts";
-import { plainValue } from "./plain-value.ts";
+import { plainValue } from "./syntax/plain-value.ts";
 import { said } from "../said.ts";
 import { isError, isMiss } from "./reported-outcome.ts";
 import { isMap, told, withUsualFields } from "./usual-fields.ts";

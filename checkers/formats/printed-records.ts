@@ -1,7 +1,7 @@
 import { said } from "../said.ts";
-import { cellValue } from "./cell-value.ts";
+import { cellValue } from "./syntax/cell-value.ts";
 import { HistoryFormatError } from "./format-error.ts";
-import { MAX_DEPTH } from "./plain-value.ts";
+import { MAX_DEPTH } from "./syntax/plain-value.ts";
 import { roleOf, type Fields } from "./usual-fields.ts";
 
 /** A record as a program prints it, with the place of its brackets in the line. */

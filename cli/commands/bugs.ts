@@ -1,16 +1,16 @@
 import { excludedBugs, excludedDesignBugs, plantedBugs, plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
 import type { PlantedBug, PlantedDesignBug } from "../../scenarios/bugs/planted-bug.ts";
 import { bugTitle, exclusionReason } from "../../report/messages/bugs.ts";
-import { numberOfWorkers, oneOf, parseArguments } from "../arguments.ts";
+import { numberOfWorkers, oneOf, parseArguments } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
-import type { CrashJob, CrashJobResult } from "../crash-messages.ts";
-import { CrashPool } from "../crash-pool.ts";
-import { ExitCode } from "../exit-code.ts";
+import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
+import { CrashPool } from "../crash/crash-pool.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, findingTitle } from "../reporters/wording.ts";
-import { displayWidth, highlighted, wrap, type Terminal } from "../terminal.ts";
-import { crashWorkerProgram } from "../worker-program.ts";
-import type { Command, CommandContext } from "./command.ts";
-import { circumstances, problemText, replayCommand, writeIndented } from "./crash-failure.ts";
+import { displayWidth, highlighted, wrap, type Terminal } from "../terminal/terminal.ts";
+import { crashWorkerProgram } from "../workers/worker-program.ts";
+import type { Command, CommandContext } from "../terminal/command.ts";
+import { circumstances, problemText, replayCommand, writeIndented } from "../crash/crash-failure.ts";
 
 export const bugs: Command = {
   name: "bugs",

@@ -2,7 +2,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { describeCause, percentOf } from "../../report/describe-cause.ts";
 import { formatMoment } from "../../report/format.ts";
 import { faultName } from "../../report/messages/render.ts";
-import { timeline } from "../../report/timeline.ts";
+import { timeline } from "../../report/timeline/timeline.ts";
 import {
   failingRun,
   failsAlike,
@@ -20,20 +20,20 @@ import type { Finding } from "../../runs/scenario.ts";
 import { explain } from "../../scenarios/explain.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
-import { numberOfWorkers, parseArguments, wholeNumber } from "../arguments.ts";
+import { numberOfWorkers, parseArguments, wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
-import { ExitCode } from "../exit-code.ts";
-import { databases } from "../prepared-databases.ts";
-import { printTimeline } from "../print-timeline.ts";
-import { Progress } from "../progress.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
+import { databases } from "../workers/prepared-databases.ts";
+import { printTimeline } from "../reporters/print-timeline.ts";
+import { Progress } from "../terminal/progress.ts";
 import { findingTitle } from "../reporters/wording.ts";
-import { wrap, type Terminal } from "../terminal.ts";
-import { TRACE_OPTION_NAMES, TRACE_OPTIONS } from "../trace-options.ts";
-import { wordsOf } from "../usage-error.ts";
-import { WorkerPool } from "../worker-pool.ts";
-import { workerProgram } from "../worker-program.ts";
-import type { Command, CommandContext } from "./command.ts";
-import { subjectOf, violationOf } from "./subject.ts";
+import { wrap, type Terminal } from "../terminal/terminal.ts";
+import { TRACE_OPTION_NAMES, TRACE_OPTIONS } from "../files/trace-options.ts";
+import { wordsOf } from "../terminal/usage-error.ts";
+import { WorkerPool } from "../workers/worker-pool.ts";
+import { workerProgram } from "../workers/worker-program.ts";
+import type { Command, CommandContext } from "../terminal/command.ts";
+import { subjectOf, violationOf } from "../replay/subject.ts";
 
 const DEFAULT_FUTURES = 20;
 const MOST_FUTURES = 10_000;

@@ -1,20 +1,20 @@
 import { totalmem } from "node:os";
 import { consistencyNames, models, type CheckOptions, type HistoryModel } from "../../checkers/catalogue.ts";
-import { parseEdn } from "../../checkers/formats/edn.ts";
+import { parseEdn } from "../../checkers/formats/syntax/edn.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
 import { modelSummary } from "../../report/messages/catalogue.ts";
-import { oneOf, parseArguments, wholeNumber } from "../arguments.ts";
-import type { CheckRequest } from "../check-messages.ts";
-import { CheckProcess, type CheckOutcome } from "../check-process.ts";
-import { ExitCode } from "../exit-code.ts";
-import { judgementJson } from "../judgement-json.ts";
-import { JudgementPrinter, wholeName } from "../print-judgement.ts";
-import { labelled, type Terminal } from "../terminal.ts";
-import { text, UsageError, wordsOf } from "../usage-error.ts";
-import { parseColumns } from "../trace-options.ts";
-import { checkProgram } from "../worker-program.ts";
-import type { Command, CommandContext, HelpLine } from "./command.ts";
+import { oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import type { CheckRequest } from "../check/check-messages.ts";
+import { CheckProcess, type CheckOutcome } from "../check/check-process.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
+import { judgementJson } from "../check/judgement-json.ts";
+import { JudgementPrinter, wholeName } from "../check/print-judgement.ts";
+import { labelled, type Terminal } from "../terminal/terminal.ts";
+import { text, UsageError, wordsOf } from "../terminal/usage-error.ts";
+import { parseColumns } from "../files/trace-options.ts";
+import { checkProgram } from "../workers/worker-program.ts";
+import type { Command, CommandContext, HelpLine } from "../terminal/command.ts";
 
 const MEBIBYTE = 1_048_576;
 

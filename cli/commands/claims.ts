@@ -2,20 +2,20 @@ import { claimAgreement } from "../../report/judge-suite.ts";
 import type { Claim } from "../../scenarios/claims/claim.ts";
 import { entriesFor } from "../../scenarios/claims/entries-for.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
-import { numberOfWorkers, oneOf, parseArguments, wholeNumber } from "../arguments.ts";
-import { exitCodeOf, ExitCode } from "../exit-code.ts";
-import { printClaims, printNeeds, printSaved } from "../print-claims.ts";
+import { numberOfWorkers, oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { exitCodeOf, ExitCode } from "../terminal/exit-code.ts";
+import { printClaims, printNeeds, printSaved } from "../reporters/print-claims.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
-import { MOST_SEEDS, requestSuite } from "../run-options.ts";
+import { MOST_SEEDS, requestSuite } from "../run/run-options.ts";
 import { findingsDocument } from "../../report/findings-document.ts";
-import { changesOf, OUTCOMES_FILE, recordOutcomes, withRecorded } from "../review-outcomes.ts";
-import { fileError } from "../read-text-file.ts";
-import { readSavedReport } from "../saved-report.ts";
-import { seedsToRun } from "../suite-run.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { Command, CommandContext } from "./command.ts";
-import { extrasFor } from "./report-extras.ts";
-import { conclude, runSuite } from "../run-suite.ts";
+import { changesOf, OUTCOMES_FILE, recordOutcomes, withRecorded } from "../run/review-outcomes.ts";
+import { fileError } from "../files/read-text-file.ts";
+import { readSavedReport } from "../files/saved-report.ts";
+import { seedsToRun } from "../run/suite-runner.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { Command, CommandContext } from "../terminal/command.ts";
+import { extrasFor } from "../run/report-extras.ts";
+import { conclude, runSuite } from "../run/run-and-report.ts";
 
 export const claims: Command = {
   name: "claims",

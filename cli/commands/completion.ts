@@ -1,8 +1,8 @@
-import { oneOf, parseArguments } from "../arguments.ts";
+import { oneOf, parseArguments } from "../terminal/arguments.ts";
 import { complete } from "../complete.ts";
-import { ExitCode } from "../exit-code.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { Command } from "./command.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { Command } from "../terminal/command.ts";
 
 /** The word that the scripts use to ask for candidates. */
 const ASK = "words";

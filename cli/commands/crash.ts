@@ -1,32 +1,39 @@
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { parseOutcome } from "../../crash/describe-outcome.ts";
-import { CALL_FAULTS, isFaultName, type StruckCall } from "../../crash/call-faults.ts";
-import { ErrorExplorer } from "../../crash/explore-errors.ts";
-import { RotExplorer } from "../../crash/explore-rot.ts";
-import { Explorer, type CrashFailure, type ExploredModel, type CrashSite } from "../../crash/explore.ts";
-import { crashWorkloads, findWorkload } from "../../crash/library.ts";
-import { replayCrash, ReplayError } from "../../crash/replay-crash.ts";
-import type { CrashWorkload } from "../../crash/workload.ts";
+import { parseOutcome } from "../../crash/states/describe-outcome.ts";
+import { CALL_FAULTS, isFaultName, type StruckCall } from "../../crash/engine/call-faults.ts";
+import { ErrorExplorer } from "../../crash/engine/explore-errors.ts";
+import { RotExplorer } from "../../crash/engine/explore-rot.ts";
+import { Explorer, type CrashFailure, type ExploredModel, type CrashSite } from "../../crash/engine/explore.ts";
+import { crashWorkloads, findWorkload } from "../../crash/engine/workloads.ts";
+import { replayCrash, ReplayError } from "../../crash/engine/replay-crash.ts";
+import type { CrashWorkload } from "../../crash/engine/workload.ts";
 import { plantedBugs } from "../../scenarios/bugs/catalogue.ts";
-import { COSTS } from "../../crash/costs.ts";
+import { COSTS } from "../../crash/engine/costs.ts";
 import { NamedStream } from "../../sim/random.ts";
-import { numberOfWorkers, oneOf, parseArguments, wholeNumber } from "../arguments.ts";
+import { numberOfWorkers, oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
-import { CRASH_MODELS, crashJobs, DEFAULT_BOUND, type CrashScope } from "../crash-jobs.ts";
-import type { CrashJob, CrashJobResult } from "../crash-messages.ts";
-import { CrashPool } from "../crash-pool.ts";
-import { CrashTally } from "../crash-tally.ts";
-import { ExitCode } from "../exit-code.ts";
+import { CRASH_MODELS, crashJobs, DEFAULT_BOUND, type CrashScope } from "../crash/crash-jobs.ts";
+import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
+import { CrashPool } from "../crash/crash-pool.ts";
+import { CrashTally } from "../crash/crash-tally.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
 import { counted } from "../reporters/wording.ts";
-import { jobName, loadExploration, saveExploration } from "../saved-exploration.ts";
-import { labelled, type Terminal } from "../terminal.ts";
-import { text, UsageError } from "../usage-error.ts";
-import { crashWorkerProgram } from "../worker-program.ts";
-import { isScenarioFile } from "../scenario-word.ts";
-import { MAX_SEED } from "./choose.ts";
-import type { Command, CommandContext } from "./command.ts";
-import { crashLibraries, libraryHelp } from "./crash-library.ts";
-import { DEFAULT_SEED, deathText, printFailure, problemText, replayCommand, writeIndented } from "./crash-failure.ts";
+import { jobName, loadExploration, saveExploration } from "../crash/saved-exploration.ts";
+import { labelled, type Terminal } from "../terminal/terminal.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import { crashWorkerProgram } from "../workers/worker-program.ts";
+import { isScenarioFile } from "../files/scenario-word.ts";
+import { MAX_SEED } from "../files/choose.ts";
+import type { Command, CommandContext } from "../terminal/command.ts";
+import { crashLibraries, libraryHelp } from "../crash/crash-library.ts";
+import {
+  DEFAULT_SEED,
+  deathText,
+  printFailure,
+  problemText,
+  replayCommand,
+  writeIndented,
+} from "../crash/crash-failure.ts";
 
 const LONG_BOUND = 150;
 const LONG_STATES = 1_000_000;

@@ -8,14 +8,14 @@ import {
   type ReportDifference,
 } from "../../report/report-difference.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { parseArguments } from "../arguments.ts";
+import { parseArguments } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
-import { ExitCode } from "../exit-code.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, entryName, findingTitle, problemText } from "../reporters/wording.ts";
-import { readSavedReport } from "../saved-report.ts";
-import { wrap, type Terminal } from "../terminal.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { Command } from "./command.ts";
+import { readSavedReport } from "../files/saved-report.ts";
+import { wrap, type Terminal } from "../terminal/terminal.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { Command } from "../terminal/command.ts";
 
 /** The version of the output of --json, which docs/running.md describes. */
 const SCHEMA = "faultline-diff/1";

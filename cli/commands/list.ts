@@ -4,12 +4,12 @@ import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf } from "../../runs/suite.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { suites } from "../../scenarios/suites.ts";
-import { didYouMean, parseArguments } from "../arguments.ts";
-import { ExitCode } from "../exit-code.ts";
+import { didYouMean, parseArguments } from "../terminal/arguments.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, expectationText } from "../reporters/wording.ts";
-import { wrap, type Terminal } from "../terminal.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { Command } from "./command.ts";
+import { wrap, type Terminal } from "../terminal/terminal.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { Command } from "../terminal/command.ts";
 
 /** The version of the output of --json, which docs/running.md describes. */
 const SCHEMA = "faultline-list/1";

@@ -1,14 +1,14 @@
 import { mergeReports, MergeError, type NamedReport } from "../../report/merge-reports.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { parseArguments } from "../arguments.ts";
-import { readBlob } from "../blob.ts";
-import { exitCodeOf } from "../exit-code.ts";
+import { parseArguments } from "../terminal/arguments.ts";
+import { readBlob } from "../run/blob.ts";
+import { exitCodeOf } from "../terminal/exit-code.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import { casesAndModes, counted } from "../reporters/wording.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { Command } from "./command.ts";
-import { extrasFor } from "./report-extras.ts";
-import { conclude } from "../run-suite.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { Command } from "../terminal/command.ts";
+import { extrasFor } from "../run/report-extras.ts";
+import { conclude } from "../run/run-and-report.ts";
 
 export const merge: Command = {
   name: "merge",

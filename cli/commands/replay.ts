@@ -1,13 +1,13 @@
-import { parseArguments } from "../arguments.ts";
-import { runAtCommit } from "../at-commit.ts";
-import { ExitCode } from "../exit-code.ts";
-import { parseMoment } from "../moment.ts";
-import { checkOutputFolder } from "../output-folder.ts";
-import { TRACE_OPTION_NAMES, TRACE_OPTIONS } from "../trace-options.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { Command } from "./command.ts";
-import { replayPlan, type View } from "./replay-plan.ts";
-import { noteOtherBuild, subjectOf } from "./subject.ts";
+import { parseArguments } from "../terminal/arguments.ts";
+import { runAtCommit } from "../replay/at-commit.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
+import { parseMoment } from "../terminal/moment.ts";
+import { checkOutputFolder } from "../files/output-folder.ts";
+import { TRACE_OPTION_NAMES, TRACE_OPTIONS } from "../files/trace-options.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { Command } from "../terminal/command.ts";
+import { replayPlan, type View } from "../replay/replay-plan.ts";
+import { noteOtherBuild, subjectOf } from "../replay/subject.ts";
 
 export const replay: Command = {
   name: "replay",

@@ -1,12 +1,12 @@
 import { join } from "node:path";
-import { parseArguments } from "../arguments.ts";
-import { ExitCode } from "../exit-code.ts";
-import { openCommand } from "../open-command.ts";
-import { writeOutput } from "../output-file.ts";
-import { reportPage } from "../report-page.ts";
-import { readSavedReport, REPORT_FOLDER, REPORT_HTML, REPORT_JSON } from "../saved-report.ts";
-import { ownPlans } from "../own-plans.ts";
-import type { Command } from "./command.ts";
+import { parseArguments } from "../terminal/arguments.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
+import { openCommand } from "../terminal/open-command.ts";
+import { writeOutput } from "../files/output-file.ts";
+import { reportPage } from "../files/report-page.ts";
+import { readSavedReport, REPORT_FOLDER, REPORT_HTML, REPORT_JSON } from "../files/saved-report.ts";
+import { ownPlans } from "../files/own-plans.ts";
+import type { Command } from "../terminal/command.ts";
 
 export const report: Command = {
   name: "report",

@@ -1,8 +1,8 @@
 import { setFlagsFromString } from "node:v8";
-import { isDataFile } from "../scenario-word.ts";
-import { SeedThread } from "../worker-pool.ts";
-import { workerProgram } from "../worker-program.ts";
-import type { Command } from "./command.ts";
+import { isDataFile } from "../files/scenario-word.ts";
+import { SeedThread } from "../workers/worker-pool.ts";
+import { workerProgram } from "../workers/worker-program.ts";
+import type { Command } from "../terminal/command.ts";
 
 export const run: Command = {
   name: "run",
@@ -36,7 +36,7 @@ export const run: Command = {
   async run(words, context) {
     const started = isDataFile(words[0] ?? "") ? beginReplay() : undefined;
     // Loaded only now, so that the thread loads its program at the same time.
-    const { runAsAsked } = await import("../run-suite.ts");
+    const { runAsAsked } = await import("../run/run-and-report.ts");
     return runAsAsked(words, context, started);
   },
 };

@@ -1,12 +1,12 @@
 import { createServer, type Server } from "node:http";
 import { join } from "node:path";
-import { parseArguments, wholeNumber } from "../arguments.ts";
-import { ExitCode } from "../exit-code.ts";
-import { ownPlans } from "../own-plans.ts";
-import { reportPage } from "../report-page.ts";
-import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../saved-report.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { Command } from "./command.ts";
+import { parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
+import { ownPlans } from "../files/own-plans.ts";
+import { reportPage } from "../files/report-page.ts";
+import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { Command } from "../terminal/command.ts";
 
 /** Listen on the loopback interface only, because a report may contain confidential details. */
 const ADDRESS = "127.0.0.1";

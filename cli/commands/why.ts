@@ -6,14 +6,14 @@ import { formatCellWithUnit } from "../../report/comparison/format-cell.ts";
 import { unseenShare } from "../../report/comparison/unseen.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { seedReplay } from "../../report/replay-command.ts";
-import { oneOf, parseArguments } from "../arguments.ts";
-import { ExitCode } from "../exit-code.ts";
+import { oneOf, parseArguments } from "../terminal/arguments.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, findingTitle, problemText } from "../reporters/wording.ts";
-import { topologyFound } from "../found-again.ts";
-import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../saved-report.ts";
-import { displayWidth, fit, wrap, type Terminal } from "../terminal.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { Command } from "./command.ts";
+import { topologyFound } from "../files/found-again.ts";
+import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
+import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { Command } from "../terminal/command.ts";
 
 type MetricName = ColumnId | "consistency";
 

@@ -1,7 +1,7 @@
-import type { Piece } from "../../crash-test/crash-test-error.ts";
-import type { FileState, Timeline } from "../../crash-test/timeline.ts";
-import { printable, type Terminal } from "../terminal.ts";
-import { wordsOf } from "../usage-error.ts";
+import type { Piece } from "../../crash/library/crash-test-error.ts";
+import type { FileState, Timeline } from "../../crash/library/timeline.ts";
+import { printable, type Terminal } from "../terminal/terminal.ts";
+import { wordsOf } from "../terminal/usage-error.ts";
 import { escapeXml } from "./junit-document.ts";
 
 /** The result of one file of a workload. */

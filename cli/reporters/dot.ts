@@ -1,5 +1,5 @@
 import type { SuiteReport } from "../../report/suite-report.ts";
-import type { SeedResult } from "../worker-messages.ts";
+import type { SeedResult } from "../workers/worker-messages.ts";
 import { ListReporter } from "./list.ts";
 
 /** Prints a mark for each finished seed, then the summary of {@link ListReporter}. */

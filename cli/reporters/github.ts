@@ -1,11 +1,11 @@
 import { appendFileSync } from "node:fs";
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
-import { formatMomentCode } from "../../report/moment-code.ts";
+import { formatMomentCode } from "../../report/timeline/moment-code.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
-import { OutputError } from "../output-file.ts";
-import type { Terminal } from "../terminal.ts";
+import { OutputError } from "../files/output-file.ts";
+import type { Terminal } from "../terminal/terminal.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
 import {
   claimText,

@@ -2,7 +2,7 @@ import { claimStatement, describeObservation } from "../../report/describe-claim
 import { claimAgreement } from "../../report/judge-suite.ts";
 import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "../../report/suite-report.ts";
 import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
-import type { Terminal } from "../terminal.ts";
+import type { Terminal } from "../terminal/terminal.ts";
 import { junitDocument, type Outcome, type TestCase } from "./junit-document.ts";
 import type { Reporter } from "./reporter.ts";
 import {

@@ -1,13 +1,13 @@
 import { comparisonsOf } from "../../report/comparison/compare.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import { isForeseen } from "../../runs/scenario.ts";
-import { printClaims } from "../print-claims.ts";
-import { printComparison } from "../print-comparison.ts";
-import { printLastEvents } from "../print-last-events.ts";
-import { printTables } from "../print-tables.ts";
-import { formatRate } from "../progress.ts";
-import { fit, wrap, type Terminal } from "../terminal.ts";
-import type { SeedResult } from "../worker-messages.ts";
+import { printClaims } from "./print-claims.ts";
+import { printComparison } from "./print-comparison.ts";
+import { printLastEvents } from "./print-last-events.ts";
+import { printTables } from "./print-tables.ts";
+import { formatRate } from "../terminal/progress.ts";
+import { fit, wrap, type Terminal } from "../terminal/terminal.ts";
+import type { SeedResult } from "../workers/worker-messages.ts";
 import type { Reporter, RunTitle } from "./reporter.ts";
 import { faultName } from "../../report/messages/render.ts";
 import {

@@ -1,9 +1,9 @@
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { oneOf } from "../arguments.ts";
-import { checkOutput, OutputError, writeOutput } from "../output-file.ts";
-import { textTerminal, type Terminal } from "../terminal.ts";
-import { text, UsageError } from "../usage-error.ts";
-import type { SeedResult } from "../worker-messages.ts";
+import { oneOf } from "../terminal/arguments.ts";
+import { checkOutput, OutputError, writeOutput } from "../files/output-file.ts";
+import { textTerminal, type Terminal } from "../terminal/terminal.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import type { SeedResult } from "../workers/worker-messages.ts";
 import { DotReporter } from "./dot.ts";
 import { GitHubReporter } from "./github.ts";
 import { HtmlReporter } from "./html.ts";

@@ -1,6 +1,6 @@
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plan.ts";
-import type { SeedResult } from "../worker-messages.ts";
+import type { SeedResult } from "../workers/worker-messages.ts";
 
 /** Describes a run in its first line: "compaction-race · single · 200 seeds · 2 workers". */
 export interface RunTitle {

@@ -8,8 +8,8 @@ import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { worstFinding } from "../../runs/tally.ts";
 import { build } from "../build.ts";
-import { replayCommand } from "../commands/choose.ts";
-import type { Terminal } from "../terminal.ts";
+import { replayCommand } from "../files/choose.ts";
+import type { Terminal } from "../terminal/terminal.ts";
 
 type Params = Message["params"];
 

@@ -1,7 +1,7 @@
-import { settingsOf as raftSettings } from "../../topologies/raft/settings.ts";
+import { settingsOf as raftSettings } from "../../topologies/raft/group/settings.ts";
 import { settingsOf as shardedSettings } from "../../topologies/sharded/settings.ts";
 import { DEFAULT_SETTINGS } from "../../topologies/shared-disk/settings.ts";
-import { supervisorSettingsOf } from "../../topologies/supervised/settings.ts";
+import { supervisorSettingsOf } from "../../topologies/wal-stream/supervised/settings.ts";
 import { settingsOf as walStreamSettings } from "../../topologies/wal-stream/settings.ts";
 
 const CONFIG = { replicas: 2, engine: {} };

@@ -1,5 +1,5 @@
 import { useMemo, useRef } from "preact/hooks";
-import { causalPast } from "../../report/causality.ts";
+import { causalPast } from "../../report/timeline/causality.ts";
 import { describeCause } from "../../report/describe-cause.ts";
 import { formatMoment } from "../../report/format.ts";
 import { shareOf, spanOf, type Cause } from "../../runs/cause.ts";

@@ -1,7 +1,7 @@
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { Drain } from "../../host/drain.ts";
-import { causalGraph } from "../../report/causality.ts";
+import { causalGraph } from "../../report/timeline/causality.ts";
 import { isMessageId } from "../../report/messages/english.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";

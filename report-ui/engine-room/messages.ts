@@ -1,7 +1,7 @@
 import type { Message } from "../../checkers/message.ts";
-import type { CausalGraph } from "../../report/causality.ts";
-import type { Machines } from "../../report/lanes.ts";
-import type { StateChange } from "../../report/moments.ts";
+import type { CausalGraph } from "../../report/timeline/causality.ts";
+import type { Machines } from "../../report/timeline/lanes.ts";
+import type { StateChange } from "../../report/timeline/moments.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";

@@ -1,4 +1,4 @@
-/** The page's web worker. It contains layers 0 to 5 and executes one request at a time. */
+/** The page's web worker. It contains the simulator, designs and scenarios, and executes one request at a time. */
 import { MessagePortDrain } from "../../host/browser/message-port-drain.ts";
 import { carryOut, planOf } from "./carry-out.ts";
 import type { FromEngineRoom, RunPhase, ShrinkProgress, ToEngineRoom } from "./messages.ts";

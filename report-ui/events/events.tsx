@@ -1,7 +1,7 @@
 import { useEffect, useId, useMemo, useRef, useState } from "preact/hooks";
 import { formatMoment } from "../../report/format.ts";
-import { Weight } from "../../report/mark.ts";
-import { countUpTo } from "../../report/track.ts";
+import { Weight } from "../../report/timeline/glyph.ts";
+import { countUpTo } from "../../report/timeline/track.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { useSize } from "../shell/use-size.ts";
 import type { RunView } from "../timeline/run-view.ts";

@@ -1,4 +1,4 @@
-import { MOMENT_UNITS } from "../../report/moment-units.ts";
+import { MOMENT_UNITS } from "../../report/timeline/moment-units.ts";
 
 /** The operator of a token. */
 export type Comparison = ":" | "<" | "<=" | ">" | ">=";

@@ -1,6 +1,6 @@
 import { tableName } from "../../engine/base/file-names.ts";
 import { faultName, wordFor } from "../../report/messages/render.ts";
-import type { MachineMoment, Moment } from "../../report/moments.ts";
+import type { MachineMoment, Moment } from "../../report/timeline/moments.ts";
 import { usePage } from "../shell/page.ts";
 import type { RunView } from "../timeline/run-view.ts";
 import type { Lesson } from "./lesson.ts";

@@ -1,4 +1,4 @@
-import type { FileMoment } from "../../report/file-history.ts";
+import type { FileMoment } from "../../report/timeline/file-history.ts";
 
 /** The files of a directory. */
 export interface Directory<F extends FileMoment = FileMoment> {

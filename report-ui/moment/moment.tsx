@@ -1,9 +1,9 @@
 import type { Duration } from "../../host/time.ts";
 import type { TraceValue } from "../../host/trace.ts";
 import { formatMoment } from "../../report/format.ts";
-import { lagAt } from "../../report/lag.ts";
+import { lagAt } from "../../report/timeline/lag.ts";
 import { faultName, wordFor, type Language } from "../../report/messages/render.ts";
-import type { FieldMoment, LevelMoment, MachineMoment } from "../../report/moments.ts";
+import type { FieldMoment, LevelMoment, MachineMoment } from "../../report/timeline/moments.ts";
 import { useState } from "preact/hooks";
 import { Player, useSteps } from "../shell/player.tsx";
 import type { RunView } from "../timeline/run-view.ts";

@@ -1,11 +1,11 @@
 import { useEffect, useMemo } from "preact/hooks";
-import { firstDifference, type Difference } from "../../report/first-difference.ts";
+import { firstDifference, type Difference } from "../../report/timeline/first-difference.ts";
 import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { formatMoment } from "../../report/format.ts";
-import { MomentCodeError } from "../../report/moment-code.ts";
+import { MomentCodeError } from "../../report/timeline/moment-code.ts";
 import { unpackPlan } from "../../report/plan-code.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import { RunSession } from "../run/run-session.ts";

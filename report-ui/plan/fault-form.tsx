@@ -1,5 +1,5 @@
 import { MILLISECOND } from "../../host/time.ts";
-import type { Machines } from "../../report/lanes.ts";
+import type { Machines } from "../../report/timeline/lanes.ts";
 import { faultName, wordFor } from "../../report/messages/render.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import type { Plan } from "../../runs/plan.ts";

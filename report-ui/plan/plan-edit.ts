@@ -1,4 +1,4 @@
-import type { Machines } from "../../report/lanes.ts";
+import type { Machines } from "../../report/timeline/lanes.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { withSettings } from "../../scenarios/complete-scenario.ts";

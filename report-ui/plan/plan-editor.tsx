@@ -1,7 +1,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { formatMoment } from "../../report/format.ts";
-import type { Machines } from "../../report/lanes.ts";
+import type { Machines } from "../../report/timeline/lanes.ts";
 import { faultName, wordFor } from "../../report/messages/render.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";

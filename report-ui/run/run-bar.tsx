@@ -1,15 +1,15 @@
 import type { ComponentChildren } from "preact";
 import { CauseButton } from "../cause/cause-lane.tsx";
 import { formatCount, formatDuration } from "../../report/format.ts";
-import { markLabel } from "../../report/mark-label.ts";
+import { markLabel } from "../../report/timeline/glyph-label.ts";
 import type { MessageId } from "../../report/messages/english.ts";
-import { perfettoTrace } from "../../report/perfetto.ts";
+import { perfettoTrace } from "../../report/timeline/perfetto.ts";
 import { PlannedFaults } from "./planned-faults.tsx";
 import { replayLine } from "./replay-line.ts";
 import { fileStem, savedFile } from "../playground/saved-file.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { download } from "../shell/download.ts";
-import type { RunScreen } from "../../report/moment-code.ts";
+import type { RunScreen } from "../../report/timeline/moment-code.ts";
 import { onAnotherDesign, pairAddress } from "../pair/pair-address.ts";
 import { usePage } from "../shell/page.ts";
 import { VerdictWord } from "../shell/verdict-word.tsx";

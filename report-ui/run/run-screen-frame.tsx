@@ -5,7 +5,7 @@ import { Events } from "../events/events.tsx";
 import { PlanEditor } from "../plan/plan-editor.tsx";
 import { Moment } from "../moment/moment.tsx";
 import { AskAnotherRun } from "../shell/ask-another-run.tsx";
-import { RUN_SCREENS, type MomentCode, type RunScreen } from "../../report/moment-code.ts";
+import { RUN_SCREENS, type MomentCode, type RunScreen } from "../../report/timeline/moment-code.ts";
 import { usePage } from "../shell/page.ts";
 import { Timeline } from "../timeline/timeline.tsx";
 import type { RunView } from "../timeline/run-view.ts";

@@ -10,7 +10,7 @@ import type { RunSubject } from "../engine-room/messages.ts";
 import type { Engine } from "../engine-room/engine.ts";
 import { nameOf, RunSession, type OpenedRun } from "../run/run-session.ts";
 import { knownRunOf } from "./known-runs.ts";
-import type { MomentCode, RunScreen } from "../../report/moment-code.ts";
+import type { MomentCode, RunScreen } from "../../report/timeline/moment-code.ts";
 import type { Preferences, Theme } from "./preferences.ts";
 import { codeOf, type PlanAddress } from "./plan-address.ts";
 import { formatRoute, parseRoute, type Route, type ScreenName, type Settings } from "./route.ts";

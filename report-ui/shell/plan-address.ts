@@ -1,4 +1,4 @@
-import { formatMomentCode, MomentCodeError, parseMomentCode } from "../../report/moment-code.ts";
+import { formatMomentCode, MomentCodeError, parseMomentCode } from "../../report/timeline/moment-code.ts";
 import { packPlan, unpackPlan } from "../../report/plan-code.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunSubject } from "../engine-room/messages.ts";

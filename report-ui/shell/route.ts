@@ -5,7 +5,7 @@ import {
   parseMomentCode,
   type MomentCode,
   type RunScreen,
-} from "../../report/moment-code.ts";
+} from "../../report/timeline/moment-code.ts";
 import { formatPlanAddress, parsePlanAddress, type PlanAddress } from "./plan-address.ts";
 
 /** The screens about the whole report. */

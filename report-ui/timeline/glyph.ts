@@ -1,4 +1,4 @@
-import type { MarkKind } from "../../report/mark.ts";
+import type { MarkKind } from "../../report/timeline/glyph.ts";
 
 /** The shape of a mark without a duration. Each kind has its own, so that it can be recognised without colour. */
 export type Glyph =

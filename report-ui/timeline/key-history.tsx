@@ -1,6 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { formatMoment } from "../../report/format.ts";
-import { keyHistory } from "../../report/key-history.ts";
+import { keyHistory } from "../../report/timeline/key-history.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { RunView } from "./run-view.ts";
 

@@ -1,4 +1,4 @@
-import type { MarkKind } from "../../report/mark.ts";
+import type { MarkKind } from "../../report/timeline/glyph.ts";
 import { useEffect, useRef } from "preact/hooks";
 import { drawGlyph, glyphOf } from "./glyph.ts";
 import { paletteOf } from "./palette.ts";

@@ -1,5 +1,5 @@
-import { Fate } from "../../report/arrows.ts";
-import { countUpTo } from "../../report/track.ts";
+import { Fate } from "../../report/timeline/arrows.ts";
+import { countUpTo } from "../../report/timeline/track.ts";
 import type { LaneBox, Layout } from "./layout.ts";
 import type { Painter } from "./paint-marks.ts";
 import { Flag, type TimelineModel } from "./timeline-model.ts";

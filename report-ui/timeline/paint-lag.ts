@@ -1,4 +1,4 @@
-import { lagAt, type Lag } from "../../report/lag.ts";
+import { lagAt, type Lag } from "../../report/timeline/lag.ts";
 import { formatRoughly } from "../../report/format.ts";
 import { boxAt, type LaneBox, type Layout } from "./layout.ts";
 import type { Painter } from "./paint-marks.ts";

@@ -1,4 +1,4 @@
-import { MARK_KINDS, Weight, type MarkKind } from "../../report/mark.ts";
+import { MARK_KINDS, Weight, type MarkKind } from "../../report/timeline/glyph.ts";
 import { drawGlyph, glyphOf } from "./glyph.ts";
 import { rowTop, type LaneBox } from "./layout.ts";
 import type { Palette } from "./palette.ts";

@@ -1,4 +1,4 @@
-import { markLabel } from "../../report/mark-label.ts";
+import { markLabel } from "../../report/timeline/glyph-label.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { Layout } from "./layout.ts";
 import { paintArrows, paintDensity } from "./paint-arrows.ts";

@@ -1,4 +1,4 @@
-import type { MarkKind } from "../../report/mark.ts";
+import type { MarkKind } from "../../report/timeline/glyph.ts";
 
 /** The colours of the canvas. They come from the style sheet, so that both follow the theme. */
 export interface Palette {

@@ -1,5 +1,5 @@
 import type { Message } from "../../checkers/message.ts";
-import type { StateChange } from "../../report/moments.ts";
+import type { StateChange } from "../../report/timeline/moments.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Recording, RunSummary } from "../engine-room/messages.ts";
 import type { Shown } from "./timeline-model.ts";

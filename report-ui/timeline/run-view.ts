@@ -1,10 +1,10 @@
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from "@preact/signals";
 import type { Message } from "../../checkers/message.ts";
-import { Weight } from "../../report/mark.ts";
-import type { LaneKind } from "../../report/lanes.ts";
-import { operationText } from "../../report/operation-text.ts";
-import { messageOf } from "../../report/record-message.ts";
-import { Moments } from "../../report/moments.ts";
+import { Weight } from "../../report/timeline/glyph.ts";
+import type { LaneKind } from "../../report/timeline/lanes.ts";
+import { operationText } from "../../report/timeline/operation-text.ts";
+import { messageOf } from "../../report/timeline/record-message.ts";
+import { Moments } from "../../report/timeline/moments.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, type Language } from "../../report/messages/render.ts";
 import type { TraceRecord } from "../../sim/trace.ts";

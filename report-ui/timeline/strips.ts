@@ -1,6 +1,6 @@
-import { MARK_CODE } from "../../report/mark.ts";
-import type { Lane } from "../../report/lanes.ts";
-import type { Arrows } from "../../report/arrows.ts";
+import { MARK_CODE } from "../../report/timeline/glyph.ts";
+import type { Lane } from "../../report/timeline/lanes.ts";
+import type { Arrows } from "../../report/timeline/arrows.ts";
 import { MarkTree } from "./mark-tree.ts";
 import type { ScaleKind } from "./scales.ts";
 

@@ -1,8 +1,8 @@
-import { buildArrows, type Arrows } from "../../report/arrows.ts";
-import { causalFuture, causalPast, type CausalGraph } from "../../report/causality.ts";
-import { buildLanes, type Lanes, type Machines } from "../../report/lanes.ts";
-import { greatestLag, lagsOf, type Lag } from "../../report/lag.ts";
-import type { StateChange } from "../../report/moments.ts";
+import { buildArrows, type Arrows } from "../../report/timeline/arrows.ts";
+import { causalFuture, causalPast, type CausalGraph } from "../../report/timeline/causality.ts";
+import { buildLanes, type Lanes, type Machines } from "../../report/timeline/lanes.ts";
+import { greatestLag, lagsOf, type Lag } from "../../report/timeline/lag.ts";
+import type { StateChange } from "../../report/timeline/moments.ts";
 import type { Duration } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { MarkTree } from "./mark-tree.ts";

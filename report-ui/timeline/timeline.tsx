@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
-import type { LaneKind } from "../../report/lanes.ts";
+import type { LaneKind } from "../../report/timeline/lanes.ts";
 import { CalmNote } from "./calm-note.tsx";
 import { Legend } from "./legend.tsx";
 import { Overview } from "./overview.tsx";

@@ -1,4 +1,4 @@
-import { outcomeTexts } from "../../crash/outcome-texts.ts";
+import { outcomeTexts } from "../../crash/states/outcome-texts.ts";
 
 /** What the commands `crash` and `bugs` print, in English. */
 export const crashEnglish = {

@@ -1,4 +1,4 @@
-import type { SharedDisk } from "../../sim/fs/shared-disk.ts";
+import type { SharedDisk } from "../../sim/fs/shared/shared-disk.ts";
 import type { VirtualDisk } from "../../sim/fs/virtual-disk.ts";
 import type { Machine } from "../../sim/machine.ts";
 

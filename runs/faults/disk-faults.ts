@@ -1,5 +1,5 @@
 import type { DiskFault } from "../../sim/fs/disk-fault.ts";
-import type { SharedDisk } from "../../sim/fs/shared-disk.ts";
+import type { SharedDisk } from "../../sim/fs/shared/shared-disk.ts";
 import type { AnyDisk, Conditions } from "./conditions.ts";
 import { countedEffect, type Effect } from "./effect.ts";
 

@@ -1,6 +1,6 @@
 import type * as v from "valibot";
 import type { Duration } from "../../host/time.ts";
-import type { SharedDisk } from "../../sim/fs/shared-disk.ts";
+import type { SharedDisk } from "../../sim/fs/shared/shared-disk.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { Simulation } from "../../sim/simulation.ts";

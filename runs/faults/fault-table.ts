@@ -6,7 +6,7 @@ import { crashServer, failCalls, fill, loseLocks, rot, slow, stall } from "./dis
 import { fault, setting, type FaultDefinition } from "./fault-definition.ts";
 import { bringDown, drift, pause, stepClock } from "./machine-faults.ts";
 import { clog, cut, delay, PARTITION_SHAPES, reset, swizzle, worsen } from "./network-faults.ts";
-import { pester } from "./strangers.ts";
+import { pester } from "./foreign-messages.ts";
 
 /** A disk that does everything a million times slower would not finish one call within a run. */
 const SLOWEST = 1_000_000;

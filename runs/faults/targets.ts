@@ -1,5 +1,5 @@
 import type { Host } from "../../host/host.ts";
-import type { SharedDisk } from "../../sim/fs/shared-disk.ts";
+import type { SharedDisk } from "../../sim/fs/shared/shared-disk.ts";
 import type { VirtualDisk } from "../../sim/fs/virtual-disk.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";

@@ -1,5 +1,5 @@
 import type { TraceRecord } from "../../sim/trace.ts";
-import { type EpochOrigin, lastKept } from "../../topologies/epoch-origin.ts";
+import { type EpochOrigin, lastKept } from "../../topologies/checks/epoch-origin.ts";
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
 import type { SyncMode } from "../../topologies/topology.ts";

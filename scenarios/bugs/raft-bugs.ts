@@ -2,7 +2,7 @@ import { WriteBatch } from "../../engine/index.ts";
 import type { HardState } from "../../topologies/raft/core/core-settings.ts";
 import { defaultCoreParts } from "../../topologies/raft/core/parts.ts";
 import { RaftCore } from "../../topologies/raft/core/raft-core.ts";
-import { defaultRaftParts } from "../../topologies/raft/parts.ts";
+import { defaultRaftParts } from "../../topologies/raft/group/parts.ts";
 import type { Position } from "../../topologies/replication/position.ts";
 import type { StoredChange } from "../../topologies/replication/stored-changes.ts";
 import { encodeState, isStateKey, STATE_KEY, type StoreState } from "../../topologies/replication/store-state.ts";

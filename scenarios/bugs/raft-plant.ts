@@ -1,7 +1,7 @@
 import { type CoreParts, defaultCoreParts } from "../../topologies/raft/core/parts.ts";
-import { defaultRaftParts, type RaftParts } from "../../topologies/raft/parts.ts";
+import { defaultRaftParts, type RaftParts } from "../../topologies/raft/group/parts.ts";
 import { raft, raftLease, raftReadIndex } from "../../topologies/raft/raft.ts";
-import type { ModeSettings } from "../../topologies/raft/settings.ts";
+import type { ModeSettings } from "../../topologies/raft/group/settings.ts";
 import type { Topology } from "../../topologies/topology.ts";
 
 interface Plant {

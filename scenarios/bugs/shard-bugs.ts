@@ -1,4 +1,4 @@
-import { ShardMachine } from "../../topologies/sharded/shard-machine.ts";
+import { ShardMachine } from "../../topologies/sharded/shard/shard-machine.ts";
 import type { ExcludedBug, PlantedDesignBug } from "./planted-bug.ts";
 import { planted } from "./shard-plant.ts";
 

@@ -1,9 +1,9 @@
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import { Conductor } from "../../topologies/sharded/conductor.ts";
-import { GroupCaller } from "../../topologies/sharded/group-caller.ts";
+import { Conductor } from "../../topologies/sharded/coordinator/procedure-runner.ts";
+import { GroupCaller } from "../../topologies/sharded/client/group-caller.ts";
 import { RouteTable } from "../../topologies/sharded/route-table.ts";
-import { ended, type ShardMap } from "../../topologies/sharded/shard-map.ts";
-import { ShardMachine } from "../../topologies/sharded/shard-machine.ts";
+import { ended, type ShardMap } from "../../topologies/sharded/coordinator/shard-map.ts";
+import { ShardMachine } from "../../topologies/sharded/shard/shard-machine.ts";
 import type { PlantedDesignBug } from "./planted-bug.ts";
 import { planted } from "./shard-plant.ts";
 

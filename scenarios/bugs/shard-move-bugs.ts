@@ -1,6 +1,6 @@
 import type { StoredRow } from "../../topologies/sharded/procedure-command.ts";
-import { ShardMachine } from "../../topologies/sharded/shard-machine.ts";
-import { ShardReads } from "../../topologies/sharded/shard-reads.ts";
+import { ShardMachine } from "../../topologies/sharded/shard/shard-machine.ts";
+import { ShardReads } from "../../topologies/sharded/shard/shard-reads.ts";
 import type { PlantedDesignBug } from "./planted-bug.ts";
 import { planted } from "./shard-plant.ts";
 

@@ -1,8 +1,8 @@
 import { defaultCoreParts } from "../../topologies/raft/core/parts.ts";
-import { defaultRaftParts } from "../../topologies/raft/parts.ts";
+import { defaultRaftParts } from "../../topologies/raft/group/parts.ts";
 import { decodeShardCommand, mapOf } from "../../topologies/sharded/command.ts";
-import { type EncodedLock, LockTable } from "../../topologies/sharded/lock-table.ts";
-import { ShardMachine } from "../../topologies/sharded/shard-machine.ts";
+import { type EncodedLock, LockTable } from "../../topologies/sharded/shard/lock-table.ts";
+import { ShardMachine } from "../../topologies/sharded/shard/shard-machine.ts";
 import type { PlantedDesignBug } from "./planted-bug.ts";
 import { planted } from "./shard-plant.ts";
 

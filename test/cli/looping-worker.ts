@@ -1,5 +1,5 @@
 /** A worker in which every seed has a node with an endless loop: half of them in plain code, half in promise reactions. */
-import { serveSeeds } from "../../cli/serve-seeds.ts";
+import { serveSeeds } from "../../cli/workers/serve-seeds.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import type { Network } from "../../host/network.ts";
 import { Simulation } from "../../sim/simulation.ts";

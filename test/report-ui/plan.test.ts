@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { codedRun } from "../../cli/coded-run.ts";
+import { codedRun } from "../../cli/replay/coded-run.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import { MomentCodeError } from "../../report/moment-code.ts";
+import { MomentCodeError } from "../../report/timeline/moment-code.ts";
 import { packPlan, unpackPlan } from "../../report/plan-code.ts";
 import { carryOut, planOf } from "../../report-ui/engine-room/carry-out.ts";
 import { shrinkRun } from "../../report-ui/engine-room/shrink-run.ts";

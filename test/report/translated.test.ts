@@ -20,7 +20,7 @@ function templates(): string[] {
     }
     node.forEachChild(visit);
   };
-  for (const folder of ["checkers", "runs", "scenarios", "crash-test", "cli"]) {
+  for (const folder of ["checkers", "runs", "scenarios", "crash/library", "cli"]) {
     for (const file of readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })) {
       if (!file.endsWith(".ts")) continue;
       visit(ts.createSourceFile(file, readFileSync(join(root, folder, file), "utf8"), ts.ScriptTarget.Latest, true));

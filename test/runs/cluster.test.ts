@@ -5,7 +5,7 @@ import { buildWorld } from "../../runs/world.ts";
 import { shardChaos } from "../../scenarios/sharded/shard-chaos.ts";
 import { ObservedTrace } from "../../sim/trace.ts";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";
-import { groupsIn, tracedGroups } from "../../topologies/sharded/group-views.ts";
+import { groupsIn, tracedGroups } from "../../topologies/sharded/checks/group-views.ts";
 import { shardedReadIndex } from "../../topologies/sharded/sharded.ts";
 import type { NodeState, Topology } from "../../topologies/topology.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { requestSuite } from "../../cli/run-options.ts";
+import { requestSuite } from "../../cli/run/run-options.ts";
 import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { drawSeeds, modesOf, SuiteError, type Suite } from "../../runs/suite.ts";

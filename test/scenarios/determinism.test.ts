@@ -1,7 +1,7 @@
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { beforeAll, expect, test } from "vitest";
-import type { SeedJob } from "../../cli/worker-messages.ts";
-import { WorkerPool } from "../../cli/worker-pool.ts";
+import type { SeedJob } from "../../cli/workers/worker-messages.ts";
+import { WorkerPool } from "../../cli/workers/worker-pool.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";

@@ -9,7 +9,7 @@ import { SIMULATED_FOLDERS } from "../../tooling/source-folders.js";
 const root = join(import.meta.dirname, "../..");
 const linter = join(root, "node_modules/oxlint/bin/oxlint");
 
-describe("bans in layers 0 to 4", () => {
+describe("bans in simulated code", () => {
   /** The sources to lint, by path. They are linted together, because starting the linter takes longer than linting. */
   const sources = new Map<string, string>();
   const broken = new Map<string, string[]>();

@@ -91,7 +91,7 @@ const numbered = [...topologies.keys()].map((id, index) => [id, index] as const)
 
 /**
  * The baseline, and the modes on a shared disk, where a node depends on files that another one deletes or writes. For the others,
- * these situations are like the scenarios that test/cli/start.test.ts runs in every mode, and suite ci with many seeds.
+ * these situations are like the scenarios that test/cli/commands/start.test.ts runs in every mode, and suite ci with many seeds.
  */
 const onShared = numbered.filter(([id]) => {
   const { sharedDisk } = (topologies.get(id) as Topology).place({ replicas: 2, engine: {} });

@@ -2,8 +2,8 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type MemberChange, type OperatorAction } from "../topology.ts";
-import { ControlCaller, type ControlRequest, type NodeStatus } from "./control-protocol.ts";
-import { handOverShows, membersChange } from "./step-effects.ts";
+import { ControlCaller, type ControlRequest, type NodeStatus } from "./group/control-protocol.ts";
+import { handOverShows, membersChange } from "./checks/step-effects.ts";
 
 /** The operations that an operator can perform. */
 export type RaftStep = "transfer-leader" | "add-node" | "remove-node" | "replace-node";

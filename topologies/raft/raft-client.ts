@@ -5,9 +5,9 @@ import { isReadOnly, type ClientOperation } from "../operation.ts";
 import type { RequestTerms } from "../protocol.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../topology.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import { ControlCaller } from "./control-protocol.ts";
-import { KnownLeader } from "./known-leader.ts";
-import { settingsOf, type ModeSettings } from "./settings.ts";
+import { ControlCaller } from "./group/control-protocol.ts";
+import { KnownLeader } from "./group/known-leader.ts";
+import { settingsOf, type ModeSettings } from "./group/settings.ts";
 import type { ClusterConfig } from "../topology.ts";
 
 /** How long the client waits for one node. Another node may become leader meanwhile. */

@@ -1,20 +1,20 @@
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
-import { contentsAgree } from "../replication/contents-agree.ts";
+import { contentsAgree } from "../checks/contents-agree.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks, surveyed } from "../replication/local-disks.ts";
 import { holding } from "../roles.ts";
 import { SERVICE, type ModePromise } from "../promises.ts";
 import type { ClusterConfig, ReplicaReport, Topology } from "../topology.ts";
-import { complexityOf } from "./complexity.ts";
-import { ControlCaller } from "./control-protocol.ts";
-import { raftInvariants } from "./invariants.ts";
-import { raftLeftovers } from "./leftovers.ts";
-import { electorates, majorities } from "./majorities.ts";
+import { complexityOf } from "./checks/complexity.ts";
+import { ControlCaller } from "./group/control-protocol.ts";
+import { raftInvariants } from "./checks/invariants.ts";
+import { raftLeftovers } from "./checks/leftovers.ts";
+import { electorates, majorities } from "./checks/majorities.ts";
 import { RaftNode } from "./node.ts";
 import { raftActions } from "./operator.ts";
-import { defaultRaftParts, type RaftParts } from "./parts.ts";
+import { defaultRaftParts, type RaftParts } from "./group/parts.ts";
 import { RaftClient } from "./raft-client.ts";
-import { idleRate, settingsOf, type ModeSettings } from "./settings.ts";
+import { idleRate, settingsOf, type ModeSettings } from "./group/settings.ts";
 
 /** Long enough to read all data of a node. */
 const SURVEY_DEADLINE = 5 * SECOND;

@@ -1,5 +1,5 @@
 import type { Host } from "../../host/host.ts";
-import { ControlCaller } from "../raft/control-protocol.ts";
+import { ControlCaller } from "../raft/group/control-protocol.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import type { ClusterConfig } from "../topology.ts";
 import { ScopedHost } from "../scoped-host.ts";

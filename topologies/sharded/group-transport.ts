@@ -4,8 +4,8 @@ import type { Host } from "../../host/host.ts";
 import { newBytes, partOf } from "../../host/slab.ts";
 import type { Duration } from "../../host/time.ts";
 import type { Message } from "../raft/core/messages.ts";
-import type { MessageMail } from "../raft/message-mail.ts";
-import { type Mail, type MessageTransport, Transport } from "../raft/transport.ts";
+import type { MessageMail } from "../raft/group/message-endpoint.ts";
+import { type Mail, type MessageTransport, Transport } from "../raft/group/transport.ts";
 
 /** A message with its group. */
 interface GroupMessage {

@@ -1,10 +1,10 @@
-import type { RaftDriver } from "../raft/driver.ts";
+import type { RaftDriver } from "../raft/group/driver.ts";
 import type { RaftNodeState } from "../raft/node.ts";
 import type { Position } from "../replication/position.ts";
 import type { NodeState } from "../topology.ts";
-import type { BalancerAdvice } from "./balance-invariant.ts";
-import type { StoredMap } from "./group-state.ts";
-import type { Holding } from "./holding.ts";
+import type { BalancerAdvice } from "./coordinator/balancer.ts";
+import type { StoredMap } from "./shard/group-state.ts";
+import type { Holding } from "./shard/ownership.ts";
 import { COORDINATOR } from "./layout.ts";
 import type { Replica } from "./replica.ts";
 import { machineOf } from "./shard-service.ts";

@@ -1,17 +1,17 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { ControlCaller } from "../raft/control-protocol.ts";
-import { handOverShows } from "../raft/step-effects.ts";
+import { ControlCaller } from "../raft/group/control-protocol.ts";
+import { handOverShows } from "../raft/checks/step-effects.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type OperatorAction } from "../topology.ts";
 import { COORDINATOR, groupsOf } from "./layout.ts";
-import { MapKeeper } from "./map-keeper.ts";
-import { drained, filled } from "./replica-plan.ts";
+import { MapKeeper } from "./coordinator/shard-map-store.ts";
+import { drained, filled } from "./coordinator/replica-plan.ts";
 import { FIRST_TOKEN, type Route } from "./route-table.ts";
 import { ScopedHost } from "../scoped-host.ts";
 import { groupScope } from "./group-scope.ts";
 import { settingsOf, type ModeSettings, type ShardedSettings } from "./settings.ts";
-import { type MapRequest, type Procedure, requested, type ShardMap, tableOf } from "./shard-map.ts";
+import { type MapRequest, type Procedure, requested, type ShardMap, tableOf } from "./coordinator/shard-map.ts";
 import {
   nodeHasJoined,
   nodeIsEmpty,
@@ -19,7 +19,7 @@ import {
   rangeIsSplit,
   rangesAreMerged,
   replicaHasLeft,
-} from "./step-effects.ts";
+} from "./checks/step-effects.ts";
 
 /** The steps that an operator can take. */
 export type ShardStep =

@@ -1,7 +1,7 @@
-import { defaultRaftParts, type RaftParts } from "../raft/parts.ts";
-import { Conductor } from "./conductor.ts";
-import { ShardMachine } from "./shard-machine.ts";
-import { ShardReads } from "./shard-reads.ts";
+import { defaultRaftParts, type RaftParts } from "../raft/group/parts.ts";
+import { Conductor } from "./coordinator/procedure-runner.ts";
+import { ShardMachine } from "./shard/shard-machine.ts";
+import { ShardReads } from "./shard/shard-reads.ts";
 
 /**
  * The classes that make up a sharded cluster. Each makes its decisions in protected methods, so that a variant of the design can

@@ -3,16 +3,16 @@ import type { Host } from "../../host/host.ts";
 import type { Listener, Service } from "../../host/network.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import { initialConfiguration, NO_CONFIGURATION } from "../raft/core/configuration.ts";
-import { type ControlledNode, serveControl } from "../raft/control-service.ts";
-import { isDiskError } from "../raft/disk-error.ts";
-import { type DriverContext, RaftDriver, type SharedWork } from "../raft/driver.ts";
-import { Enrolment } from "../raft/enrolment.ts";
-import { clusterOf, coreIncarnation, furtherMember } from "../raft/members.ts";
-import type { RaftParts } from "../raft/parts.ts";
-import type { RaftSettings } from "../raft/settings.ts";
-import { acceptSnapshots, type SnapshotHome } from "../raft/snapshot-listener.ts";
-import type { NodeFile, StateFile } from "../raft/state-file.ts";
-import { DATA, type Storage } from "../raft/storage.ts";
+import { type ControlledNode, serveControl } from "../raft/group/control-service.ts";
+import { isDiskError } from "../raft/group/disk-error.ts";
+import { type DriverContext, RaftDriver, type SharedWork } from "../raft/group/driver.ts";
+import { Enrolment } from "../raft/group/membership-agent.ts";
+import { clusterOf, coreIncarnation, furtherMember } from "../raft/group/members.ts";
+import type { RaftParts } from "../raft/group/parts.ts";
+import type { RaftSettings } from "../raft/group/settings.ts";
+import { acceptSnapshots, type SnapshotHome } from "../raft/group/snapshot-listener.ts";
+import type { NodeFile, StateFile } from "../raft/group/state-file.ts";
+import { DATA, type Storage } from "../raft/group/storage.ts";
 import type { ClusterConfig } from "../topology.ts";
 
 /** How often a replica with a vote and a leader checks its membership. A node may have many idle replicas. */

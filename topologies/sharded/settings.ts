@@ -1,5 +1,5 @@
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import { settingsOf as raftSettingsOf, type RaftSettings } from "../raft/settings.ts";
+import { settingsOf as raftSettingsOf, type RaftSettings } from "../raft/group/settings.ts";
 import { resolveSettings, SettingError } from "../settings.ts";
 import type { ClusterConfig } from "../topology.ts";
 import { placementOf, type PlacementKind } from "./placement.ts";

@@ -5,7 +5,7 @@ import { isNatural } from "../protocol.ts";
 import { type ChangeId, decodeShardCommand, mapOf, ownKeys, type ShardCommand } from "./command.ts";
 import type { ShardOutcome } from "./outcome.ts";
 import { decodeRoutes, encodeRoutes, type Route } from "./route-table.ts";
-import type { ShardRead } from "./shard-reads.ts";
+import type { ShardRead } from "./shard/shard-reads.ts";
 
 /** A request to a group, sent to one of its nodes. */
 export interface ShardRequest {

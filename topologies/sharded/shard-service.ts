@@ -3,19 +3,19 @@ import { isNetworkError } from "../../host/network-error.ts";
 import type { Service } from "../../host/network.ts";
 import { keysOf, keysText } from "../operation.ts";
 import { CLIENT_PORT } from "../protocol.ts";
-import { isDamage } from "../raft/disk-error.ts";
-import type { RaftDriver } from "../raft/driver.ts";
-import type { Proposed } from "../raft/pending-requests.ts";
-import { DATA } from "../raft/storage.ts";
+import { isDamage } from "../raft/group/disk-error.ts";
+import type { RaftDriver } from "../raft/group/driver.ts";
+import type { Proposed } from "../raft/group/pending-requests.ts";
+import { DATA } from "../raft/group/storage.ts";
 import { refusalOf, refusedRead } from "../refusal.ts";
 import { COORDINATOR } from "./layout.ts";
 import type { ShardOutcome } from "./outcome.ts";
 import { type Placement, placementOf } from "./placement.ts";
 import type { Route, RouteTable } from "./route-table.ts";
 import type { ShardedSettings } from "./settings.ts";
-import { ShardMachine } from "./shard-machine.ts";
+import { ShardMachine } from "./shard/shard-machine.ts";
 import { keysIn, type Refusal, ShardProtocol, type ShardReply, type ShardRequest } from "./shard-protocol.ts";
-import type { ShardReads } from "./shard-reads.ts";
+import type { ShardReads } from "./shard/shard-reads.ts";
 
 /** Processor time to decode, route and encode a request, in nanoseconds, besides the engine's own work. */
 const REQUEST_COST = 5_000;

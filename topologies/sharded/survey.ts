@@ -1,6 +1,6 @@
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
-import { ControlCaller } from "../raft/control-protocol.ts";
+import { ControlCaller } from "../raft/group/control-protocol.ts";
 import { nodeNames, type SurveyAnswer } from "../replication/local-disks.ts";
 import type { ClusterConfig, ReplicaReport } from "../topology.ts";
 import { GroupMembers } from "./group-members.ts";

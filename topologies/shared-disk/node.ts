@@ -6,17 +6,24 @@ import { ProtocolError, type ClientReply, type RequestTerms } from "../protocol.
 import { refusalOf } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import { serveClients } from "../serve.ts";
-import type { TopologyNode } from "../topology.ts";
+import type { NodeState, TopologyNode } from "../topology.ts";
 import { ClaimError, type EpochClaim } from "./epoch-claims.ts";
 import { DeposedError, reservationOf } from "./fence.ts";
 import { ExclusiveReplica } from "./exclusive-replica.ts";
-import type { ClaimantState } from "./invariants.ts";
 import type { NodeContext } from "./node-context.ts";
 import { Signal, type NodeRole } from "./node-role.ts";
 import { Notices } from "./notices.ts";
 import { PEER_PORT, type NodeStatus, type PeerReply, type PeerRequest } from "./peer-protocol.ts";
 import { Primary } from "./primary.ts";
 import { beginEpoch, OvertakenError } from "./succession.ts";
+
+/** What a node says about the epochs that it has begun. */
+export interface ClaimantState extends NodeState {
+  /** The last epoch that it has claimed since it started; 0 if there is none. */
+  readonly claimed: number;
+  /** Whether an operator has asked it to become the primary. */
+  readonly promoting: boolean;
+}
 
 /** The pause before the next attempt to take on a role. */
 const PAUSE: Duration = 200 * MILLISECOND;

@@ -8,23 +8,28 @@ import {
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import type { Watcher } from "../../host/file-system.ts";
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
-import type { FreshReader } from "../freshness-invariant.ts";
+import type { FreshReader } from "../position.ts";
 import { isReadOnly, keysText, type ClientOperation } from "../operation.ts";
 import { positionOf } from "../position.ts";
 import type { ClientReply, RequestTerms } from "../protocol.ts";
 import { readOperation } from "../read-operation.ts";
 import { failed, refusalOf, refusedRead } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
+import type { NodeState } from "../topology.ts";
 import type { Follower } from "./follower.ts";
 import { LeaseHolder, type LeaseKeepers } from "./lease-holder.ts";
 import type { NodeContext } from "./node-context.ts";
 import { Signal, type NodeRole } from "./node-role.ts";
-import type { ReaderState } from "./invariants.ts";
 import type { Notices } from "./notices.ts";
 import type { Notice, PeerReply } from "./peer-protocol.ts";
 import { withMargin } from "./settings.ts";
 import { TableLinks } from "./table-links.ts";
 import type { View } from "./view.ts";
+
+/** The state of a replica. */
+export interface ReaderState extends NodeState {
+  readonly reader: FreshReader;
+}
 
 /** The pause before a read that missed a file is repeated. It doubles each time. */
 const RETRY_PAUSE: Duration = 2 * MILLISECOND;

@@ -1,10 +1,10 @@
 import type { Host } from "../../host/host.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import { NodeCaller } from "../cluster-client.ts";
-import { acknowledgedIsKept, onePrimaryAnEpoch } from "../epoch-invariants.ts";
+import { acknowledgedIsKept, onePrimaryAnEpoch } from "../checks/epoch-invariants.ts";
 import { tolerates, COMMON_AND_FOREIGN, SHARED_DISK_FAULTS, type FaultModel } from "../fault-model.ts";
 import { isReadOnly } from "../operation.ts";
-import { positionsNeverRegress } from "../position-invariant.ts";
+import { positionsNeverRegress } from "../checks/position-invariant.ts";
 import { holding } from "../roles.ts";
 import { RoutedClient } from "../routed-client.ts";
 import type { ModePromise } from "../promises.ts";
@@ -15,10 +15,10 @@ import {
   readsReleaseTables,
   replicasAreFresh,
   successorsArePromoted,
-} from "./invariants.ts";
+} from "./checks/invariants.ts";
 import { epochsOf, groupedClient, groupsOf, type NodeGroup } from "./groups.ts";
 import { NodeContext } from "./node-context.ts";
-import { diskLeftovers } from "./leftovers.ts";
+import { diskLeftovers } from "./checks/leftovers.ts";
 import { SharedDiskNode } from "./node.ts";
 import { defaultSharedDiskParts } from "./parts.ts";
 import { promoteAction, watchOverPrimary } from "./promotion.ts";

@@ -3,7 +3,7 @@ import { SECOND, type Duration } from "../../host/time.ts";
 import { NodeCaller } from "../cluster-client.ts";
 import { tolerates, COMMON_AND_FOREIGN } from "../fault-model.ts";
 import { ReadWriteNode } from "../read-write-node.ts";
-import { positionsNeverRegress } from "../position-invariant.ts";
+import { positionsNeverRegress } from "../checks/position-invariant.ts";
 import { holding } from "../roles.ts";
 import { SERVICE } from "../promises.ts";
 import type { ClusterClient, ClusterConfig, Topology } from "../topology.ts";

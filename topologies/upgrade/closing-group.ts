@@ -1,12 +1,12 @@
 import { Codec } from "../../host/codec.ts";
-import { decodeCommand } from "../raft/command.ts";
-import type { RaftDriver } from "../raft/driver.ts";
-import { defaultRaftParts, type RaftParts } from "../raft/parts.ts";
-import { Reads } from "../raft/reads.ts";
-import { StateMachine } from "../raft/state-machine.ts";
+import { decodeCommand } from "../raft/group/command.ts";
+import type { RaftDriver } from "../raft/group/driver.ts";
+import { defaultRaftParts, type RaftParts } from "../raft/group/parts.ts";
+import { Reads } from "../raft/group/reads.ts";
+import { StateMachine } from "../raft/group/state-machine.ts";
 import type { ClientReply } from "../protocol.ts";
 import { failed } from "../refusal.ts";
-import { rowKey } from "../sharded/stored-rows.ts";
+import { rowKey } from "../sharded/shard/stored-rows.ts";
 
 /** The progress of a Raft group that gives its data away: it accepts changes, answers only reads, or answers nothing. */
 export const STAGES = ["serving", "closed", "moved"] as const;
@@ -17,7 +17,7 @@ export type Stage = (typeof STAGES)[number];
 export const MOVED = "moved";
 /** The stage's row, which sorts after all registers (see topologies/stored-values.ts). */
 const STAGE_KEY: Uint8Array = (() => rowKey("u"))();
-/** The kind of the commands that change the stage. Clients' commands have lower numbers (see topologies/raft/command.ts). */
+/** The kind of the commands that change the stage. Clients' commands have lower numbers (see topologies/raft/group/command.ts). */
 const ADVANCE = 2;
 
 export function encodeStage(codec: Codec, stage: Stage): Uint8Array {

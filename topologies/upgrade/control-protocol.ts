@@ -3,7 +3,7 @@ import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { isNatural } from "../protocol.ts";
 import { askNode, type ControlFields, ControlMessages } from "../replication/control-messages.ts";
 import type { EpochStart } from "../wal-stream/epoch-history.ts";
-import { epochsOf, type Foundation, foundationOf } from "./foundation.ts";
+import { epochsOf, type Foundation, foundationOf } from "./bootstrap-state.ts";
 
 /** The port on which nodes report their protocol and are told to switch to another one. */
 export const CONTROL_PORT = 7301;

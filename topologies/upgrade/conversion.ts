@@ -1,14 +1,14 @@
 import { removeDirectory } from "../../engine/base/file-io.ts";
 import type { Host } from "../../host/host.ts";
-import { clusterOf } from "../raft/members.ts";
-import type { RaftParts } from "../raft/parts.ts";
-import type { RaftSettings } from "../raft/settings.ts";
-import { DATA as RAFT } from "../raft/storage.ts";
+import { clusterOf } from "../raft/group/members.ts";
+import type { RaftParts } from "../raft/group/parts.ts";
+import type { RaftSettings } from "../raft/group/settings.ts";
+import { DATA as RAFT } from "../raft/group/storage.ts";
 import { makeEmptyLog } from "../replication/empty-log.ts";
 import { samePosition } from "../replication/position.ts";
 import type { ClusterConfig } from "../topology.ts";
 import type { LocalCopy } from "../wal-stream/local-copy.ts";
-import type { Foundation } from "./foundation.ts";
+import type { Foundation } from "./bootstrap-state.ts";
 
 /** A node's data does not match the foundation. */
 export class ConversionError extends Error {

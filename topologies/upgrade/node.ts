@@ -3,7 +3,7 @@ import { removeDirectory } from "../../engine/base/file-io.ts";
 import type { Host } from "../../host/host.ts";
 import type { Service } from "../../host/network.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { settingsOf as raftSettingsOf, type ModeSettings as RaftModeSettings } from "../raft/settings.ts";
+import { settingsOf as raftSettingsOf, type ModeSettings as RaftModeSettings } from "../raft/group/settings.ts";
 import type { RaftNode } from "../raft/node.ts";
 import { isFullDisk, isStorageError } from "../replication/disk-error.ts";
 import { nodeNames } from "../replication/local-disks.ts";
@@ -22,12 +22,12 @@ import {
   type Standing,
 } from "./control-protocol.ts";
 import { ConversionError, type Conversion } from "./conversion.ts";
-import { type Foundation, historyBehind, sameFoundation } from "./foundation.ts";
+import { type Foundation, historyBehind, sameFoundation } from "./bootstrap-state.ts";
 import { defaultUpgradeParts, type UpgradeParts } from "./parts.ts";
 import { ProgramHost } from "./program-host.ts";
 import { HOME, type NodeProtocol, type ProtocolFile } from "./protocol-file.ts";
-import { type Restraint, RestrainedNode } from "./restraint.ts";
-import { decided, DescribedFoundation, streamStanding } from "./standings.ts";
+import { type Restraint, RestrainedNode } from "./upgrade-fence.ts";
+import { decided, DescribedFoundation, streamStanding } from "./upgrade-statuses.ts";
 
 /** The time between two questions to other nodes, or two checks of a full disk. */
 const RETRY: Duration = 100 * MILLISECOND;

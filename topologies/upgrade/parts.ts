@@ -1,4 +1,4 @@
-import { defaultRaftParts, type RaftParts } from "../raft/parts.ts";
+import { defaultRaftParts, type RaftParts } from "../raft/group/parts.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "../wal-stream/parts.ts";
 import { Conversion } from "./conversion.ts";
 import { ProtocolFile } from "./protocol-file.ts";

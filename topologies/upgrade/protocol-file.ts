@@ -2,7 +2,7 @@ import { type ByteReader, type ByteWriter, MalformedBytesError } from "../../eng
 import { DataDirectory } from "../replication/data-directory.ts";
 import { beginSealed, finishSealed, openSealed, type Seal, SealedFile } from "../replication/sealed-file.ts";
 import { encodeUtf8, decodeUtf8 } from "../../host/utf8.ts";
-import type { Foundation } from "./foundation.ts";
+import type { Foundation } from "./bootstrap-state.ts";
 
 /** The directory of the protocol file. */
 export const HOME = new DataDirectory("/upgrade");

@@ -6,7 +6,7 @@ import { RaftClient } from "../raft/raft-client.ts";
 import { raftReadIndex } from "../raft/raft.ts";
 import { ScopedHost } from "../scoped-host.ts";
 import type { ShardedNodeState } from "../sharded/inspection.ts";
-import { shardedLeftovers } from "../sharded/leftovers.ts";
+import { shardedLeftovers } from "../sharded/checks/leftovers.ts";
 import { settingsOf } from "../sharded/settings.ts";
 import { shardedReadIndex } from "../sharded/sharded.ts";
 import {

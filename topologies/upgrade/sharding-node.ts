@@ -2,7 +2,7 @@ import { Codec, CodecError } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { makeDirectories } from "../make-directories.ts";
 import { RaftNode } from "../raft/node.ts";
-import type { ModeSettings as RaftModeSettings } from "../raft/settings.ts";
+import type { ModeSettings as RaftModeSettings } from "../raft/group/settings.ts";
 import { refusalOf } from "../refusal.ts";
 import { ScopedHost, type Scope } from "../scoped-host.ts";
 import { mapOf } from "../sharded/command.ts";

@@ -5,7 +5,7 @@ import { askNode } from "../replication/control-messages.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { ScopedHost } from "../scoped-host.ts";
 import { COORDINATOR, groupsOf } from "../sharded/layout.ts";
-import { MapKeeper } from "../sharded/map-keeper.ts";
+import { MapKeeper } from "../sharded/coordinator/shard-map-store.ts";
 import { initialRoutes, placementOf } from "../sharded/placement.ts";
 import { rowsPerPart, type StoredRow } from "../sharded/procedure-command.ts";
 import { encodeRoutes, type Route } from "../sharded/route-table.ts";

@@ -14,7 +14,7 @@ import {
   type Topology,
 } from "../topology.ts";
 import { ControlCaller } from "../wal-stream/control-protocol.ts";
-import { streamLeftovers } from "../wal-stream/leftovers.ts";
+import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { alsoRefused } from "./also-refused.ts";
 import { ALONE, GROWTH_PORT, GrowingNode, REPLICATE } from "./growing-node.ts";

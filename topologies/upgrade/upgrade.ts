@@ -4,9 +4,9 @@ import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type SyncMode } from "../topology.ts";
 import { Failover } from "../wal-stream/failover.ts";
 import { ControlCaller, type ControlAnswer, type ControlRequest, type Standing } from "./control-protocol.ts";
-import { type Foundation, sameFoundation } from "./foundation.ts";
-import { levelOf } from "./level.ts";
-import { decided } from "./standings.ts";
+import { type Foundation, sameFoundation } from "./bootstrap-state.ts";
+import { levelOf } from "./common-frozen-state.ts";
+import { decided } from "./upgrade-statuses.ts";
 
 /** How long a node may take for one step, including stopping its role and copying files that cannot be shared. */
 const COMMAND_DEADLINE: Duration = 5 * SECOND;

@@ -2,9 +2,9 @@ import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { LAST_EPOCH, positionOf } from "../position.ts";
-import { ControlCaller as RaftCaller } from "../raft/control-protocol.ts";
-import { raftInvariants } from "../raft/invariants.ts";
-import { raftLeftovers } from "../raft/leftovers.ts";
+import { ControlCaller as RaftCaller } from "../raft/group/control-protocol.ts";
+import { raftInvariants } from "../raft/checks/invariants.ts";
+import { raftLeftovers } from "../raft/checks/leftovers.ts";
 import { raftReadIndex } from "../raft/raft.ts";
 import { toleratesLostDisks, nodeNames, type SurveyAnswer, surveyed } from "../replication/local-disks.ts";
 import { holding } from "../roles.ts";
@@ -19,11 +19,11 @@ import type {
   Topology,
 } from "../topology.ts";
 import { ControlCaller as StreamCaller } from "../wal-stream/control-protocol.ts";
-import { streamLeftovers } from "../wal-stream/leftovers.ts";
+import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { DATA as STREAM } from "../wal-stream/local-copy.ts";
 import { walStreamAsync, walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { alsoRefused } from "./also-refused.ts";
-import { foundationInvariants } from "./foundation-invariants.ts";
+import { foundationInvariants } from "./checks/bootstrap-invariants.ts";
 import { UpgradableNode } from "./node.ts";
 import { onCall } from "./on-call.ts";
 import { defaultUpgradeParts, type UpgradeParts } from "./parts.ts";

@@ -5,14 +5,13 @@ import type { ClientReply, RequestTerms } from "../protocol.ts";
 import { failed, refusalOf, refusedRead } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import { serveClients } from "../serve.ts";
-import type { ClusterConfig, TopologyNode } from "../topology.ts";
+import type { NodeState, ClusterConfig, TopologyNode } from "../topology.ts";
 import { DISK_FAILED, type CopyInUse, type NodeStatus } from "./control-protocol.ts";
 import { serveControl, type ControlOutcome } from "./control-service.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { beginsRound, type EpochHistory, epochFor } from "./epoch-history.ts";
 import { FrameWriter } from "./frames.ts";
 import type { Housekeeping } from "./housekeeping.ts";
-import type { WalStreamNodeState } from "./invariants.ts";
 import { DATA, type LocalCopy } from "./local-copy.ts";
 import type { NodeContext } from "./node-context.ts";
 import { NodeRoles } from "./node-roles.ts";
@@ -21,6 +20,13 @@ import type { Primary } from "./primary.ts";
 import type { Reads } from "./reads.ts";
 import { settingsOf, type ModeSettings } from "./settings.ts";
 import { StreamListener } from "./stream-listener.ts";
+
+/** A node's state, as the invariants read it. */
+export interface WalStreamNodeState extends NodeState {
+  readonly roles: NodeRoles;
+  /** When the node last did its periodic work, on its own clock. */
+  readonly ticked: number;
+}
 
 /** A node of the WAL streaming design: it answers clients, operators and other nodes according to its current role. */
 export class WalStreamNode implements TopologyNode {

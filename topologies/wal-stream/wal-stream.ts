@@ -1,20 +1,20 @@
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
-import { acknowledgedIsKept, onePrimaryAnEpoch } from "../epoch-invariants.ts";
+import { acknowledgedIsKept, onePrimaryAnEpoch } from "../checks/epoch-invariants.ts";
 import type { FaultModel } from "../fault-model.ts";
-import { freshnessIsTrue } from "../freshness-invariant.ts";
-import { contentsAgree } from "../replication/contents-agree.ts";
+import { freshnessIsTrue } from "../checks/freshness-invariant.ts";
+import { contentsAgree } from "../checks/contents-agree.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks, surveyed } from "../replication/local-disks.ts";
 import { holding } from "../roles.ts";
 import { RoutedClient } from "../routed-client.ts";
 import { SERVICE, type ModePromise } from "../promises.ts";
 import type { ClusterConfig, OnCall, OperatorAction, ReplicaReport, Topology } from "../topology.ts";
-import { complexityOf } from "./complexity.ts";
-import { acknowledgementsAreTrue } from "./acknowledgement-invariant.ts";
+import { complexityOf } from "./checks/complexity.ts";
+import { acknowledgementsAreTrue } from "./checks/acknowledgement-invariant.ts";
 import { ControlCaller } from "./control-protocol.ts";
 import { AnyReplica } from "./any-replica.ts";
 import type { Failover, FailoverRequest } from "./failover.ts";
-import { epochsAreRemembered, restartedGoOn, restartsAreWhole, roundsAreNew } from "./history-invariants.ts";
+import { epochsAreRemembered, restartedGoOn, restartsAreWhole, roundsAreNew } from "./checks/history-invariants.ts";
 import {
   acknowledgedIsReplicated,
   appliedIsDurable,
@@ -26,15 +26,15 @@ import {
   replacedStayReplaced,
   replicasStayBehind,
   rolesOf,
-} from "./invariants.ts";
-import { streamLeftovers } from "./leftovers.ts";
+} from "./checks/invariants.ts";
+import { streamLeftovers } from "./checks/leftovers.ts";
 import { WalStreamNode } from "./node.ts";
 import { onCall } from "./on-call.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "./parts.ts";
 import { settingsOf, type ModeSettings } from "./settings.ts";
-import { beginsToLead, getsCopy } from "./step-effects.ts";
-import { holdsMoveOn, newsIsTold, silenceEndsStreams } from "./stream-invariants.ts";
-import { logsAreTrimmed, searchesGoOn } from "./upkeep-invariants.ts";
+import { beginsToLead, getsCopy } from "./checks/step-effects.ts";
+import { holdsMoveOn, newsIsTold, silenceEndsStreams } from "./checks/stream-invariants.ts";
+import { logsAreTrimmed, searchesGoOn } from "./checks/upkeep-invariants.ts";
 
 /** Long enough to read all data of a node. */
 const SURVEY_DEADLINE = 5 * SECOND;

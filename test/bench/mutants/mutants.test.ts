@@ -42,10 +42,10 @@ test("the engine and the protocols are mutated, settings and invariants are not"
   const files = mutatedFiles(process.cwd());
   expect(files).toContain("engine/memtable.ts");
   expect(files).toContain("topologies/raft/core/leader.ts");
-  expect(files).not.toContain("topologies/raft/settings.ts");
-  expect(files).not.toContain("topologies/raft/core/invariants.ts");
-  expect(files).not.toContain("topologies/raft/core/log-invariants.ts");
-  expect(files).not.toContain("topologies/raft/step-effects.ts");
+  expect(files).not.toContain("topologies/raft/group/settings.ts");
+  expect(files).not.toContain("topologies/raft/checks/core-invariants.ts");
+  expect(files).not.toContain("topologies/raft/checks/log-invariants.ts");
+  expect(files).not.toContain("topologies/raft/checks/step-effects.ts");
 });
 
 test("texts and traces are not mutated", () => {
@@ -143,7 +143,9 @@ test("a mutant of code that only runs while the program loads is judged by a pro
   onTestFinished(() => judge.end());
   const verdicts = [];
   for (const each of [1, 2]) {
-    verdicts.push(await judge.judge({ switch: each, file: "topologies/supervised/supervised.ts", budget: 1 }));
+    verdicts.push(
+      await judge.judge({ switch: each, file: "topologies/wal-stream/supervised/supervised.ts", budget: 1 }),
+    );
   }
   expect(verdicts.map(({ alarm }) => alarm)).toEqual(["lost-write", "the program does not start"]);
 });

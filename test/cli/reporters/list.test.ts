@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { DotReporter } from "../../../cli/reporters/dot.ts";
 import { ListReporter } from "../../../cli/reporters/list.ts";
-import { textTerminal } from "../../../cli/terminal.ts";
-import type { SeedResult } from "../../../cli/worker-messages.ts";
+import { textTerminal } from "../../../cli/terminal/terminal.ts";
+import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
 import { failing, holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
 
 const vanished = { kind: "table-vanished", claim: "SD-2" } as const;

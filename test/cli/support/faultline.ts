@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { judgeFile } from "../../../cli/judge-file.ts";
+import { judgeFile } from "../../../cli/check/judge-file.ts";
 import { runCommand } from "../../../cli/run-command.ts";
-import { textTerminal } from "../../../cli/terminal.ts";
+import { textTerminal } from "../../../cli/terminal/terminal.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../../cli/faultline.js");
 

@@ -8,7 +8,7 @@ import type { ExperimentId } from "../../../evaluation/experiments.ts";
 import { MINUTE, SECOND } from "../../../host/time.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
-import { shardedWalStream } from "../../../topologies/sharded-stream/sharded-stream.ts";
+import { shardedWalStream } from "../../../topologies/sharded/wal-stream/sharded-wal-stream.ts";
 import { sharedDiskCareful } from "../../../topologies/shared-disk/careful.ts";
 import { single } from "../../../topologies/single/single.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { FileState } from "../../../report/file-history.ts";
+import type { FileState } from "../../../report/timeline/file-history.ts";
 import { byDirectory, firstOf } from "../../../report-ui/moment/file-names.ts";
 
 const file = (path: string, changed = false) => ({ path, state: "synced" as FileState, since: 0, changed });

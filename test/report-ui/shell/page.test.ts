@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Engine } from "../../../report-ui/engine-room/engine.ts";
 import type { RunOutcome } from "../../../report-ui/engine-room/messages.ts";
 import { Page } from "../../../report-ui/shell/page.ts";
-import { causalGraph } from "../../../report/causality.ts";
+import { causalGraph } from "../../../report/timeline/causality.ts";
 import type { Language } from "../../../report/messages/render.ts";
 import { traceOf } from "../../report/support/trace-of.ts";
 

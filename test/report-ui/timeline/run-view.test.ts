@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 import { describe, expect, test } from "vitest";
-import { causalGraph } from "../../../report/causality.ts";
+import { causalGraph } from "../../../report/timeline/causality.ts";
 import type { Language } from "../../../report/messages/render.ts";
 import { lengthOf } from "../../../report-ui/timeline/range.ts";
 import { runSourceOf } from "../../../report-ui/timeline/run-source.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { causalGraph } from "../../../report/causality.ts";
-import { buildLanes } from "../../../report/lanes.ts";
+import { causalGraph } from "../../../report/timeline/causality.ts";
+import { buildLanes } from "../../../report/timeline/lanes.ts";
 import { boxAt, layOut } from "../../../report-ui/timeline/layout.ts";
 import { Flag, TimelineModel } from "../../../report-ui/timeline/timeline-model.ts";
 import { traceOf } from "../../report/support/trace-of.ts";

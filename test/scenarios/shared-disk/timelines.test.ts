@@ -2,7 +2,7 @@ import { runPlan } from "../../../scenarios/run-plan.ts";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { languages, render } from "../../../report/messages/render.ts";
-import { timeline } from "../../../report/timeline.ts";
+import { timeline } from "../../../report/timeline/timeline.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { explain } from "../../../scenarios/explain.ts";

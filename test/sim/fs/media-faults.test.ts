@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { OpenFlag, type FileHandle, type FileSystem } from "../../../host/file-system.ts";
 import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
-import { SharedDisk, type MountOptions } from "../../../sim/fs/shared-disk.ts";
+import { SharedDisk, type MountOptions } from "../../../sim/fs/shared/shared-disk.ts";
 import type { VirtualDisk, VirtualDiskOptions } from "../../../sim/fs/virtual-disk.ts";
 import { DirectCarrier } from "./support/direct-carrier.ts";
 import { codeOf, contentOf, onDisk, readText, text, World, writeFile } from "./support/world.ts";

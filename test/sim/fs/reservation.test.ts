@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { OpenFlag, type FileSystem, type Reservation } from "../../../host/file-system.ts";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import { SharedDisk } from "../../../sim/fs/shared-disk.ts";
+import { SharedDisk } from "../../../sim/fs/shared/shared-disk.ts";
 import { DirectCarrier } from "./support/direct-carrier.ts";
 import { codeOf, text, World } from "./support/world.ts";
 

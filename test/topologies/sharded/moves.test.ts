@@ -3,10 +3,10 @@ import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { shardBugs } from "../../../scenarios/bugs/shard-bugs.ts";
 import { planted } from "../../../scenarios/bugs/shard-plant.ts";
 import { deliverAfter, PASS } from "../../../sim/network/rule.ts";
-import { Conductor } from "../../../topologies/sharded/conductor.ts";
+import { Conductor } from "../../../topologies/sharded/coordinator/procedure-runner.ts";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
-import { ShardMachine } from "../../../topologies/sharded/shard-machine.ts";
+import { ShardMachine } from "../../../topologies/sharded/shard/shard-machine.ts";
 import { ShardStory } from "./support/shard-story.ts";
 
 /** The owners of all ranges, as known to the most advanced replica of each group: the start of each range, and its group. */

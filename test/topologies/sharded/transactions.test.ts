@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import { deliverAfter, PASS } from "../../../sim/network/rule.ts";
-import { LockWait } from "../../../topologies/sharded/change-settler.ts";
+import { LockWait } from "../../../topologies/sharded/client/change-settler.ts";
 import type { ChangeId } from "../../../topologies/sharded/command.ts";
 import { shardedLease, shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import { ShardStory, THREE_RANGES } from "./support/shard-story.ts";

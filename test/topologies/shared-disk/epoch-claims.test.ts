@@ -4,7 +4,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { OpenFlag, type FileSystem } from "../../../host/file-system.ts";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import { SharedDisk } from "../../../sim/fs/shared-disk.ts";
+import { SharedDisk } from "../../../sim/fs/shared/shared-disk.ts";
 import { SimulatedNetwork } from "../../../sim/network/network.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { ClaimError, EpochClaims } from "../../../topologies/shared-disk/epoch-claims.ts";

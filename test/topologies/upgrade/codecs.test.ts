@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MalformedBytesError } from "../../../engine/index.ts";
 import { ControlProtocol, type Standing } from "../../../topologies/upgrade/control-protocol.ts";
-import { type Foundation, foundationOf, historyBehind } from "../../../topologies/upgrade/foundation.ts";
-import { levelOf } from "../../../topologies/upgrade/level.ts";
+import { type Foundation, foundationOf, historyBehind } from "../../../topologies/upgrade/bootstrap-state.ts";
+import { levelOf } from "../../../topologies/upgrade/common-frozen-state.ts";
 import { decodeProtocol, encodeProtocol, type NodeProtocol } from "../../../topologies/upgrade/protocol-file.ts";
 
 const natural = fc.nat({ max: Number.MAX_SAFE_INTEGER });

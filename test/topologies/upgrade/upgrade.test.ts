@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import type { NodeState } from "../../../topologies/topology.ts";
-import { foundationInvariants } from "../../../topologies/upgrade/foundation-invariants.ts";
+import { foundationInvariants } from "../../../topologies/upgrade/checks/bootstrap-invariants.ts";
 import { defaultUpgradeParts } from "../../../topologies/upgrade/parts.ts";
 import { asyncToRaft, semiToRaft, walStreamToRaft } from "../../../topologies/upgrade/wal-stream-to-raft.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";

@@ -1,7 +1,7 @@
 import { Codec } from "../../../host/codec.ts";
 import type { Mark } from "../../../host/mark.ts";
 import type { RandomStream } from "../../../host/random.ts";
-import { RAFT_MARKS } from "../marks.ts";
+import { RAFT_MARKS } from "./marks.ts";
 import type { CoreContext } from "./core-context.ts";
 import {
   type CoreOptions,

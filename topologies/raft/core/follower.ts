@@ -1,4 +1,4 @@
-import { RAFT_MARKS } from "../marks.ts";
+import { RAFT_MARKS } from "./marks.ts";
 import { isVoter } from "./configuration.ts";
 import type { Entry, LogPosition } from "./entry.ts";
 import { RaftSafetyError } from "./errors.ts";

@@ -1,4 +1,4 @@
-import { RAFT_MARKS } from "../marks.ts";
+import { RAFT_MARKS } from "./marks.ts";
 import { type ChangeConfirmation, isSameChange } from "./change-confirmation.ts";
 import { changedConfiguration, type ConfigurationChange, encodeConfiguration, isVoter } from "./configuration.ts";
 import type { CoreContext } from "./core-context.ts";

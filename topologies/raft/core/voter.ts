@@ -1,4 +1,4 @@
-import { RAFT_MARKS } from "../marks.ts";
+import { RAFT_MARKS } from "./marks.ts";
 import type { CoreContext } from "./core-context.ts";
 import type { PreVoteRequest, VoteRequest } from "./messages.ts";
 import type { DropReason } from "./ready.ts";

@@ -2,11 +2,11 @@ import { SECOND } from "../../../../host/time.ts";
 import type { ClientOperation } from "../../../../topologies/operation.ts";
 import type { ClusterSettings, Topology } from "../../../../topologies/topology.ts";
 import type { ShardedNodeState } from "../../../../topologies/sharded/inspection.ts";
-import { GroupCaller } from "../../../../topologies/sharded/group-caller.ts";
+import { GroupCaller } from "../../../../topologies/sharded/client/group-caller.ts";
 import { COORDINATOR, groupsOf } from "../../../../topologies/sharded/layout.ts";
-import { MapKeeper } from "../../../../topologies/sharded/map-keeper.ts";
+import { MapKeeper } from "../../../../topologies/sharded/coordinator/shard-map-store.ts";
 import { settingsOf } from "../../../../topologies/sharded/settings.ts";
-import { type MapRequest, requested } from "../../../../topologies/sharded/shard-map.ts";
+import { type MapRequest, requested } from "../../../../topologies/sharded/coordinator/shard-map.ts";
 import type { ShardReply, ShardRequest } from "../../../../topologies/sharded/shard-protocol.ts";
 import { Story } from "../../wal-stream/support/story.ts";
 

@@ -3,8 +3,8 @@ import type { ClientOperation } from "../../../../topologies/operation.ts";
 import { CLIENT_PORT, ClientProtocol, type ClientReply, type RequestTerms } from "../../../../topologies/protocol.ts";
 import type { Topology } from "../../../../topologies/topology.ts";
 import { ControlCaller, type ControlRequest, type Standing } from "../../../../topologies/upgrade/control-protocol.ts";
-import type { Foundation } from "../../../../topologies/upgrade/foundation.ts";
-import { levelOf } from "../../../../topologies/upgrade/level.ts";
+import type { Foundation } from "../../../../topologies/upgrade/bootstrap-state.ts";
+import { levelOf } from "../../../../topologies/upgrade/common-frozen-state.ts";
 import { NODE_SENTENCES, type Sentences } from "../../wal-stream/support/sentences.ts";
 import { Story, type StoryOptions } from "../../wal-stream/support/story.ts";
 

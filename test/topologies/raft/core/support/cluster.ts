@@ -1,10 +1,10 @@
 import { isVoter } from "../../../../../topologies/raft/core/configuration.ts";
-import type { CoreWatch } from "../../../../../topologies/raft/core/core-invariant.ts";
+import type { CoreWatch } from "../../../../../topologies/raft/checks/core-invariant.ts";
 import type { CoreOptions } from "../../../../../topologies/raft/core/core-settings.ts";
 import type { Entry } from "../../../../../topologies/raft/core/entry.ts";
 import type { CoreInspection } from "../../../../../topologies/raft/core/inspection.ts";
-import { coreInvariants } from "../../../../../topologies/raft/core/invariants.ts";
-import { commitIsDurable } from "../../../../../topologies/raft/core/log-invariants.ts";
+import { coreInvariants } from "../../../../../topologies/raft/checks/core-invariants.ts";
+import { commitIsDurable } from "../../../../../topologies/raft/checks/log-invariants.ts";
 import type { Message } from "../../../../../topologies/raft/core/messages.ts";
 import { type CoreParts, defaultCoreParts } from "../../../../../topologies/raft/core/parts.ts";
 import { RaftCore } from "../../../../../topologies/raft/core/raft-core.ts";

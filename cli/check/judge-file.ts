@@ -1,0 +1,198 @@
+import { BoundError } from "../../checkers/bound.ts";
+import {
+  judge,
+  models,
+  type CheckOptions,
+  type CountedCheckResult,
+  type HistoryModel,
+} from "../../checkers/catalogue.ts";
+import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
+import type { ParsedHistory } from "../../checkers/formats/history-reader.ts";
+import { entryOfValue, HistoryError, type Operation } from "../../checkers/history.ts";
+import { said } from "../../checkers/said.ts";
+import { ModelError } from "../../checkers/linearizability/model.ts";
+import { OptionError } from "../../checkers/option-error.ts";
+import type { Violation } from "../../checkers/verdict.ts";
+import type { CheckRequest, FromChecker, Judgement, Witness, WitnessOperation } from "./check-messages.ts";
+import { readHistoryFile } from "./read-history-file.ts";
+import { UsageError } from "../terminal/usage-error.ts";
+
+/** The maximum number of violations to report. All of them are counted. */
+const VIOLATIONS_TOLD = 100;
+
+/** The maximum number of operations to report for one violation. The first ones matter most. */
+const WITNESSES_TOLD = 100;
+
+/**
+ * Reads and judges a history.
+ *
+ * @param onProgress called now and then with the number of operations read
+ */
+export async function judgeFile(
+  request: CheckRequest,
+  onProgress: (operations: number) => void,
+): Promise<Exclude<FromChecker, { type: "read" }>> {
+  const begun = performance.now();
+  const model = models.get(request.model);
+  if (model === undefined) throw new Error(`no model '${request.model}'`);
+  let history: ParsedHistory | undefined;
+  try {
+    history = await readHistoryFile(request.file, request, onProgress);
+    onProgress(history.operations.length);
+    const judgement = judgementOf(history, model, request, begun);
+    if (judgement.verdict === "invalid") await requireCertain(history, model, request);
+    return { type: "judged", judgement };
+  } catch (error) {
+    if (error instanceof HistoryFormatError) {
+      return { type: "unusable", problem: { line: error.line, reason: error.said } };
+    }
+    if (error instanceof UsageError) {
+      return { type: "unusable", problem: { line: undefined, reason: error.said } };
+    }
+    if (error instanceof HistoryError) {
+      return { type: "unusable", problem: { line: history?.lines[error.entry], reason: error.said } };
+    }
+    if (error instanceof OptionError) {
+      return { type: "unusable", problem: { line: undefined, reason: said`--${error.option}: ${error.said}` } };
+    }
+    if (error instanceof ModelError) {
+      const operation = history?.operations[error.operation ?? -1];
+      const at = operation === undefined ? -1 : entryOfValue(operation);
+      return { type: "unusable", problem: { line: history?.lines[at], reason: error.said } };
+    }
+    throw error;
+  }
+}
+
+/**
+ * Rejects a history that may seem invalid only because of how it was recorded.
+ *
+ * @throws HistoryFormatError if reads may not have returned what they seem to, or if it would be valid if a field with an unknown name
+ *   told objects apart, or which operations had an effect
+ */
+async function requireCertain(history: ParsedHistory, model: HistoryModel, request: CheckRequest): Promise<void> {
+  const { doubt, possibleKey: key, possibleSuccess: success, lines } = history;
+  if (doubt !== undefined && request.options.init === undefined) throw doubt;
+  if (key !== undefined && (await mayBeValid(model, request, { key }))) {
+    throw new HistoryFormatError(
+      lines[0] ?? 1,
+      said`the history is invalid if all operations are of one object, but ${key} may tell several apart: if so, add --columns key=${key}, and otherwise --columns key=none`,
+    );
+  }
+  if (success !== undefined && (await mayBeValid(model, request, { success }))) {
+    throw new HistoryFormatError(
+      lines[0] ?? 1,
+      said`the history is invalid if all operations took effect, but ${success} may say that some did not: if so, add --columns success=${success}, and otherwise --columns success=none`,
+    );
+  }
+}
+
+/** Returns whether a history may be valid if a field has this meaning. If the user has told what has it, there is no doubt. */
+async function mayBeValid(
+  model: HistoryModel,
+  request: CheckRequest,
+  meaning: Readonly<Record<string, string>>,
+): Promise<boolean> {
+  if (Object.keys(meaning).some((column) => request.columns?.[column] !== undefined)) return false;
+  // Standard input can be read only once.
+  if (request.file === "-") return true;
+  const columns = { ...request.columns, ...meaning };
+  const { operations } = await readHistoryFile(request.file, { ...request, columns }, () => undefined);
+  return judgeWithinBounds(model, operations, request.options).verdict !== "invalid";
+}
+
+function judgementOf(history: ParsedHistory, model: HistoryModel, request: CheckRequest, begun: number): Judgement {
+  const { operations, format, clients, timed, ignored, outOfOrder, orderedByTime, skipped, uninvoked, possibleKey } =
+    history;
+  if (history.anonymous && model.needsProcesses === true) {
+    throw new HistoryFormatError(history.lines[0] ?? 1, said`no entry names its process, which ${model.name} needs`);
+  }
+  const { verdict, violations, unknown, count, brokenModels } = judgeWithinBounds(model, operations, request.options);
+  const keys = new Set<string>();
+  for (const { key } of operations) if (key !== undefined) keys.add(key);
+  const witnesses = violations.slice(0, VIOLATIONS_TOLD).map((violation) => witness(violation, history));
+  return {
+    format,
+    operations: operations.length,
+    clients,
+    keys: keys.size === 0 ? undefined : keys.size,
+    timed,
+    lineOf: timed ? new Map() : linesIn(witnesses, history.lines),
+    ignored,
+    outOfOrder,
+    orderedByTime,
+    skipped,
+    uninvoked,
+    assumedColumns: history.assumedColumns,
+    possibleKey: verdict === "invalid" ? possibleKey : undefined,
+    verdict,
+    unknown,
+    violations: witnesses,
+    violationCount: count,
+    brokenModels,
+    elapsed: performance.now() - begun,
+  };
+}
+
+/** Judges a history. The verdict is unknown if the history is too large for the model. */
+function judgeWithinBounds(
+  model: HistoryModel,
+  operations: readonly Operation[],
+  options: CheckOptions,
+): CountedCheckResult {
+  try {
+    return judge(model, operations, options);
+  } catch (error) {
+    if (!(error instanceof BoundError)) throw error;
+    const { what, size, bound } = error;
+    const unknown = { id: "check-bound", params: { what, size, bound } };
+    return { verdict: "unknown", violations: [], unknown, count: 0 };
+  }
+}
+
+function witness({ kind, operations, message, cycle }: Violation, history: ParsedHistory): Witness {
+  return {
+    kind,
+    message,
+    cycle,
+    operations: operations.slice(0, WITNESSES_TOLD).flatMap((index) => {
+      const operation = history.operations[index];
+      return operation === undefined ? [] : [witnessOperation(operation, history)];
+    }),
+  };
+}
+
+/**
+ * Returns the line of each entry whose position may appear in a message. Every number in a message may be a position, so there
+ * may be more lines than necessary.
+ */
+function linesIn(told: readonly Witness[], lines: readonly number[]): Map<number, number> {
+  const found = new Map<number, number>();
+  for (const { message, cycle = [] } of told) {
+    for (const { params } of [message, ...cycle.map((step) => step.message)]) {
+      for (const value of Object.values(params)) {
+        const line = typeof value === "number" ? lines[value] : undefined;
+        if (line !== undefined) found.set(value as number, line);
+      }
+    }
+  }
+  return found;
+}
+
+function witnessOperation(operation: Operation, { lines, names }: ParsedHistory): WitnessOperation {
+  const { index, process, f, key, input, value, outcome, invoked, completed, start, end } = operation;
+  return {
+    index,
+    process,
+    processName: names[process],
+    f,
+    key,
+    input,
+    value,
+    outcome,
+    invoked,
+    completed: completed === Infinity ? undefined : completed,
+    line: lines[start] ?? 0,
+    endLine: lines[end],
+  };
+}

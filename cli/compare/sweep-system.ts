@@ -1,0 +1,177 @@
+import { chooseDesign, type Choice } from "../../evaluation/choice/judge-needs.ts";
+import { parseValue, SYSTEM_FIELDS, valueText, withValue, type Field } from "../../evaluation/choice/system-fields.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import type { System } from "../../evaluation/system.ts";
+import { reasonText } from "../../report/choice/reason.ts";
+import { designOf } from "../../report/comparison/grades.ts";
+import { knownSettings } from "../../evaluation/choice/design-settings.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { didYouMean } from "../terminal/arguments.ts";
+import type { Settings } from "./compare-system.ts";
+import { fit, wrap, type Terminal } from "../terminal/terminal.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+
+/** The number of values at which a sweep begins. */
+const POINTS = 5;
+/** How often the distance between two values with different answers is halved. */
+const HALVINGS = 2;
+
+/** A field or setting with the range in which it varies. */
+export interface Sweep {
+  readonly field: Field;
+  /** For a design's setting, the design and the setting's name. */
+  readonly setting: { readonly design: string; readonly name: string } | undefined;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Parses "node-node=0.1ms..100ms" or "raft.electionTicks=5..50". @throws UsageError */
+export function readSweep(given: string): Sweep {
+  const [, name, first, last] = /^([\w.-]+)=(.+?)\.\.(.+)$/.exec(given) ?? [];
+  if (name === undefined) throw new UsageError(text("error-sweep", { text: given }));
+  const { field, setting } = findSwept(name);
+  const [from, to] = [first, last].map((end) => parseValue(field, numberOr(end ?? "")));
+  if (from === undefined || to === undefined || from >= to) {
+    const [least, most] = [valueText(field, field.least), valueText(field, field.most)];
+    throw new UsageError(text("error-sweep-range", { name, least, most }));
+  }
+  return { field, setting, from, to };
+}
+
+function numberOr(end: string): number | string {
+  return /^\d+(?:\.\d+)?$/.test(end) ? Number(end) : end;
+}
+
+function findSwept(name: string): Pick<Sweep, "field" | "setting"> {
+  const found = SYSTEM_FIELDS.filter(({ path }) => path === name || path.endsWith(`.${name}`));
+  const [field] = found;
+  if (field !== undefined && found.length === 1) return { field, setting: undefined };
+  const [design = "", own = ""] = name.split(".");
+  const settings = knownSettings(design);
+  if (settings.includes(own)) {
+    return { field: { path: name, kind: "whole", least: 0, most: 1_000_000_000_000 }, setting: { design, name: own } };
+  }
+  const known = found.length > 1 ? found.map(({ path }) => path) : SYSTEM_FIELDS.flatMap(({ path }) => endingsOf(path));
+  const names = settings.length > 0 ? settings.map((each) => `${design}.${each}`) : known;
+  throw new UsageError(text("error-sweep-name", { name }), ...didYouMean(name, names));
+}
+
+/** Returns the names by which users may call a field: "disk.sync.p50", "sync.p50" and "p50". */
+function endingsOf(path: string): string[] {
+  const parts = path.split(".");
+  return parts.map((_, start) => parts.slice(start).join("."));
+}
+
+export interface SweepContext {
+  readonly system: System;
+  readonly designs: readonly Topology[];
+  readonly measured: (system: System, designs: readonly Topology[], settings?: Settings) => Promise<Measurements>;
+  readonly interrupted: AbortSignal;
+}
+
+interface Point {
+  readonly value: number;
+  readonly choice: Choice;
+}
+
+/** Chooses at several values, looks closer where the answer changes, and prints the answers and the changes. */
+export async function sweepSystem(out: Terminal, sweep: Sweep, context: SweepContext): Promise<void> {
+  const points: Point[] = [];
+  for (const value of spread(sweep)) {
+    if (context.interrupted.aborted) break;
+    points.push({ value, choice: await choiceAt(sweep, value, context) });
+  }
+  for (let round = 0; round < HALVINGS && !context.interrupted.aborted; round++) {
+    const known = points.filter(isMeasured);
+    const gaps = known.flatMap((point, place) => {
+      const next = known[place + 1];
+      return next !== undefined && answerOf(point) !== answerOf(next) ? [between(sweep, point.value, next.value)] : [];
+    });
+    for (const value of gaps) {
+      if (points.some((point) => point.value === value)) continue;
+      points.push({ value, choice: await choiceAt(sweep, value, context) });
+    }
+    points.sort((a, b) => a.value - b.value);
+  }
+  printSweep(out, sweep, points);
+}
+
+async function choiceAt({ field, setting }: Sweep, value: number, context: SweepContext): Promise<Choice> {
+  const { system, designs, measured } = context;
+  if (setting === undefined) {
+    const changed = withValue(system, field, value);
+    return chooseDesign(designs, await measured(changed, designs));
+  }
+  const concerned = designs.filter(({ id }) => designOf(id) === setting.design);
+  const others = designs.filter((each) => !concerned.includes(each));
+  const plain = await measured(system, others);
+  const own = await measured(system, concerned, { [setting.name]: value });
+  const ids = new Set(others.map(({ id }) => id));
+  const batches = [...plain.batches.filter(({ design }) => ids.has(design)), ...own.batches];
+  return chooseDesign(designs, { ...own, batches });
+}
+
+/** Returns values at equal distances, or at equal factors if the range spans several. */
+function spread(sweep: Sweep): number[] {
+  const values = [sweep.from, sweep.to];
+  for (let count = 2; count < POINTS; count = 2 * count - 1) {
+    for (const [place, value] of [...values].entries()) {
+      const next = values[2 * place + 1];
+      if (next !== undefined) values.splice(2 * place + 1, 0, between(sweep, value, next));
+    }
+  }
+  return [...new Set(values)];
+}
+
+function between({ from, to, field }: Sweep, low: number, high: number): number {
+  const middle = from > 0 && to / from >= 5 ? Math.sqrt(low * high) : (low + high) / 2;
+  if (field.kind === "number") return Number(middle.toPrecision(3));
+  // Two digits are easier to read, and precise enough.
+  const rounded = Number(middle.toPrecision(2));
+  return Math.round(rounded > low && rounded < high ? rounded : middle);
+}
+
+const ids = ({ choice }: Point): string[] => choice.fitting.flat().map(({ topology }) => topology.id);
+/** A design may refuse a value of its setting. */
+const isMeasured = ({ choice }: Point): boolean => choice.fitting.length + choice.others.length > 0;
+const answerOf = (point: Point): string => ids(point).join(" ");
+
+function printSweep(out: Terminal, { field }: Sweep, points: readonly Point[]): void {
+  const shown = (value: number): string => valueText(field, value);
+  const chosen = (point: Point): string =>
+    ids(point)[0] ?? out.say(isMeasured(point) ? "sweep-none" : "sweep-unmeasured");
+  out.write(`${out.say("sweep-head", { name: field.path })}\n`);
+  for (const point of points) {
+    const [, ...others] = ids(point);
+    const rest = others.length === 0 ? "" : ` (${out.list(others)})`;
+    out.write(
+      `${wrap(`  ${fit(shown(point.value), 10)}${out.bold(chosen(point))}${rest}`, out.width, " ".repeat(12)).join("\n")}\n`,
+    );
+  }
+  out.write("\n");
+  let changes = 0;
+  const known = points.filter(isMeasured);
+  for (const [place, point] of known.entries()) {
+    const before = known[place - 1];
+    if (before === undefined || answerOf(before) === answerOf(point)) continue;
+    changes++;
+    const range = { from: shown(before.value), to: shown(point.value) };
+    const [old, now] = [chosen(before), chosen(point)];
+    const sentence =
+      old === now ? out.say("sweep-order", range) : out.say("sweep-changes", { ...range, before: old, after: now });
+    out.write(`${wrap(sentence, out.width, "  ").join("\n")}\n`);
+    const left = point.choice.others.filter(({ topology }) => ids(before).includes(topology.id));
+    for (const { topology, judgements } of left) {
+      const missed = judgements.find(({ is }) => is === "missed");
+      if (missed === undefined) continue;
+      const reason = reasonText(missed, out.language);
+      out.write(
+        `${wrap(`  ${out.say("sweep-why", { design: topology.id, reason })}`, out.width, "    ").join("\n")}\n`,
+      );
+    }
+  }
+  const [first, last] = [known[0], known.at(-1)];
+  if (changes === 0 && first !== undefined && last !== undefined) {
+    out.write(`${out.say("sweep-same", { from: shown(first.value), to: shown(last.value) })}\n`);
+  }
+}

@@ -1,0 +1,58 @@
+import { existsSync } from "node:fs";
+import JSON5 from "json5";
+import { readSystem, type ReadSystem } from "../../evaluation/choice/read-system.ts";
+import type { MessageId } from "../../report/messages/english.ts";
+import { systemTemplate } from "../../report/choice/system-template.ts";
+import { didYouMean } from "../terminal/arguments.ts";
+import { writeOutput } from "../files/output-file.ts";
+import { fileError, readTextFile } from "../files/read-text-file.ts";
+import { withSources } from "./system-sources.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
+
+const HINT = text("system-file-template");
+
+/** Reads an architect's system file. @throws UsageError that lists everything that is wrong with it */
+export function readSystemFile(path: string): ReadSystem {
+  const { content, problems } = withSources(path, parse(path, readTextFile("system", path, HINT)));
+  const read = readSystem(content);
+  const ofFields = read.mistakes.flatMap(({ id, params, known = [] }) => [
+    text(id as MessageId, params),
+    ...suggest(String(params["place"]), known),
+  ]);
+  const [first, ...others] = [...ofFields, ...problems];
+  if (first === undefined) return read;
+  const count = read.mistakes.length + problems.length;
+  if (count === 1) throw fileError("system", path, first, ...others, HINT);
+  throw fileError("system", path, text("system-file-mistakes", { count }), first, ...others, HINT);
+}
+
+/** Suggests whole places for a field that belongs to another group, and otherwise similar names. */
+function suggest(place: string, known: readonly string[]): Sentence[] {
+  const name = place.split(".").at(-1) ?? "";
+  const elsewhere = known.filter((each) => each.endsWith(`.${name}`));
+  return elsewhere.length > 0 ? didYouMean(elsewhere[0] ?? "", elsewhere) : didYouMean(name, known);
+}
+
+function parse(path: string, content: string): unknown {
+  try {
+    return JSON5.parse(content);
+  } catch (error) {
+    const { lineNumber, columnNumber } = error as { readonly lineNumber?: number; readonly columnNumber?: number };
+    if (lineNumber === undefined || columnNumber === undefined) throw error;
+    throw fileError("system", path, text("system-file-syntax", { line: lineNumber, column: columnNumber }), HINT);
+  }
+}
+
+/** Writes a system file with every field, or prints it. @param path "-" for standard output @throws UsageError if it exists */
+export function writeTemplate(path: string, out: Terminal): void {
+  const template = systemTemplate(out.language);
+  if (path === "-") {
+    out.write(template);
+    return;
+  }
+  // The reader may have filled it in already.
+  if (existsSync(path)) throw new UsageError(text("template-exists", { path }));
+  writeOutput(path, template);
+  out.write(`${out.say("template-written", { path, command: `npx faultline compare --system ${path}` })}\n`);
+}

@@ -1,0 +1,71 @@
+import { outcomeText } from "../../crash/states/describe-outcome.ts";
+import type { CrashFailure, CrashSite } from "../../crash/engine/explore.ts";
+import type { Problem } from "../../crash/engine/problem.ts";
+import { wrap, type Terminal } from "../terminal/terminal.ts";
+
+export const DEFAULT_SEED = 1;
+
+/** Prints a text in lines that begin at the column `indent`. */
+export function writeIndented(out: Terminal, text: string, indent: number): void {
+  const margin = " ".repeat(indent);
+  for (const line of wrap(margin + text, out.width, margin)) out.write(`${line}\n`);
+}
+
+/** Formats a problem, from its circumstances to its cause. */
+export function problemText(out: Terminal, problem: Problem): string {
+  return problem.map(out.render).join(out.colon);
+}
+
+/** Formats a failure of a crash exploration for the terminal. */
+export function printFailure(out: Terminal, failure: CrashFailure): void {
+  const { workload, model, seed, problem } = failure;
+  const about = [workload, model, out.say("replay-seed", { seed })].join(" · ");
+  out.write(`\n  ${out.red(out.say("run-is-violated"))}  ${about}\n`);
+  for (const line of circumstances(out, failure)) writeIndented(out, line, 4);
+  writeIndented(out, problemText(out, problem), 4);
+}
+
+/** Describes what struck the disk or the process, in the order in which it happened. */
+export function circumstances(out: Terminal, { deaths, fault, rot }: CrashFailure): string[] {
+  const struck = fault === undefined ? [] : [out.say("crash-struck", { ...fault })];
+  const died = deaths.map((death, index) =>
+    rot === undefined ? deathText(out, death, index) : out.say("crash-rot", { ...rot, ...placeOf(death) }),
+  );
+  return [...struck, ...died];
+}
+
+/** Describes how the process ended. @param index 0 for the first time; later ones happen during a recovery */
+export function deathText(out: Terminal, death: CrashSite, index: number): string {
+  const { outcome } = death;
+  const again = index > 0;
+  if (outcome === undefined) return out.say(again ? "crash-killed-again" : "crash-killed", placeOf(death));
+  const params = { ...placeOf(death), state: outcomeText(outcome) };
+  return out.say(again ? "crash-power-again" : "crash-power", params);
+}
+
+function placeOf({ call, text }: CrashSite): { readonly call: number; readonly text: string } {
+  return { call, text };
+}
+
+/** Returns the command that repeats a failing case. */
+export function replayCommand(failure: CrashFailure, bug?: string): string {
+  const { workload, model, seed, deaths, fault, rot } = failure;
+  const words = ["npx faultline crash", `--workload ${workload}`];
+  if (model !== "strict") words.push(`--model ${model}`);
+  if (seed !== DEFAULT_SEED) words.push(`--seed ${seed}`);
+  const [first, second] = deaths;
+  if (fault !== undefined) {
+    words.push(`--fault ${fault.call}:${fault.fault}`);
+  } else if (rot !== undefined && first !== undefined) {
+    words.push(`--point ${first.call}`, `--rot ${rot.path}:${rot.position}:${rot.bit}`);
+  } else if (first !== undefined) {
+    words.push(`--point ${first.call}`, `--state ${stateText(first)}`);
+    if (second !== undefined) words.push(`--then ${second.call}:${stateText(second)}`);
+  }
+  if (bug !== undefined) words.push(`--bug ${bug}`);
+  return words.join(" ");
+}
+
+function stateText({ outcome }: Pick<CrashSite, "outcome">): string {
+  return outcome === undefined ? "kill" : outcomeText(outcome);
+}

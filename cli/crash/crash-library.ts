@@ -1,0 +1,157 @@
+import type { CrashTestOptions } from "../../crash/library/index.ts";
+import type { Timeline } from "../../crash/library/timeline.ts";
+import { oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { build } from "../build.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
+import { importModule } from "../files/import-module.ts";
+import { writeOutput } from "../files/output-file.ts";
+import { crashPage, type TestedFile } from "../reporters/crash-page.ts";
+import { junitDocument, type Outcome, type TestCase } from "../reporters/junit-document.ts";
+import { CLEAR_LINE, printable } from "../terminal/terminal.ts";
+import { text, UsageError, wordsOf } from "../terminal/usage-error.ts";
+import type { CommandContext, HelpLine } from "../terminal/command.ts";
+
+export const libraryHelp: readonly HelpLine[] = [
+  ["faultline crash FILE... [--states N] [--reporter junit|html=FILE]", "help-crash-file"],
+  ["  --only CASE", "help-crash-only"],
+];
+
+/** What the file of a workload exports: the options of `crashTest`, by name or as its default export. */
+type Exported = Partial<CrashTestOptions<unknown>> & { readonly default?: unknown };
+
+/** Where the results go: the terminal, JUnit XML, or a page with timelines. */
+const REPORTERS = new Map([
+  ["list", "list"],
+  ["junit", "junit"],
+  ["html", "html"],
+] as const);
+
+/** The result of one file. */
+interface Result extends TestedFile {
+  readonly testCase: TestCase;
+}
+
+/** Tests users' libraries: `faultline crash ./workload.mjs`. @returns the exit code */
+export async function crashLibraries(words: readonly string[], context: CommandContext): Promise<number> {
+  const {
+    values,
+    lists,
+    words: paths,
+  } = parseArguments(
+    "crash",
+    words,
+    { only: { type: "string" }, states: { type: "string" }, reporter: { type: "string", multiple: true } },
+    Infinity,
+  );
+  const { only, states } = values as Readonly<Record<string, string | undefined>>;
+  const given = {
+    ...(only === undefined ? {} : { only }),
+    ...(states === undefined ? {} : { states: wholeNumber("states", states, 1, 1e9) }),
+  };
+  const files = reportFiles(lists["reporter"] ?? []);
+  const startedAt = new Date().toISOString();
+  const begun = performance.now();
+  const results: Result[] = [];
+  for (const path of paths) {
+    const done = await crashLibrary(path, given, context);
+    if (context.interrupted.aborted) return ExitCode.INTERRUPTED;
+    results.push(done);
+  }
+  const time = (performance.now() - begun) / 1_000;
+  const documents = {
+    junit: () =>
+      junitDocument(
+        { name: "crash", time, startedAt, properties: { build } },
+        results.map(({ testCase }) => testCase),
+      ),
+    html: () => crashPage(results, context.out),
+  };
+  for (const [reporter, file] of files) {
+    const document = documents[reporter]();
+    if (file === "") context.out.write(document);
+    else writeOutput(file, document);
+  }
+  return results.some(({ testCase }) => testCase.outcome !== undefined) ? ExitCode.VIOLATION : ExitCode.AS_EXPECTED;
+}
+
+/** Returns the file for each wanted document, or "" for the terminal. @throws UsageError */
+function reportFiles(words: readonly string[]): ReadonlyMap<"junit" | "html", string> {
+  const files = new Map<"junit" | "html", string>();
+  for (const word of words) {
+    const [name = "", ...rest] = word.split("=");
+    const reporter = oneOf("reporter", name, REPORTERS);
+    const file = rest.join("=");
+    if (reporter === "list") continue;
+    if (file === "" && (rest.length > 0 || reporter === "html")) {
+      const example = reporter === "html" ? "html=crash.html" : "junit=junit.xml";
+      throw new UsageError(text("error-reporter-file", { word }), text("error-for-example", { example }));
+    }
+    files.set(reporter, file);
+  }
+  return files;
+}
+
+async function crashLibrary(
+  path: string,
+  given: Partial<CrashTestOptions<unknown>>,
+  { out, err, interrupted }: CommandContext,
+): Promise<Result> {
+  // Loaded first, because it replaces functions that the library may copy when it is loaded.
+  const { crashTest, CrashTestError } = await import("../../crash/library/index.ts");
+  const { messageIn, OptionError, timelineOf } = await import("../../crash/library/crash-test-error.ts");
+  const options = await load(path);
+  const begun = performance.now();
+  let outcome: Outcome | undefined;
+  let told = "";
+  let timeline: Timeline | undefined;
+  out.write(`${out.bold(printable(path))}\n`);
+  try {
+    const report = await crashTest({
+      ...options,
+      ...given,
+      signal: interrupted,
+      onProgress: ({ calls, states }) => {
+        if (err.interactive) err.write(`${CLEAR_LINE}  ${err.say("console-crash-progress", { calls, states })}`);
+      },
+    });
+    if (err.interactive) err.write(CLEAR_LINE);
+    told = out.say("console-crash-survived", { calls: report.calls, states: report.states });
+    out.write(`  ${told} ${out.green("✔")}\n`);
+  } catch (error) {
+    if (err.interactive) err.write(CLEAR_LINE);
+    if (error instanceof OptionError) throw new UsageError(text("error-in-file", { path }, { reason: error.said }));
+    if (interrupted.aborted) out.write(`  ${out.say("console-interrupted")}\n`);
+    else if (!(error instanceof CrashTestError)) throw error;
+    else {
+      told = messageIn(error, (piece) => wordsOf(piece, out.language));
+      timeline = timelineOf(error);
+      const [title = "", ...details] = told.split("\n").map(printable);
+      out.write([`  ${out.red(title)}`, ...details.map((line) => `  ${line}`.trimEnd()), ""].join("\n"));
+      const [message = ""] = error.message.split("\n");
+      // If no case failed, the test itself is wrong, not the library.
+      const element = error.only === undefined ? "error" : "failure";
+      outcome = { element, type: error.name, message, text: error.message };
+    }
+  }
+  const time = (performance.now() - begun) / 1_000;
+  const testCase = { classname: "crash", name: path, time, outcome, output: undefined };
+  return { path, text: told, timeline, testCase };
+}
+
+async function load(path: string): Promise<CrashTestOptions<unknown>> {
+  let exported: Exported;
+  try {
+    exported = await importModule(path);
+  } catch (error) {
+    const [reason = ""] = (error instanceof Error ? error.message : String(error)).split("\n");
+    const unloadable = text("scenario-unloadable", { reason });
+    throw new UsageError(text("error-in-file", { path }, { reason: unloadable }), text("crash-file-module"));
+  }
+  const { default: whole, ...named } = exported;
+  const options = typeof whole === "object" && whole !== null ? whole : named;
+  if ("workload" in options && "check" in options) return options as CrashTestOptions<unknown>;
+  throw new UsageError(
+    text("error-in-file", { path }, { reason: text("crash-file-exports") }),
+    text("crash-file-docs"),
+  );
+}

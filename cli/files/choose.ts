@@ -1,0 +1,105 @@
+import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import type { Expectation, Scenario } from "../../runs/scenario.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { UnknownModeError } from "../../topologies/unknown-mode.ts";
+import { didYouMean, oneOf, someScenarios } from "../terminal/arguments.ts";
+import { seedReplay } from "../../report/replay-command.ts";
+import { build } from "../build.ts";
+import { checkDeterminism } from "../run/check-determinism.ts";
+import { loadTopology } from "./load-topology.ts";
+import { loadScenario } from "./load-scenario.ts";
+import { isDataFile, isScenarioModule } from "./scenario-word.ts";
+import { TRACE_OPTIONS, withTraceOptions } from "./trace-options.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+
+/** The largest seed: short enough to read out, and exactly representable as a number. */
+export const MAX_SEED = 999_999_999_999;
+
+export interface Choice {
+  readonly scenario: Scenario;
+  /** The scenario as the user typed it: a name or the path of a file. */
+  readonly word: string;
+  readonly topology: string;
+  readonly expectation: Expectation;
+}
+
+type Values = Readonly<Record<string, string | boolean | undefined>>;
+
+/**
+ * Finds the scenario and the topology that a command names. The topology defaults to the one that the scenario tests.
+ *
+ * @throws UsageError and NondeterminismError like {@link chooseAll}
+ */
+export async function chooseAny(
+  command: string,
+  nameOrPath: string | undefined,
+  topology: string | undefined,
+  traceOptions: Values = {},
+): Promise<Choice> {
+  const [first] = await chooseAll(command, nameOrPath, topology === undefined ? [] : [topology], traceOptions);
+  return first;
+}
+
+/**
+ * Finds the scenario and the topologies that a command names. The topologies default to those that the scenario lists. The
+ * scenario may be a user's own file.
+ *
+ * @param traceOptions the command's options, of which those in {@link TRACE_OPTIONS} count
+ * @throws UsageError that lists the known names, or says what is wrong with the file
+ * @throws NondeterminismError for a module whose plans depend on more than the seed
+ */
+export async function chooseAll(
+  command: string,
+  nameOrPath: string | undefined,
+  given: readonly string[],
+  traceOptions: Values = {},
+): Promise<[Choice, ...Choice[]]> {
+  const plain = named(command, nameOrPath);
+  const word = withTraceOptions(plain, traceOptions);
+  if (word !== plain && !isDataFile(plain)) {
+    const option = Object.keys(TRACE_OPTIONS).find((name) => traceOptions[name] !== undefined) ?? "";
+    throw new UsageError(text("error-trace-option", { option, word: plain }));
+  }
+  for (const topology of given) await loadTopology(topology);
+  const scenario = await loadScenario(word);
+  if (isScenarioModule(word)) await checkDeterminism(word, scenario);
+  const [first = "", ...others] = given.length === 0 ? scenario.expectations.keys() : given;
+  return [chooseTopology(scenario, word, first), ...others.map((each) => chooseTopology(scenario, word, each))];
+}
+
+function named(command: string, name: string | undefined): string {
+  if (name !== undefined) return name;
+  throw new UsageError(
+    text("error-which-scenario", { command }),
+    text("error-valid-scenarios", { names: someScenarios(scenarios.keys()) }),
+  );
+}
+
+function chooseTopology(scenario: Scenario, word: string, topology: string): Choice {
+  findTopology(topology);
+  // Without an expectation of the scenario, a design is expected to keep its promises.
+  const expectation = scenario.expectations.get(topology) ?? { kind: "holds" };
+  return { scenario, word, topology, expectation };
+}
+
+/** Returns the topology or mode with this id. @throws UsageError if there is none */
+export function findTopology(id: string): Topology {
+  try {
+    const found = topologyNamed(id);
+    if (found !== undefined) return found;
+  } catch (error) {
+    if (!(error instanceof UnknownModeError)) throw error;
+    const { part, what, known } = error;
+    throw new UsageError(
+      text("error-unknown-part", { id, part, what }),
+      ...didYouMean(part, known),
+      text("error-valid", { names: known.join(", ") }),
+    );
+  }
+  return oneOf("topology", id, topologies);
+}
+
+/** Returns the command that replays a seed. @param word the scenario's name, or the path of its file */
+export function replayCommand(word: string, topology: string, seed: number): string {
+  return seedReplay(word, topology, seed, build);
+}

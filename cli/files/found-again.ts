@@ -1,0 +1,44 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { dirname, isAbsolute, relative, resolve } from "node:path";
+import type { SuiteReport } from "../../report/suite-report.ts";
+import { contentHash } from "./load-scenario.ts";
+import { isScenarioFile } from "./scenario-word.ts";
+import { isTopologyFile } from "./load-topology.ts";
+import { splitTraceOptions } from "./trace-options.ts";
+
+/**
+ * Finds the user's own scenario that a report names, since the report may be read from another folder than the one in which it
+ * was made. Paths in reports stay as they were typed, so that a report can move to another machine together with its files.
+ *
+ * @param path the file of the report
+ */
+export function withScenarioFound(report: SuiteReport, path: string): SuiteReport {
+  const { scenario, scenarioHash } = report.options;
+  if (scenario === null || !isScenarioFile(scenario)) return report;
+  const { path: word, options } = splitTraceOptions(scenario);
+  const found = [findAgain(word, path, scenarioHash ?? undefined), ...options].join(" ");
+  return { ...report, options: { ...report.options, scenario: found } };
+}
+
+/** Finds a user's design that a report names. */
+export function topologyFound(topology: string, path: string): string {
+  return isTopologyFile(topology) ? findAgain(topology, path) : topology;
+}
+
+/** Returns the path from this folder to a file that was named in another one, or the path as it is if there is no such file. */
+function findAgain(word: string, report: string, hash?: string): string {
+  if (isAbsolute(word)) return word;
+  for (const folder of [process.cwd(), ...foldersAbove(resolve(report))]) {
+    const file = resolve(folder, word);
+    if (!existsSync(file) || !statSync(file).isFile()) continue;
+    if (hash !== undefined && contentHash(readFileSync(file)) !== hash) continue;
+    const way = relative(process.cwd(), file);
+    return folder === process.cwd() ? word : way.startsWith(".") || isAbsolute(way) ? way : `./${way}`;
+  }
+  return word;
+}
+
+function foldersAbove(path: string): string[] {
+  const folder = dirname(path);
+  return folder === path ? [] : [folder, ...foldersAbove(folder)];
+}

@@ -1,0 +1,49 @@
+import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { loadScenario } from "./load-scenario.ts";
+import { isScenarioFile } from "./scenario-word.ts";
+import { labelled, type Terminal } from "../terminal/terminal.ts";
+import { UsageError, wordsOf } from "../terminal/usage-error.ts";
+
+/** The maximum size of all plans as JSON. The page contains them compressed, in about a tenth of the space. */
+const MOST = 5_000_000;
+/** How many seeds of an entry to include besides those with findings, if the report does not list them. */
+const FEW = 20;
+
+/**
+ * Draws the plans of a user's own scenario for the seeds of its report. The report page cannot contain the scenario's program,
+ * but with its plans it can run these seeds. Without the scenario's file, a note says that the page only shows the results.
+ *
+ * @returns no plans for a scenario of this build, which the page has itself
+ */
+export async function ownPlans({ options, entries }: SuiteReport, err: Terminal): Promise<Plan[]> {
+  const { scenario: word } = options;
+  if (word === null || !isScenarioFile(word)) return [];
+  const plans: Plan[] = [];
+  try {
+    const scenario = await loadScenario(word);
+    let size = 0;
+    for (const seed of new Set([...entries.flatMap(seedsWithFindings), ...entries.flatMap(otherSeeds)])) {
+      // All designs get the same plan.
+      const plan = drawPlan(scenario, entries[0]?.topology ?? "", seed);
+      size += JSON.stringify(plan).length;
+      if (size > MOST) break;
+      plans.push(plan);
+    }
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const reason = wordsOf(error.said, err.language);
+    err.write(`${labelled(err.say("replay-note"), err.yellow, err.say("report-no-plans", { reason }))}\n`);
+  }
+  return plans;
+}
+
+function seedsWithFindings({ counts, unexpected }: SuiteReportEntry): number[] {
+  return [...counts.findings.map(({ smallestSeed }) => smallestSeed), ...unexpected.map(({ seed }) => seed)];
+}
+
+function otherSeeds({ firstSeed, counts, runs }: SuiteReportEntry): number[] {
+  if (runs !== undefined) return runs.map(({ seed }) => seed);
+  return Array.from({ length: Math.min(FEW, counts.seeds) }, (_, place) => firstSeed + place);
+}

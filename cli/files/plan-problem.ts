@@ -1,0 +1,47 @@
+import type { MessageId } from "../../report/messages/english.ts";
+import { planSchema, type PlanShapeError } from "../../runs/plan-schema.ts";
+import { didYouMean } from "../terminal/arguments.ts";
+import { text, type Sentence, type Text } from "../terminal/usage-error.ts";
+
+/** The schema's names of types, and the messages with plain words for them. */
+const TYPES: ReadonlyMap<string, MessageId> = new Map([
+  ["number", "type-number"],
+  ["string", "type-text"],
+  ["boolean", "type-boolean"],
+  ["Array", "type-list"],
+  ["Object", "type-object"],
+  ["null", "type-nothing"],
+  ["NaN", "type-nothing"],
+]);
+
+/** Says in plain words what is wrong with a plan. */
+export function planProblemText({ said, mismatch }: PlanShapeError): Text {
+  if (mismatch === undefined) return said;
+  const { place, expected, received } = mismatch;
+  // A strict object expects no other fields than its own.
+  if (expected === "never") {
+    const problem = text("plan-no-field", { place });
+    return mistyped(problem, place, Object.keys(planSchema.entries)) ?? problem;
+  }
+  if (received === "undefined") return text("scenario-missing", { place });
+  const names = [...expected.matchAll(/"([^"]+)"/g)].map(([, name = ""]) => name);
+  const unknown = mistyped(text("plan-unknown", { place, received }), received.replaceAll('"', ""), names);
+  if (unknown !== undefined) return unknown;
+  return text("plan-must-be", { place }, { expected: typeText(expected), received: typeText(received) });
+}
+
+function typeText(type: string): Text {
+  const id = TYPES.get(type);
+  if (id !== undefined) return text(id);
+  const bound = /^([<>])=(-?\d+)$/.exec(type);
+  if (bound !== null) return text(bound[1] === ">" ? "type-at-least" : "type-at-most", { bound: bound[2] ?? "" });
+  if (!type.includes(" | ")) return type;
+  // One of several values: ("rack" | "region").
+  return text("type-one-of", { values: type.replaceAll(/^\(|\)$/g, "").replaceAll(" | ", ", ") });
+}
+
+/** Adds what a mistyped name may stand for, which is easier to read than a list of all names. */
+function mistyped(problem: Sentence, name: string, known: readonly string[]): Sentence | undefined {
+  const [remedy] = known.length === 0 ? [] : didYouMean(name, known);
+  return remedy === undefined ? undefined : text("scenario-remedy", {}, { problem, remedy });
+}

@@ -1,0 +1,93 @@
+import { existsSync } from "node:fs";
+import { CASE_SCHEMA, expectationOf, parseCase, type Case } from "../../runs/case.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { PlanError } from "../../runs/cluster.ts";
+import { keptCases } from "../../scenarios/kept-cases.ts";
+import { topologyOf } from "../../scenarios/run-plan.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { parsePlan, PlanShapeError } from "../../runs/plan-schema.ts";
+import { checkMachineNames } from "../../runs/machine-names.ts";
+import { findTopology } from "./choose.ts";
+import type { Subject } from "../replay/replay-plan.ts";
+import { isDataFile, looksLikePlan, looksLikeTrace } from "./scenario-word.ts";
+import { isTopologyFile, loadTopology } from "./load-topology.ts";
+import { topologyFound } from "./found-again.ts";
+import { planProblemText } from "./plan-problem.ts";
+import { fileError, readTextFile } from "./read-text-file.ts";
+import { text, type Text } from "../terminal/usage-error.ts";
+
+/**
+ * Returns whether a word names a case or plan rather than a scenario or a recorded trace. The content decides; a .json
+ * file that is neither is taken for a damaged case, so that the error says so.
+ */
+export function isCaseFile(word: string): boolean {
+  if (!isDataFile(word)) return false;
+  const json = word.endsWith(".json");
+  if (word !== "-" && !existsSync(word)) return json;
+  const content = readTextFile(json ? "case" : "trace", word);
+  return json ? !looksLikeTrace(content) : looksLikePlan(content);
+}
+
+/** A run read from a file: a case saved by `faultline shrink`, or a plan printed by `faultline replay --plan`. */
+export interface FileSubject extends Subject {
+  /** The build that wrote the case; undefined for a plan. */
+  readonly build: string | undefined;
+}
+
+/** Reads a case or plan, and the design that it names. @throws UsageError that says what is wrong with a file */
+export async function readSubject(path: string): Promise<FileSubject> {
+  // An installed package has no case files; its cases are part of the bundle.
+  const kept = existsSync(path) ? undefined : keptCases().get(path);
+  if (kept !== undefined) return caseSubject(path, kept);
+  const content = readJson(path);
+  try {
+    const read = isPlan(content)
+      ? planSubject(text("subject-plan", { path }), parsePlan(content))
+      : caseSubject(path, parseCase(content));
+    const topology = topologyFound(read.plan.topology, path);
+    const subject = { ...read, plan: { ...read.plan, topology } };
+    if (isTopologyFile(topology)) await loadTopology(topology);
+    else findTopology(topology);
+    checkMachineNames(topologyOf(subject.plan), subject.plan);
+    return subject;
+  } catch (error) {
+    if (error instanceof PlanError) throw fileError("case", path, error.said);
+    if (!(error instanceof PlanShapeError)) throw error;
+    throw fileError(
+      "case",
+      path,
+      text("case-invalid", {}, { reason: planProblemText(error) }),
+      text("case-schema-hint", { schema: CASE_SCHEMA }),
+    );
+  }
+}
+
+/** Turns a case into a run that can be replayed. */
+export function caseSubject(path: string, found: Case): FileSubject {
+  return {
+    plan: found.plan,
+    name: text("subject-case", { path }),
+    expectation: expectationOf(found, scenarios),
+    shows: found.shows,
+    build: found.build,
+  };
+}
+
+/** Turns a plan into a run that can be replayed. */
+export function planSubject(name: Text, plan: Plan): FileSubject {
+  const expectation = scenarios.get(plan.scenario)?.expectations.get(plan.topology) ?? { kind: "holds" };
+  return { plan, name, expectation, build: undefined };
+}
+
+function isPlan(content: unknown): boolean {
+  return typeof content === "object" && content !== null && "clients" in content;
+}
+
+function readJson(path: string): unknown {
+  const content = readTextFile("case", path);
+  try {
+    return JSON.parse(content);
+  } catch (error) {
+    throw fileError("case", path, text("file-not-json", { reason: error instanceof Error ? error.message : "" }));
+  }
+}

@@ -1,0 +1,79 @@
+import { gunzipSync } from "node:zlib";
+import { INVALID_BYTE } from "../../checkers/formats/syntax/invalid-byte.ts";
+import type { Message } from "../../checkers/message.ts";
+import { isGzip, unreadableFormat } from "./file-signature.ts";
+import { MEBIBYTE, MOST_MEBIBYTES, readablePath, readBytes } from "./user-file.ts";
+import { UserTextDecoder } from "./user-text-decoder.ts";
+import { text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
+
+const REASONS: ReadonlyMap<string, Message> = new Map([
+  ["ENOENT", text("file-missing")],
+  ["EISDIR", text("file-directory")],
+  ["EACCES", text("file-forbidden")],
+  ["ERR_BUFFER_TOO_LARGE", text("file-too-large", { most: MOST_MEBIBYTES })],
+]);
+
+/** The kinds of files that users name, as the catalogues call them. */
+export type FileKind =
+  "trace" | "case" | "report" | "blob" | "outcomes" | "exploration" | "run" | "measurements" | "system";
+
+/** Files that Faultline itself writes, by the beginning of their format. People give them to the wrong command. */
+const OWN_FORMATS = {
+  report: "faultline-report",
+  blob: "faultline-blob",
+  run: "faultline-run",
+  exploration: "faultline-crash",
+  measurements: "faultline-measurements",
+} as const satisfies Partial<Record<FileKind, string>>;
+
+/** Returns an error that names a user's file. @param hints what to do instead */
+export function fileError(what: FileKind, path: string, reason: Text, ...hints: Sentence[]): UsageError {
+  return new UsageError(text("file-error", { what, path }, { reason }), ...hints);
+}
+
+/**
+ * Reads a text file that a user has named, in any encoding that {@link UserTextDecoder} knows, compressed by gzip or
+ * not. It may be a pipe.
+ *
+ * @param path the path, or "-" for standard input
+ * @param hints what to do if it cannot be read
+ * @throws UsageError that names the file and says why it cannot be read
+ */
+export function readTextFile(what: FileKind, path: string, ...hints: Sentence[]): string {
+  try {
+    const content = decodeWhole(readBytes(readablePath(path)));
+    const own = ownKind(content);
+    if (own !== undefined && own !== what) throw new UsageError(text(`file-is-${own}`));
+    return content;
+  } catch (error) {
+    const { said } = error instanceof UsageError ? error : { said: readError(error) };
+    if (said === undefined) throw error;
+    throw fileError(what, path, said, ...hints);
+  }
+}
+
+/** Returns why a file could not be read, or undefined if the error does not come from reading. */
+export function readError(error: unknown): Message | undefined {
+  const { code } = error as NodeJS.ErrnoException;
+  if (typeof code !== "string") return undefined;
+  if (code.startsWith("Z_")) return text("file-damaged");
+  return REASONS.get(code) ?? text("file-unreadable", { code });
+}
+
+/** Returns what kind of file Faultline wrote; undefined for any other content. */
+function ownKind(content: string): keyof typeof OWN_FORMATS | undefined {
+  const [, format] = /^\s*\{\s*"format"\s*:\s*"([a-z-]+)/.exec(content) ?? [];
+  const kinds = Object.keys(OWN_FORMATS) as (keyof typeof OWN_FORMATS)[];
+  return format === undefined ? undefined : kinds.find((kind) => format.startsWith(OWN_FORMATS[kind]));
+}
+
+function decodeWhole(bytes: Uint8Array): string {
+  const problem = unreadableFormat(bytes);
+  if (problem !== undefined) throw new UsageError(problem);
+  if (isGzip(bytes)) return decodeWhole(gunzipSync(bytes, { maxOutputLength: MOST_MEBIBYTES * MEBIBYTE }));
+  const decoder = new UserTextDecoder();
+  const content = decoder.decode(bytes) + decoder.end();
+  const invalid = content.indexOf(INVALID_BYTE);
+  if (invalid === -1) return content;
+  throw new UsageError(text("file-invalid-text", { line: content.slice(0, invalid).split("\n").length }));
+}

@@ -1,0 +1,96 @@
+import * as v from "valibot";
+import { isMessageId, type MessageId } from "../../report/messages/english.ts";
+import { FINDING_KINDS } from "../../runs/scenario.ts";
+import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import { didYouMean } from "../terminal/arguments.ts";
+import { text, type Sentence } from "../terminal/usage-error.ts";
+
+/** Makes a schema's issue carry the id of a message, which {@link problemsOf} renders with the place and the input. */
+const saying = (id: MessageId): string => id;
+
+const words = v.pipe(v.string(saying("scenario-text")), v.nonEmpty(saying("scenario-empty-text")));
+
+const findingKind = v.picklist(FINDING_KINDS, saying("scenario-finding"));
+
+const violation = v.looseObject({
+  kind: v.literal("violates"),
+  finding: findingKind,
+  claim: v.exactOptional(words),
+  withinSeeds: v.exactOptional(v.pipe(v.number(saying("scenario-seeds")), v.safeInteger(), v.minValue(1))),
+  also: v.exactOptional(v.array(findingKind, saying("scenario-also"))),
+});
+
+/** The kind decides, so that an error names the field that is wrong. */
+const expectation = v.lazy((given) =>
+  typeof given === "object" && given !== null && "kind" in given && given.kind === "violates"
+    ? violation
+    : v.union([v.literal("holds"), v.looseObject({ kind: v.literal("holds") })], saying("scenario-expectation")),
+);
+
+const topology = v.pipe(
+  v.string(),
+  v.check((id) => isTopology(id), saying("scenario-topology")),
+);
+
+function isTopology(id: string): boolean {
+  try {
+    return topologyNamed(id) !== undefined;
+  } catch {
+    // It begins like a mode, but has an unknown part.
+    return false;
+  }
+}
+
+const scenarioSchema = v.object(
+  {
+    name: v.exactOptional(v.pipe(words, v.regex(/^[A-Za-z0-9][\w.-]*$/, saying("scenario-name")))),
+    summary: v.exactOptional(words),
+    claims: v.exactOptional(v.array(words, saying("scenario-claims"))),
+    expectations: v.exactOptional(
+      v.lazy((given) =>
+        Array.isArray(given)
+          ? v.pipe(v.array(topology), v.minLength(1, saying("scenario-no-expectations")))
+          : given instanceof Map
+            ? v.pipe(v.map(topology, expectation), v.minSize(1, saying("scenario-no-expectations")))
+            : v.record(topology, expectation, saying("scenario-expectations")),
+      ),
+    ),
+    plan: v.exactOptional(v.union([v.function(), v.record(v.string(), v.unknown())], saying("scenario-plan"))),
+    illustrate: v.exactOptional(v.function()),
+  },
+  saying("scenario-export"),
+);
+
+const FIELDS = Object.keys(scenarioSchema.entries);
+
+/** Lists everything that keeps a module's default export from being a scenario. */
+export function problemsOf(exported: unknown): Sentence[] {
+  const parsed = v.safeParse(scenarioSchema, exported);
+  return [...(parsed.issues ?? []).flatMap(saidOf), ...mistypedFields(exported)];
+}
+
+function saidOf(issue: v.BaseIssue<unknown>): Sentence[] {
+  const { message, expected, received, input } = issue;
+  const place = v.getDotPath(issue) ?? "";
+  if (!isMessageId(message)) {
+    // Valibot gives the name of a missing field as what it expected.
+    if (received === "undefined") return [text("scenario-missing", { place })];
+    return [text("report-field", { place, expected: expected ?? "–", received })];
+  }
+  const known = [...topologies.keys()];
+  const problem = text(message, { place, input: received });
+  if (message !== "scenario-topology") return [problem];
+  const [remedy = text("error-valid", { names: known.join(", ") })] = didYouMean(String(input), known);
+  return [text("scenario-remedy", {}, { problem, remedy })];
+}
+
+/** Finds fields that would silently have no effect. Others may be the scenario's own. */
+function mistypedFields(exported: unknown): Sentence[] {
+  if (typeof exported !== "object" || exported === null) return [];
+  return Object.keys(exported)
+    .filter((field) => !FIELDS.includes(field))
+    .flatMap((field) => {
+      const [meant] = didYouMean(field, FIELDS);
+      return meant === undefined ? [] : [text("scenario-no-field", { field }, { meant })];
+    });
+}

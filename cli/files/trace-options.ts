@@ -1,0 +1,82 @@
+import type { TraceScenarioOptions } from "../../scenarios/trace-scenario.ts";
+import { oneOf, wholeNumber } from "../terminal/arguments.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+
+/** The options of commands that replay a recorded trace. */
+export const TRACE_OPTIONS = {
+  unit: { type: "string" },
+  columns: { type: "string" },
+  most: { type: "string" },
+  "speed-up": { type: "string" },
+  clients: { type: "string" },
+} as const;
+
+const NAMES = Object.keys(TRACE_OPTIONS);
+
+/** All of them, as the help of a command lists them. */
+export const TRACE_OPTION_NAMES = NAMES.map((name) => `--${name}`).join(", ");
+
+/** Where the options begin in a word that has them. */
+const OPTION = new RegExp(` (?=--(?:${NAMES.join("|")})=)`);
+
+/** The most operations of a trace. More would not fit into memory. */
+const MOST_OPERATIONS = 10_000_000;
+
+const UNITS = new Map((["ns", "us", "ms", "s"] as const).map((unit) => [unit as string, unit]));
+const COLUMNS = ["time", "operation", "key", "size", "client"];
+
+/**
+ * Appends the trace options to the path of a trace: "trace.csv --unit=s". Workers and reports know a scenario by one
+ * word, and need the options to read the same trace.
+ */
+export function withTraceOptions(path: string, values: Readonly<Record<string, string | boolean | undefined>>): string {
+  const given = NAMES.flatMap((name) => {
+    const value = values[name];
+    return typeof value === "string" ? [`--${name}=${value}`] : [];
+  });
+  return [path, ...given].join(" ");
+}
+
+/** Separates the path of a trace from the options that {@link withTraceOptions} appended. */
+export function splitTraceOptions(word: string): { readonly path: string; readonly options: readonly string[] } {
+  const [path = "", ...options] = word.split(OPTION);
+  return { path, options };
+}
+
+/** Parses the options of a trace. @throws UsageError for an invalid value */
+export function parseTraceOptions(options: readonly string[]): TraceScenarioOptions {
+  const values = new Map(
+    options.map((option) => [option.slice(2, option.indexOf("=")), option.slice(option.indexOf("=") + 1)]),
+  );
+  const [unit, columns] = [values.get("unit"), values.get("columns")];
+  const number = (name: string, max: number): number | undefined => {
+    const value = values.get(name);
+    return value === undefined ? undefined : wholeNumber(name, value, 1, max);
+  };
+  const [most, speedUp, clients] = [
+    number("most", MOST_OPERATIONS),
+    number("speed-up", Number.MAX_SAFE_INTEGER),
+    number("clients", 1_000),
+  ];
+  return {
+    ...(unit === undefined ? {} : { unit: oneOf("unit", unit, UNITS) }),
+    ...(columns === undefined ? {} : { columns: parseColumns(columns, COLUMNS) }),
+    ...(most === undefined ? {} : { most }),
+    ...(speedUp === undefined ? {} : { speedUp }),
+    ...(clients === undefined ? {} : { clients }),
+  };
+}
+
+/** Parses the names of columns, such as time=when,key=id. @throws UsageError for a column that is not known */
+export function parseColumns(given: string, names: readonly string[]): Readonly<Record<string, string>> {
+  const known = new Map(names.map((name) => [name, name]));
+  return Object.fromEntries(
+    given.split(",").map((each) => {
+      const [column = "", ...name] = each.split("=");
+      if (name.length === 0 || name.join("=").trim() === "") {
+        throw new UsageError(text("error-columns", { text: each }), text("error-columns-example"));
+      }
+      return [oneOf("column", column.trim(), known), name.join("=").trim()];
+    }),
+  );
+}

@@ -1,0 +1,67 @@
+import { closeSync, mkdtempSync, openSync, readSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { text, UsageError } from "../terminal/usage-error.ts";
+
+export const MEBIBYTE = 1_048_576;
+
+/** Files that are read whole have at most this much text. A longer one would exceed the length of a JavaScript string. */
+export const MOST_MEBIBYTES = 256;
+
+/** The paths of the copies, by the path of the pipe as typed. */
+const copies = new Map<string, string>();
+
+/**
+ * Returns the path at which a user's file can be read several times, also by worker threads. A pipe can be read only
+ * once, so its content is copied to a temporary file, which is removed when the process exits.
+ *
+ * @param word the path as typed, or "-" for standard input
+ */
+export function readablePath(word: string): string {
+  const path = resolve(word);
+  if (word !== "-" && !isPipe(path)) return path;
+  const known = copies.get(word);
+  if (known !== undefined) return known;
+  const bytes = readBytes(word);
+  const folder = mkdtempSync(join(tmpdir(), "faultline-"));
+  process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
+  const copy = join(folder, "pipe");
+  writeFileSync(copy, bytes);
+  copies.set(word, copy);
+  return copy;
+}
+
+function isPipe(path: string): boolean {
+  const found = statSync(path, { throwIfNoEntry: false });
+  return found !== undefined && !found.isFile() && !found.isDirectory();
+}
+
+/** Reads to the end rather than to the file's size, because a pipe has none. @throws UsageError if it is too large */
+export function readBytes(path: string): Uint8Array {
+  const file = path === "-" ? 0 : openSync(path, "r");
+  const pieces: Uint8Array[] = [];
+  try {
+    for (let size = 0; ;) {
+      const piece = Buffer.allocUnsafe(MEBIBYTE);
+      const read = readPiece(file, piece);
+      if (read === 0) return Buffer.concat(pieces);
+      pieces.push(piece.subarray(0, read));
+      size += read;
+      if (size > MOST_MEBIBYTES * MEBIBYTE) throw new UsageError(text("file-too-large", { most: MOST_MEBIBYTES }));
+    }
+  } finally {
+    if (file !== 0) closeSync(file);
+  }
+}
+
+/** Waits for input where standard input does not: it may have been opened so that an empty pipe is an error. */
+function readPiece(file: number, piece: Uint8Array): number {
+  for (;;) {
+    try {
+      return readSync(file, piece);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    }
+  }
+}

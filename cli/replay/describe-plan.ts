@@ -1,0 +1,58 @@
+import { SECOND } from "../../host/time.ts";
+import type { MessageId } from "../../report/messages/english.ts";
+import { faultName } from "../../report/messages/render.ts";
+import { fullLoad, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
+import type { Plan, PlannedOperation } from "../../runs/plan.ts";
+import { counted } from "../reporters/wording.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+
+/** The message under which each kind of operation is counted. */
+const OPERATIONS = {
+  read: "read",
+  "read-counter": "read",
+  "read-set": "read",
+  "read-accounts": "read",
+  scan: "scan",
+  write: "write",
+  delete: "delete",
+  cas: "compare-and-set",
+  increment: "increment",
+  add: "add",
+  transfer: "transfer",
+  deposit: "deposit",
+  txn: "transaction",
+} as const satisfies Readonly<Record<PlannedOperation["op"], string>>;
+
+/** Describes a plan in one line: "plan: primary, replica-1, disk; 2 clients, 64 writes, 10 reads; no faults". */
+export function describePlan({ clients, faults, load }: Plan, machines: readonly string[], out: Terminal): string {
+  const operations = countEach(clients.flatMap(({ steps }) => steps.map(({ operation }) => OPERATIONS[operation.op])));
+  const work = [
+    counted("client", load === undefined ? clients.length : LOAD_CLIENTS.length, out),
+    ...(load === undefined ? [] : [describeLoad(load, out)]),
+    ...[...operations]
+      .sort(([a], [b]) => (a < b ? 1 : -1))
+      .map(([noun, count]) => out.say(`operation-${noun}${count === 1 ? "-one" : ""}` satisfies MessageId, { count })),
+  ];
+  const kinds = [...countEach(faults.map(({ fault }) => fault.kind))].map(([kind, count]) => {
+    const name = faultName(kind, out.language);
+    // Keep the number on the same line as the name.
+    return count === 1 ? name : `${count}\u00a0×\u00a0${name}`;
+  });
+  return out.say("replay-plan", {
+    machines: machines.join(", "),
+    work: out.list(work),
+    faults: kinds.length === 0 ? out.say("replay-no-faults") : out.say("replay-faults", { faults: out.list(kinds) }),
+  });
+}
+
+function describeLoad(load: Load, out: Terminal): string {
+  const { rate, duration, reads, keys, bytes } = fullLoad(load);
+  const [seconds, percent] = [duration / SECOND, Math.round(reads * 1_000) / 10];
+  return out.say("replay-load", { rate, seconds, reads: percent, keys, bytes });
+}
+
+function countEach<T>(items: readonly T[]): Map<T, number> {
+  const counts = new Map<T, number>();
+  for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1);
+  return counts;
+}

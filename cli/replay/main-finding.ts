@@ -1,0 +1,23 @@
+import { selectFinding, type Finding } from "../../runs/scenario.ts";
+import type { Subject } from "./replay-plan.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+
+/**
+ * Returns the finding to explain: one of the requested kind, else the one that a saved case shows, else the most important one.
+ *
+ * @throws UsageError if the run has no finding of the requested kind
+ */
+export function mainFinding(
+  findings: readonly Finding[],
+  { expectation, shows }: Pick<Subject, "expectation" | "shows">,
+  kind: string | undefined,
+): Finding | undefined {
+  if (kind === undefined) {
+    const saved = findings.find((found) => found.kind === shows?.finding && found.claim === shows.claim);
+    return saved ?? selectFinding(findings, expectation);
+  }
+  const asked = findings.find((found) => found.kind === kind);
+  if (asked !== undefined) return asked;
+  const kinds = [...new Set(findings.map((found) => found.kind))];
+  throw new UsageError(text("error-no-finding", { kind }), text("error-findings", { kinds: kinds.join(", ") || "–" }));
+}

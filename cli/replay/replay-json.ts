@@ -1,0 +1,62 @@
+import type { Message } from "../../checkers/message.ts";
+import { render, type Language } from "../../report/messages/render.ts";
+import type { Timeline } from "../../report/timeline/timeline.ts";
+import type { Plan } from "../../runs/plan.ts";
+import type { RunReport } from "../../runs/run.ts";
+import type { Shown } from "../../runs/scenario.ts";
+import { build } from "../build.ts";
+
+/** The version of the output of `faultline replay --json`, which docs/running.md describes. */
+const SCHEMA = "faultline-replay/1";
+
+/** What a replay has found out about a plan. */
+export interface Replayed {
+  readonly plan: Plan;
+  readonly report: RunReport;
+  /** What led to the finding; undefined if there is nothing to explain. */
+  readonly explanation: Shown | undefined;
+  /** The events that the replay would print. */
+  readonly timeline: Timeline | undefined;
+}
+
+/** Formats a replay for programs. Times are in nanoseconds since the run began. */
+export function replayJson({ plan, report, explanation, timeline }: Replayed, language: Language): string {
+  const textOf = (message: Message): string => render(message, language);
+  const { scenario, topology, seed } = plan;
+  const { verdict, fingerprint, time, findings } = report;
+  return JSON.stringify(
+    {
+      schema: SCHEMA,
+      build,
+      scenario,
+      topology,
+      seed,
+      verdict,
+      fingerprint,
+      time,
+      findings: findings.map(({ kind, claim, host, time: at, message }) => ({
+        kind,
+        claim: claim ?? null,
+        host,
+        time: at,
+        text: textOf(message),
+      })),
+      explanation: explanation === undefined ? null : textOf(explanation.message),
+      events: (timeline?.rows ?? []).map(({ time: at, host, message, violation }) => ({
+        time: at,
+        host,
+        violation,
+        text: textOf(message),
+      })),
+      earlierEvents: timeline?.omitted ?? 0,
+    },
+    undefined,
+    2,
+  );
+}
+
+/** Formats a run that could not be judged. */
+export function failureJson({ scenario, topology, seed }: Plan, reason: string): string {
+  const failed = { schema: SCHEMA, build, scenario, topology, seed, verdict: "failed", error: { reason } };
+  return JSON.stringify(failed, undefined, 2);
+}

@@ -1,0 +1,283 @@
+import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { formatMoment } from "../../report/format.ts";
+import { timeline as timelineOf, type Timeline } from "../../report/timeline/timeline.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { explain } from "../../scenarios/explain.ts";
+import { historyOf } from "../../runs/operation-log.ts";
+import type { Case } from "../../runs/case.ts";
+import type { Plan } from "../../runs/plan.ts";
+import type { RunPlanOptions, RunReport, Verdict } from "../../runs/run.ts";
+import type { Expectation, Finding, Shown } from "../../runs/scenario.ts";
+import { PROBE_KEY } from "../../runs/verifier.ts";
+import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
+import type { NodeCrash } from "../../sim/machine.ts";
+import { RetainedTrace } from "../../sim/trace.ts";
+import { build } from "../build.ts";
+import { describePlan } from "./describe-plan.ts";
+import { describeDivergence } from "./describe-divergence.ts";
+import { ExitCode } from "../terminal/exit-code.ts";
+import { writeOutput } from "../files/output-file.ts";
+import { printLoad } from "./print-load.ts";
+import { printLastEvents } from "../reporters/print-last-events.ts";
+import { printTimeline } from "../reporters/print-timeline.ts";
+import { failureJson, replayJson } from "./replay-json.ts";
+import { mainFinding } from "./main-finding.ts";
+import { counted } from "../reporters/wording.ts";
+import { highlighted, labelled, textTerminal, wrap, type Terminal } from "../terminal/terminal.ts";
+import { thrownAt } from "../files/thrown-at.ts";
+import { text, UsageError, wordsOf, type Text } from "../terminal/usage-error.ts";
+import type { SeedResult } from "../workers/worker-messages.ts";
+import { showProgress } from "./run-progress.ts";
+import { SeedThread, WorkerPool } from "../workers/worker-pool.ts";
+import { workerProgram } from "../workers/worker-program.ts";
+import type { CommandContext } from "../terminal/command.ts";
+import { databases } from "../workers/prepared-databases.ts";
+
+const DEFAULT_LINES = 40;
+
+/** A run that can be replayed. */
+export interface Subject {
+  readonly plan: Plan;
+  /** A short name for messages, such as "seed 7". */
+  readonly name: Text;
+  /** The expected result. Findings that differ from it are shown first. */
+  readonly expectation: Expectation;
+  /** What a saved case shows, which is explained first. */
+  readonly shows?: Case["shows"];
+}
+
+/** What a replay prints and writes. */
+export interface View {
+  readonly all: boolean;
+  readonly host: string | undefined;
+  readonly from: number | undefined;
+  readonly to: number | undefined;
+  /** The kind of finding to explain; undefined for the most important one. */
+  readonly finding: string | undefined;
+  /** The file to write the history to, if any. */
+  readonly history: string | undefined;
+  /** The folder to write the machines' files to, if any. */
+  readonly files: string | undefined;
+  /** Whether to print JSON instead of text. */
+  readonly json: boolean;
+}
+
+/** Replays a plan and prints the requested view. @returns 1 if it violates a promise, 0 if it holds or is excused */
+export async function replayPlan(subject: Subject, view: View, context: CommandContext): Promise<number> {
+  const { err, interrupted, namedLanguage = "en" } = context;
+  // A program reads only the JSON at the end, so drop the text.
+  const out = view.json ? textTerminal(context.out.language) : context.out;
+  const { plan, name } = subject;
+  const topology = topologyOf(plan);
+  const lanes = lanesOf(topology, plan);
+  const machines = [...lanes, ...clientsOf(plan)];
+  if (view.host !== undefined && !machines.includes(view.host)) {
+    throw new UsageError(
+      text("error-no-machine", { host: view.host }),
+      text("error-valid", { names: machines.join(", ") }),
+    );
+  }
+  const title = [
+    out.bold(plan.scenario),
+    plan.topology,
+    wordsOf(name, out.language),
+    out.say("console-build", { build }),
+  ];
+  out.write(`${title.join(" · ")}\n`);
+  printPlan(out, plan, lanes);
+
+  // Run it on a watched thread first: only another thread can distinguish an endless loop in a node's code from a long run.
+  const watched = await runWatched(plan, context);
+  if (watched === undefined) return ExitCode.INTERRUPTED;
+  if (watched.failure !== undefined) {
+    if (view.json) context.out.write(`${failureJson(plan, watched.failure.message)}\n`);
+    else printFailure(err, name, watched);
+    return ExitCode.INTERNAL;
+  }
+  let trace = new RetainedTrace();
+  const crashes: NodeCrash[] = [];
+  const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
+  const report = await runShown(plan, { trace, onEnd }, err);
+  let shownIn = report;
+  if (report.shownBy !== undefined && !interrupted.aborted) {
+    out.write(`${out.say("replay-shown-by")}\n`);
+    printPlan(out, report.shownBy, lanes);
+    trace = new RetainedTrace();
+    shownIn = await runShown(report.shownBy, { trace, onEnd }, err);
+  }
+  if (interrupted.aborted) return ExitCode.INTERRUPTED;
+  if (view.history !== undefined) {
+    // Leave out the verifier's probes: they are not part of the workload, and its model may not know their operations.
+    const entries = historyOf(shownIn.operations.filter(({ key }) => key !== PROBE_KEY));
+    writeOutput(view.history, entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
+  }
+  const finding = mainFinding(shownIn.findings, subject, view.finding);
+  const explanation =
+    finding === undefined
+      ? scenarios.get(plan.scenario)?.illustrate?.(trace)
+      : explain(finding, shownIn.operations, trace);
+  // Show a client's lane only if the explanation is about what that client saw.
+  const witnesses = new Set([explanation?.record, ...(explanation?.context ?? [])].map((record) => record?.host));
+  const shown = view.all ? machines : machines.filter((host) => lanes.includes(host) || witnesses.has(host));
+  const timeline = show(out, explanation, trace, shown, disksOf(topology, plan), report.findings.length > 0, view);
+  printLoad(out, shownIn.metrics, plan.faults.length > 0);
+  const crash = crashes.find(({ host, time }) => host === finding?.host && time === finding.time);
+  const place = finding?.kind === "node-crashed" ? thrownAt(crash?.error) : undefined;
+  printVerdict(out, report, finding, explanation, place);
+  if (view.json) context.out.write(`${replayJson({ plan, report, explanation, timeline }, namedLanguage)}\n`);
+  if (view.files !== undefined) {
+    const moment = view.to === undefined ? explanation?.record : { time: view.to };
+    // Loaded only now, because it needs memfs, a sixth of the code that `faultline run` would load.
+    const { writeMachineFiles } = await import("./write-machine-files.ts");
+    await writeMachineFiles(out, topology, report.shownBy ?? plan, moment, view.files);
+  }
+  if (report.fingerprint !== watched.fingerprint) {
+    err.write(`${err.red(err.say("replay-nondeterministic", { fingerprint: watched.fingerprint }))}\n`);
+    err.write(`  ${wordsOf(await describeDivergence(() => plan), err.language)}\n`);
+    return ExitCode.INTERNAL;
+  }
+  return EXIT_CODES[report.verdict];
+}
+
+function printPlan(out: Terminal, plan: Plan, lanes: readonly string[]): void {
+  for (const line of wrap(describePlan(plan, lanes, out), out.width, "  ")) out.write(`${line}\n`);
+}
+
+const EXIT_CODES: Readonly<Record<Verdict, number>> = {
+  holds: ExitCode.AS_EXPECTED,
+  excused: ExitCode.AS_EXPECTED,
+  violated: ExitCode.VIOLATION,
+  unknown: ExitCode.UNKNOWN,
+  failed: ExitCode.INTERNAL,
+};
+
+/** Runs a plan on this thread, which keeps what the timeline shows. */
+function runShown(plan: Plan, options: Pick<RunPlanOptions, "trace" | "onEnd">, err: Terminal): Promise<RunReport> {
+  let [prepared, events] = [0, 0];
+  const run = runPlan(plan, {
+    ...options,
+    drain: new NodeDrain(),
+    databases,
+    onPrepare: (count) => {
+      prepared = count;
+    },
+    onEvent: (count) => {
+      events = count;
+    },
+  });
+  return showProgress(err, "replay-progress-shown", run, () => prepared + events);
+}
+
+async function runWatched(plan: Plan, { err, interrupted }: CommandContext): Promise<SeedResult | undefined> {
+  const started = new SeedThread(workerProgram);
+  // If the user has interrupted the command already, nobody ends it.
+  started.unref();
+  const pool = new WorkerPool({ workers: 1, program: workerProgram, interrupted, started });
+  let result: SeedResult | undefined;
+  const { scenario, topology, seed } = plan;
+  const run = pool.run([{ scenario, topology, seed, plan }], (seen) => {
+    result = seen;
+  });
+  await showProgress(err, "replay-progress", run, () => started.steps);
+  return result;
+}
+
+/** Prints the events that the view selects, and returns them. */
+function show(
+  out: Terminal,
+  explanation: Shown | undefined,
+  trace: RetainedTrace,
+  lanes: readonly string[],
+  disks: readonly string[],
+  violates: boolean,
+  view: View,
+): Timeline | undefined {
+  const record = explanation?.record;
+  const wholeRun = view.all || view.host !== undefined || view.from !== undefined || view.to !== undefined;
+  if (!wholeRun && record === undefined) {
+    out.write(out.dim(`${out.say("replay-nothing")}\n`));
+    return undefined;
+  }
+  const shown = timelineOf(trace.records, {
+    hosts: view.host === undefined ? lanes : [view.host],
+    disks,
+    ...(wholeRun || explanation === undefined ? {} : { within: pastOf(explanation, trace) }),
+    ...(record === undefined ? {} : { violation: record, harmless: !violates }),
+    ...(explanation === undefined ? {} : { context: explanation.context }),
+    ...(explanation?.labels === undefined ? {} : { labels: explanation.labels }),
+    ...(view.from === undefined ? {} : { from: view.from }),
+    ...(view.to === undefined ? {} : { to: view.to }),
+    ...(wholeRun ? { pastViolation: true } : { limit: DEFAULT_LINES }),
+  });
+  out.write("\n");
+  if (shown.rows.length === 0) {
+    const time = formatMoment(trace.records.at(-1)?.time ?? 0);
+    out.write(out.dim(`  ${out.say("replay-empty", { time })}\n\n`));
+    return shown;
+  }
+  printTimeline(out, shown, lanes);
+  if (shown.omitted > 0) {
+    const more = out.say("event-more", { count: shown.omitted });
+    out.write(out.dim(`  ${out.say("replay-more", { more })}\n`));
+  }
+  out.write("\n");
+  return shown;
+}
+
+/** Returns the events that caused a finding, and those that are needed to understand it. */
+function pastOf({ record, context, alone }: Shown, trace: RetainedTrace): ReadonlySet<number> {
+  const past = new Set<number>();
+  if (alone === true) return past;
+  for (const { event } of record === undefined ? context : [...context, record]) {
+    for (const cause of trace.causalPast(event)) past.add(cause);
+  }
+  return past;
+}
+
+function printVerdict(
+  out: Terminal,
+  report: RunReport,
+  finding: Finding | undefined,
+  explanation: Shown | undefined,
+  place: string | undefined,
+): void {
+  if (explanation !== undefined) {
+    const { claim } = explanation;
+    const sentence = `${claim === undefined ? "" : `${claim} · `}${out.render(explanation.message)}`;
+    for (const line of wrap(`  ${sentence}`, out.width, "    ")) out.write(`${line}\n`);
+    if (place !== undefined) out.write(`    ${out.say("replay-thrown-at", { place })}\n`);
+    const more = report.findings.length - 1;
+    if (more > 0) printOthers(out, counted("finding", more, out), report, finding);
+  }
+  const { verdict: kind, fingerprint } = report;
+  const word = out.say(`run-is-${kind}`);
+  const paint = kind === "holds" ? out.green : kind === "excused" ? out.yellow : out.red;
+  out.write(`  ${highlighted(out.say("replay-verdict", { verdict: word, fingerprint }), word, paint)}\n`);
+}
+
+/** Says that there are more findings, and how to see those of other kinds. */
+function printOthers(out: Terminal, more: string, { findings }: RunReport, shown: Finding | undefined): void {
+  const kinds = [...new Set(findings.map(({ kind }) => kind))].filter((kind) => kind !== shown?.kind);
+  const line = kinds.length === 0 ? more : out.say("replay-other-kinds", { more, kinds: kinds.join(", ") });
+  for (const each of wrap(`  ${line}`, out.width, "    ")) out.write(`${out.dim(each)}\n`);
+}
+
+function printFailure(err: Terminal, name: Text, { failure }: SeedResult): void {
+  err.write(
+    `${labelled(err.say("replay-not-judged"), err.red, `${wordsOf(name, err.language)}: ${failure?.message ?? ""}`)}\n`,
+  );
+  printLastEvents(err, failure?.place.lastEvents ?? []);
+}
+
+/** The view without options: only the events that explain the finding. */
+export const DEFAULT_VIEW: View = {
+  all: false,
+  host: undefined,
+  from: undefined,
+  to: undefined,
+  finding: undefined,
+  history: undefined,
+  files: undefined,
+  json: false,
+};

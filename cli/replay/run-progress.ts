@@ -1,0 +1,29 @@
+import type { MessageId } from "../../report/messages/english.ts";
+import { CLEAR_LINE, type Terminal } from "../terminal/terminal.ts";
+
+/** Milliseconds between two updates. Shorter runs show nothing. */
+const REDRAW_EVERY = 100;
+
+/**
+ * Shows how far a single run is until it ends, on a terminal only. A load that measures may take a minute.
+ *
+ * @param id the message that tells the number of events
+ * @param events returns the number of events so far. A timer asks for it, because a run on this thread may not look at the clock
+ */
+export async function showProgress<Result>(
+  terminal: Terminal,
+  id: MessageId,
+  run: Promise<Result>,
+  events: () => number,
+): Promise<Result> {
+  if (!terminal.interactive) return run;
+  const timer = setInterval(() => {
+    terminal.write(`${CLEAR_LINE}  ${terminal.say(id, { events: events() })}`);
+  }, REDRAW_EVERY);
+  try {
+    return await run;
+  } finally {
+    clearInterval(timer);
+    terminal.write(CLEAR_LINE);
+  }
+}

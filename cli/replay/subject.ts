@@ -1,0 +1,77 @@
+import { drawPlan } from "../../runs/draw-plan.ts";
+import type { RunReport } from "../../runs/run.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { wholeNumber } from "../terminal/arguments.ts";
+import { build } from "../build.ts";
+import { codedRun } from "./coded-run.ts";
+import { mainFinding } from "./main-finding.ts";
+import { isCaseFile, planSubject, readSubject } from "../files/read-case.ts";
+import { labelled } from "../terminal/terminal.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import { chooseAny, MAX_SEED } from "../files/choose.ts";
+import type { CommandContext } from "../terminal/command.ts";
+import type { Subject } from "./replay-plan.ts";
+
+/**
+ * Finds the run that the arguments of a command name: a seed, a saved case or plan, or the code of a moment.
+ *
+ * @throws UsageError
+ */
+export async function subjectOf(
+  command: string,
+  word: string | undefined,
+  values: Readonly<Record<string, string | boolean | undefined>>,
+  context: CommandContext,
+): Promise<Subject> {
+  const { topology, seed } = values as Record<string, string | undefined>;
+  const coded = word === undefined ? undefined : codedRun(word);
+  if (coded !== undefined) {
+    if ("clients" in coded) return planSubject(text("replay-seed", { seed: coded.seed }), coded);
+    if (!/^0+$/.test(coded.build)) noteOtherBuild(coded.build, "replay-seed-build", context);
+    const { scenario, topology: of, seed: number } = coded;
+    if (!scenarios.has(scenario)) {
+      const params = { command, topology: of, seed: number };
+      throw new UsageError(text("error-code-of-file", { scenario }), text("error-give-file", params));
+    }
+    return subjectOf(command, scenario, { ...values, topology: topology ?? of, seed: seed ?? String(number) }, context);
+  }
+  if (word !== undefined && isCaseFile(word)) {
+    for (const [option, value] of [["topology", topology] as const, ["seed", seed] as const]) {
+      if (value !== undefined) throw new UsageError(text("error-case-option", { option }));
+    }
+    const subject = await readSubject(word);
+    if (subject.build !== undefined) noteOtherBuild(subject.build, "replay-case-build", context);
+    return subject;
+  }
+  const { scenario, topology: chosen, expectation } = await chooseAny(command, word, topology, values);
+  if (seed === undefined) throw new UsageError(text("error-which-seed", { command }), text("error-give-seed"));
+  const plan = drawPlan(scenario, chosen, wholeNumber("seed", seed, 0, MAX_SEED));
+  return { plan, name: text("replay-seed", { seed }), expectation };
+}
+
+/**
+ * Returns the finding that a command is about; see {@link mainFinding}.
+ *
+ * @throws UsageError if the run violates no promise or has no such finding
+ */
+export function violationOf(subject: Subject, report: RunReport, kind: string | undefined): Finding {
+  const { name } = subject;
+  const { findings, failure, verdict } = report;
+  if (failure !== undefined) {
+    throw new UsageError(text("error-not-judged", { reason: failure.message }, { subject: name }));
+  }
+  if (verdict !== "violated") {
+    throw new UsageError(text("error-no-violation", {}, { subject: name, verdict: text(`run-is-${verdict}`) }));
+  }
+  return mainFinding(findings, subject, kind) as Finding;
+}
+
+export function noteOtherBuild(
+  other: string,
+  note: "replay-seed-build" | "replay-case-build",
+  { err }: CommandContext,
+): void {
+  if (build.startsWith(other.slice(0, build.length))) return;
+  err.write(`${labelled(err.say("replay-note"), err.yellow, err.say(note, { build, other }))}\n`);
+}

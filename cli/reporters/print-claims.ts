@@ -1,0 +1,98 @@
+import {
+  claimStatement,
+  correctionText,
+  describeNeed,
+  describeObservation,
+  evidenceCommand,
+  expectedText,
+  literatureText,
+  verdictWord,
+} from "../../report/describe-claim.ts";
+import { claimAgreement } from "../../report/judge-suite.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
+import type { Claim } from "../../scenarios/claims/claim.ts";
+import { savedJudgement } from "../../scenarios/claims/expected-outcomes.ts";
+import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import { build } from "../build.ts";
+import { wrap, type Terminal } from "../terminal/terminal.ts";
+
+/** The column at which the text under a claim's id begins. */
+const INDENT = 10;
+
+/** Prints what each claim is judged by: the metric, the runs, and the values that would support it. */
+export function printNeeds(out: Terminal, claims: readonly Claim[], notes: readonly string[] = []): void {
+  for (const claim of claims) {
+    printHead(out, claim, notes);
+    for (const observation of claim.observations)
+      printLine(out, describeNeed(observation, out.language), (text) => text);
+  }
+}
+
+/** Prints the recorded verdicts and figures, and how to test claims that have none. */
+export function printSaved(out: Terminal, claims: readonly Claim[]): void {
+  const builds = new Set<string>();
+  for (const claim of claims) {
+    const saved = savedJudgement(claim);
+    if (saved === undefined) {
+      printNeeds(out, [claim], [out.yellow(out.say("claims-not-judged"))]);
+      continue;
+    }
+    builds.add(out.say("claims-measured", { build: saved.build, date: saved.date }));
+    printClaim(out, saved.claim, literatureText(claim, out.language), correctionText(claim, out.language));
+  }
+  const notes = [...builds, out.say("claims-this-build", { build })];
+  out.write(`\n${notes.flatMap((note) => wrap(note, out.width, "  ")).join("\n")}\n`);
+}
+
+/** Prints the verdict of each claim with its measured values, their thresholds, and the seed to replay. */
+export function printClaims(out: Terminal, { claims }: Pick<SuiteReport, "claims">): void {
+  for (const claim of claims) printClaim(out, claim, expectedText(claim, out.language));
+}
+
+/**
+ * @param note what to compare the verdict with
+ * @param correction what the document should have said
+ */
+function printClaim(out: Terminal, claim: JudgedClaim, note: string | undefined, correction?: string): void {
+  const verdict = paintOf(out, claim)(verdictWord(claim, out.language));
+  printHead(out, claim, note === undefined ? [verdict] : [verdict, out.dim(note)]);
+  if (correction !== undefined) printLine(out, out.say("claim-correction", { correction }), (text) => text);
+  for (const observation of claim.observations) {
+    const mark = { supports: out.green("✔"), contradicts: out.red("✘"), open: out.yellow("?") }[observation.outcome];
+    printLine(out, describeObservation(observation, out.language), (text) => text, mark);
+    const command = evidenceCommand(observation);
+    if (command !== undefined) printLine(out, command, out.cyan, " ");
+  }
+}
+
+function printHead(out: Terminal, claim: Claim, notes: readonly string[]): void {
+  const { id } = claim;
+  // The statement begins on the same line if nothing else is there.
+  const alone = notes.length > 0 || id.length > INDENT - 4;
+  out.write(
+    `  ${out.bold(id)}${" ".repeat(Math.max(2, INDENT - 2 - id.length))}${notes.join(" · ")}${alone ? "\n" : ""}`,
+  );
+  const sentence = claimStatement(claim, out.language);
+  const statement = wrap(sentence, out.width - INDENT, "");
+  const indent = " ".repeat(INDENT);
+  out.write(`${alone ? indent : ""}${statement.join(`\n${indent}`)}\n`);
+  // Do not quote the document if the claim already repeats its words, as it often does in Chinese.
+  if (sentence.replaceAll(" ", "") === claim.words.replaceAll(" ", "")) return;
+  const words = wrap(out.say("claim-document", { words: claim.words }), out.width - INDENT, "");
+  for (const line of words) out.write(`${indent}${out.dim(line)}\n`);
+}
+
+function printLine(out: Terminal, text: string, paint: (text: string) => string, mark?: string): void {
+  const room = out.width - INDENT - (mark === undefined ? 0 : 2);
+  const lines = wrap(text, room, "  ").map(paint);
+  const indent = " ".repeat(INDENT);
+  for (const [at, line] of lines.entries()) {
+    const margin = mark === undefined ? "" : at === 0 ? `${mark} ` : "  ";
+    out.write(`${indent}${margin}${line}\n`);
+  }
+}
+
+function paintOf(out: Terminal, claim: JudgedClaim): (text: string) => string {
+  if (claimAgreement(claim) === "missed") return out.red;
+  return claim.verdict === "undecided" ? out.yellow : out.green;
+}

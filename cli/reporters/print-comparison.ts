@@ -1,0 +1,203 @@
+import { KIBIBYTE, type ColumnId } from "../../report/comparison/columns.ts";
+import type { Cell, ComparedMode, Comparison } from "../../report/comparison/compare.ts";
+import { digits, formatCell } from "../../report/comparison/format-cell.ts";
+import { designOf } from "../../report/comparison/grades.ts";
+import { unseenShare } from "../../report/comparison/unseen.ts";
+import type { MessageId } from "../../report/messages/english.ts";
+import { MILLISECOND } from "../../host/time.ts";
+import { counted, problemText } from "./wording.ts";
+import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
+
+/** A column on the terminal. It shows one or two columns of the comparison in the same unit. */
+interface Shown {
+  /** The message with the two header lines, separated by a bar. */
+  readonly head: MessageId;
+  readonly ids: readonly ColumnId[];
+  readonly width: number;
+  readonly text: (value: number, id: ColumnId) => string;
+}
+
+/** Formats milliseconds without thousands separators, so that two values fit in a column. */
+const milliseconds = (value: number): string => digits(value / MILLISECOND).replaceAll(",", "");
+const asCell = (value: number, id: ColumnId): string => formatCell(value, id);
+
+const COLUMNS: readonly Shown[] = [
+  { head: "head-lost-writes", ids: ["lost-writes"], width: 7, text: asCell },
+  { head: "head-answered-in-faults", ids: ["answered-in-faults"], width: 10, text: asCell },
+  { head: "head-recovery", ids: ["recovery"], width: 9, text: milliseconds },
+  { head: "head-write", ids: ["write-p50", "write-p99"], width: 10, text: milliseconds },
+  { head: "head-read", ids: ["read-p50", "read-p99"], width: 10, text: milliseconds },
+  { head: "head-bytes", ids: ["bytes-per-operation"], width: 8, text: (value) => digits(value / KIBIBYTE) },
+  { head: "head-steps", ids: ["operator-steps"], width: 7, text: asCell },
+];
+
+const MODE_WIDTH = 17;
+const CONSISTENCY_WIDTH = 22;
+
+/**
+ * Prints the comparison with two lines for each mode: the values, and below them how far the seeds vary. Columns that do not fit
+ * into the window continue below, and those without any value are left out.
+ */
+export function printComparison(out: Terminal, { modes }: Comparison): void {
+  const columns = COLUMNS.filter(({ ids }) =>
+    modes.some(({ cells }) => cells.some(({ column, value }) => value !== undefined && ids.includes(column.id))),
+  );
+  for (const [at, block] of blocksOf(columns, out.width).entries()) {
+    if (at > 0) out.write("\n");
+    printBlock(out, modes, block, at === 0);
+  }
+  const sure = modes.some(({ cells }) => cells.some(({ spread }) => spread?.interval !== undefined));
+  const below = out.say(sure ? "compare-below-interval" : "compare-below-range");
+  out.write(`\n${wrap(below, out.width, "  ").map(out.dim).join("\n")}\n`);
+  printDoubt(out, modes);
+}
+
+/** Says how many runs may still break a promise that none of these broke. */
+function printDoubt(out: Terminal, modes: readonly ComparedMode[]): void {
+  const runs = modes.filter(({ consistency }) => consistency.held).map(({ entry }) => entry.counts.seeds);
+  if (runs.length === 0) return;
+  const fewest = Math.min(...runs);
+  const doubt = out.say("compare-kept", { runs: counted("run", fewest, out), share: unseenShare(fewest) });
+  out.write(`${wrap(doubt, out.width, "  ").map(out.dim).join("\n")}\n`);
+}
+
+/** Prints only whether each mode kept its promises, one line for each. */
+export function printConsistency(out: Terminal, { modes }: Comparison): void {
+  const width = Math.max(MODE_WIDTH, ...modes.map(({ topology }) => displayWidth(nameInDesign(topology)) + 1));
+  for (const mode of withDesigns(out, modes)) {
+    const [problem] = mode.entry.problems;
+    const [paint, text] = consistencyOf(
+      out,
+      mode,
+      (what, share, seed) => out.say("start-broken-how", { what, share, seed }),
+      problem === undefined ? undefined : problemText(problem, out.language),
+    );
+    const [first = "", ...more] = wrap(text, out.width - width, "  ");
+    out.write(`${fit(nameInDesign(mode.topology), width)}${paint(first)}\n`);
+    for (const line of more) out.write(`${" ".repeat(width)}${paint(line)}\n`);
+  }
+  printDoubt(out, modes);
+}
+
+/** Groups the columns that fit side by side. The first group shares its lines with the consistency. */
+function blocksOf(columns: readonly Shown[], width: number): Shown[][] {
+  const blocks: Shown[][] = [[]];
+  let room = width - MODE_WIDTH - CONSISTENCY_WIDTH;
+  for (const column of columns) {
+    if (room < column.width) {
+      blocks.push([]);
+      room = width - MODE_WIDTH;
+    }
+    blocks.at(-1)?.push(column);
+    room -= column.width;
+  }
+  return blocks;
+}
+
+function printBlock(
+  out: Terminal,
+  modes: readonly ComparedMode[],
+  columns: readonly Shown[],
+  withConsistency: boolean,
+): void {
+  for (const [row, title] of ["", out.say("head-consistency")].entries()) {
+    const left = withConsistency ? fit(title, CONSISTENCY_WIDTH) : "";
+    const heads = columns.map((column) => right(out.say(column.head).split("|")[row] ?? "", column)).join("");
+    out.write(`${out.dim(`${" ".repeat(MODE_WIDTH)}${left}${heads}`.trimEnd())}\n`);
+  }
+  for (const mode of withDesigns(out, modes)) {
+    printMode(out, mode, nameInDesign(mode.topology), columns, withConsistency);
+  }
+}
+
+/** Returns the modes one after the other, and prints the name of each design above its modes. */
+function* withDesigns(out: Terminal, modes: readonly ComparedMode[]): Generator<ComparedMode> {
+  let design = "";
+  for (const mode of modes) {
+    const name = designOf(mode.topology);
+    if (name !== mode.topology && name !== design) out.write(`${out.bold(name)}\n`);
+    design = name;
+    yield mode;
+  }
+}
+
+/** Returns what a mode is called below the name of its design. A design without modes has only its own name. */
+function nameInDesign(topology: string): string {
+  const name = designOf(topology);
+  return name === topology ? name : ` ${topology.slice(name.length + 1)}`;
+}
+
+function printMode(
+  out: Terminal,
+  mode: ComparedMode,
+  name: string,
+  columns: readonly Shown[],
+  withConsistency: boolean,
+): void {
+  const cells = new Map(mode.cells.map((cell) => [cell.column.id, cell]));
+  const figures = columns.map((column) => {
+    const text = right(column.ids.map((id) => figureOf(cells.get(id), column)).join("/"), column);
+    return column.ids[0] === "lost-writes" && (cells.get("lost-writes")?.value ?? 0) > 0 ? out.red(text) : text;
+  });
+  const spreads = columns.map((column) => right(spreadOf(cells.get(column.ids[0] as ColumnId), column), column));
+  const [left, leftBelow] = withConsistency ? nameWithConsistency(out, mode, name) : [nameAlone(name), ""];
+  out.write(`${left}${figures.join("")}\n`);
+  const spread = spreads.join("").trimEnd();
+  const below = `${" ".repeat(MODE_WIDTH)}${leftBelow}${spread === "" ? "" : out.dim(spread)}`.trimEnd();
+  if (below !== "") out.write(`${below}\n`);
+}
+
+/** Begins a line with a mode's name. A long one gets a line of its own, since figures follow at once. */
+function nameAlone(name: string): string {
+  return displayWidth(name) < MODE_WIDTH ? fit(name, MODE_WIDTH) : `${name}\n${" ".repeat(MODE_WIDTH)}`;
+}
+
+/** Begins a line with a mode's name and its consistency. @returns also what stands below the consistency */
+function nameWithConsistency(out: Terminal, mode: ComparedMode, name: string): [left: string, below: string] {
+  const [paint, text] = consistencyOf(out, mode, (what, share, seed) => `${share} % ${what} #${seed}`);
+  const inTwoLines = (room: number): [first: string, below: string] => {
+    const [first = "", ...more] = wrap(text, room, "  ");
+    return [paint(fit(first, room)), more.join(" ")];
+  };
+  // A long name takes room from the next column, or gets a line of its own if the text does not fit beside it.
+  let left = name.padEnd(Math.max(MODE_WIDTH, displayWidth(name) + 1));
+  let [first, below] = inTwoLines(MODE_WIDTH + CONSISTENCY_WIDTH - displayWidth(left));
+  if (displayWidth(left) > MODE_WIDTH && displayWidth(below) > CONSISTENCY_WIDTH) {
+    left = nameAlone(name);
+    [first, below] = inTwoLines(CONSISTENCY_WIDTH);
+  }
+  const fitted = fit(below, CONSISTENCY_WIDTH);
+  return [left + first, below === "" ? fitted : paint(fitted)];
+}
+
+/** Says whether a mode kept its promises. `describe` says how it broke one, and `open` why that is undecided. */
+function consistencyOf(
+  out: Terminal,
+  { consistency: { held, promised, broken } }: ComparedMode,
+  describe: (what: string, share: number, seed: number) => string,
+  open = out.say("verdict-undecided"),
+): [paint: Terminal["red"], text: string] {
+  if (held) return [out.green, `✔ ${out.render(promised)}`];
+  if (broken === undefined) return [out.yellow, `? ${open}`];
+  const share = Math.max(1, Math.round(broken.share * 100));
+  return [out.red, `✘ ${describe(out.render(broken.title), share, broken.seed)}`];
+}
+
+function figureOf(cell: Cell | undefined, { text }: Shown): string {
+  return cell?.value === undefined ? "–" : text(cell.value, cell.column.id);
+}
+
+/** Formats the 95 % interval of the median, or the range if there are few seeds. Returns "" if all values are equal. */
+function spreadOf(cell: Cell | undefined, { text }: Shown): string {
+  const spread = cell?.spread;
+  if (cell === undefined || spread === undefined || cell.column.id === "lost-writes") return "";
+  const [from = "", to = ""] = (spread.interval ?? [spread.least, spread.greatest]).map((value) =>
+    text(value, cell.column.id),
+  );
+  // Print the unit once, after the upper limit.
+  return from === to ? "" : `${from.replace(/ %$/, "")}–${to}`;
+}
+
+function right(text: string, { width }: Shown): string {
+  return " ".repeat(Math.max(1, width - displayWidth(text))) + text;
+}

@@ -1,0 +1,69 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import type { SuiteReport, UnexpectedRun } from "../../report/suite-report.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import type { SuiteCase } from "../../runs/suite.ts";
+import { caseFileName, writeCase } from "../files/case-file.ts";
+import { readSubject } from "../files/read-case.ts";
+import type { RequestedMode } from "./suite-runner.ts";
+
+type Modes = readonly RequestedMode[];
+
+/**
+ * Reads the failing plans that earlier runs saved in a folder, as far as they belong to these modes. They are expected to hold
+ * now. A folder that does not exist yet has none.
+ *
+ * @throws UsageError for a file that is not a case
+ */
+export async function readCases(folder: string, modes: Modes): Promise<SuiteCase[]> {
+  if (!existsSync(folder)) return [];
+  const names = readdirSync(folder).filter((name) => name.endsWith(".json"));
+  const cases = [];
+  for (const name of names.sort()) {
+    const source = join(folder, name);
+    const { plan } = await readSubject(source);
+    if (modeOf(modes, plan) !== undefined) cases.push({ source, plan, expectation: { kind: "holds" } as const });
+  }
+  return cases;
+}
+
+/**
+ * Saves one failing plan for each kind of finding that a mode should not have shown.
+ *
+ * @returns the paths of the new files
+ * @throws OutputError
+ */
+export function saveFailures(folder: string, report: SuiteReport, modes: Modes): string[] {
+  const saved: string[] = [];
+  for (const entry of report.entries) {
+    const mode = modeOf(modes, entry);
+    if (mode === undefined || entry.case !== null) continue;
+    for (const run of firstOfEach(entry.unexpected)) {
+      const plan = drawPlan(mode.scenario, mode.topology, run.seed);
+      const path = join(folder, caseFileName(plan));
+      const [first] = run.findings;
+      if (first === undefined || existsSync(path)) continue;
+      writeCase(path, first, { fingerprint: run.fingerprint, plan });
+      saved.push(path);
+    }
+  }
+  return saved;
+}
+
+/** Returns the mode to which a plan belongs, if it should hold: a mode that is expected to fail has nothing to return to. */
+function modeOf(modes: Modes, of: { readonly scenario: string; readonly topology: string }): RequestedMode | undefined {
+  return modes.find(
+    ({ scenario, topology, expectation }) =>
+      expectation.kind === "holds" && scenario.name === of.scenario && topology === of.topology,
+  );
+}
+
+/** Returns the runs with the smallest seeds that together show every kind of finding. */
+function firstOfEach(runs: readonly UnexpectedRun[]): UnexpectedRun[] {
+  const seen = new Set<string>();
+  return runs.filter(({ findings }) => {
+    const fresh = findings.map(({ kind, claim }) => `${kind} ${claim ?? ""}`).filter((name) => !seen.has(name));
+    for (const name of fresh) seen.add(name);
+    return fresh.length > 0;
+  });
+}

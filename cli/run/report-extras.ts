@@ -1,0 +1,57 @@
+import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import { ownPlans } from "../files/own-plans.ts";
+import { readSubject } from "../files/read-case.ts";
+import type { ExplainedSeed, ReportExtras } from "../reporters/reporter.ts";
+import type { ReporterSet } from "../reporters/reporter-set.ts";
+import { textTerminal } from "../terminal/terminal.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import { chooseAny } from "../files/choose.ts";
+import type { CommandContext } from "../terminal/command.ts";
+import { DEFAULT_VIEW, replayPlan, type Subject } from "../replay/replay-plan.ts";
+
+/** The maximum number of violations to explain. Each needs two more runs. */
+const MOST_EXPLAINED = 3;
+
+/** Collects what the chosen reporters show besides the report itself. */
+export async function extrasFor(
+  report: SuiteReport,
+  reporters: ReporterSet,
+  context: CommandContext,
+): Promise<ReportExtras> {
+  return {
+    plans: reporters.has("html") ? await ownPlans(report, context.err) : [],
+    explained: reporters.has("github") ? await explainViolations(report, context) : [],
+  };
+}
+
+/** Replays an unexpected violation of each entry, and returns what `faultline replay` prints. */
+async function explainViolations(report: SuiteReport, context: CommandContext): Promise<ExplainedSeed[]> {
+  const explained: ExplainedSeed[] = [];
+  for (const entry of report.entries) {
+    const violation = entry.unexpected.find(({ verdict }) => verdict === "violated");
+    if (violation === undefined || entry.nondeterministic.length > 0) continue;
+    if (explained.length === MOST_EXPLAINED || context.interrupted.aborted) break;
+    const { seed } = violation;
+    const paper = textTerminal(context.out.language);
+    try {
+      await replayPlan(await subjectOf(report, entry, seed), DEFAULT_VIEW, { ...context, out: paper, err: paper });
+    } catch (error) {
+      // A machine that only merges reports may lack the user's own scenario.
+      if (error instanceof UsageError) continue;
+      throw error;
+    }
+    explained.push({ entry, seed, text: paper.text });
+  }
+  return explained;
+}
+
+async function subjectOf({ options }: SuiteReport, entry: SuiteReportEntry, seed: number): Promise<Subject> {
+  if (entry.case !== null) return readSubject(entry.case);
+  const { scenario, topology, expectation } = await chooseAny(
+    "replay",
+    options.scenario ?? entry.scenario,
+    entry.topology,
+  );
+  return { plan: drawPlan(scenario, topology, seed), name: text("replay-seed", { seed }), expectation };
+}

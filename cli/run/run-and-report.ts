@@ -1,0 +1,157 @@
+import { awaitsOtherShards } from "../../report/judge-suite.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
+import type { Scenario } from "../../runs/scenario.ts";
+import { isTraceScenario } from "../../scenarios/trace-scenario.ts";
+import { writeBlob } from "./blob.ts";
+import { build } from "../build.ts";
+import { saveFailures } from "./case-folder.ts";
+import type { CommandContext } from "../terminal/command.ts";
+import { extrasFor } from "./report-extras.ts";
+import { ExitCode, exitCodeOf } from "../terminal/exit-code.ts";
+import { OtherRunError } from "./other-run.ts";
+import { checkOutput, OutputError } from "../files/output-file.ts";
+import { Progress } from "../terminal/progress.ts";
+import { ReporterSet } from "../reporters/reporter-set.ts";
+import type { RunTitle } from "../reporters/reporter.ts";
+import { casesAndModes, counted } from "../reporters/wording.ts";
+import { parseRunOptions } from "./run-options.ts";
+import { RunFile } from "./saved-run.ts";
+import { seedsToRun, SuiteRun, type SuiteRequest, type SuiteRunOptions } from "./suite-runner.ts";
+import { labelled, type Terminal } from "../terminal/terminal.ts";
+import { wordsOf } from "../terminal/usage-error.ts";
+import type { SeedThread } from "../workers/worker-pool.ts";
+import { workerProgram } from "../workers/worker-program.ts";
+
+/**
+ * Runs what the arguments of `faultline run` ask for, and reports it.
+ *
+ * @param started the first worker thread, if it has started already
+ * @returns the exit code
+ * @throws UsageError
+ */
+export async function runAsAsked(
+  words: readonly string[],
+  context: CommandContext,
+  started: SeedThread | undefined,
+): Promise<number> {
+  const { request, reporters: names, blob, cases, resume } = await parseRunOptions(words);
+  const reporters = new ReporterSet(names, context.out);
+  const file = resume === undefined ? undefined : new RunFile(resume);
+  if (blob !== undefined) checkOutput(blob);
+  // A suite judges claims by its metrics, several modes are compared by them, and a saved run may be continued with another reporter.
+  const readsMetrics = request.suite !== undefined || request.modes.length > 1 || reporters.showMetrics;
+  const unmeasured = !readsMetrics && blob === undefined && file === undefined;
+  const report = await runSuite({ ...request, unmeasured }, reporters, context, file, started);
+  const errors = reporters.end(report, await extrasFor(report, reporters, context));
+  if (resume !== undefined && (report.ended === "interrupted" || report.ended === "time")) {
+    context.err.write(`${context.err.say("console-resumable", { path: resume })}\n`);
+  }
+  if (blob !== undefined) errors.push(...tried(() => writeBlob(blob, report)));
+  if (file?.problem !== undefined) errors.push(file.problem);
+  if (cases !== undefined) errors.push(...tried(() => keepFailures(cases, report, request, context)));
+  return conclude(errors, blob !== undefined && awaitsOtherShards(report) ? 0 : exitCodeOf(report), context);
+}
+
+/**
+ * Runs the request and passes its results to the reporters. On a terminal, a progress line is shown as well.
+ *
+ * @param file where the run is saved, and continued from
+ * @param started the first worker thread, if it has started already
+ */
+export async function runSuite(
+  request: SuiteRequest,
+  reporters: ReporterSet,
+  { out, err, interrupted }: CommandContext,
+  file?: RunFile,
+  started?: SeedThread,
+): Promise<SuiteReport> {
+  const before = file?.saved?.report.entries.reduce((sum, { counts }) => sum + counts.seeds, 0) ?? 0;
+  const progress = reporters.drawing
+    ? undefined
+    : new Progress(err, seedsToRun(request) - before, request.options.time ?? undefined);
+  const suiteRun = begin(request, file, {
+    program: workerProgram,
+    interrupted,
+    started,
+    saved: file?.saved,
+    onResult: (result, unexpected) => {
+      reporters.result(result, unexpected);
+      progress?.advance(result.verdict === "violated", unexpected);
+      if (file?.isDue === true) file.save(suiteRun.state);
+    },
+  });
+  // Report an unwritable file now rather than after a night.
+  file?.save(suiteRun.state);
+  if (file?.problem !== undefined) throw file.problem;
+  reporters.begin(titleOf(request, before, out));
+  try {
+    return await suiteRun.run();
+  } finally {
+    progress?.clear();
+    file?.save(suiteRun.state);
+  }
+}
+
+function begin(request: SuiteRequest, file: RunFile | undefined, options: SuiteRunOptions): SuiteRun {
+  try {
+    return new SuiteRun(request, options);
+  } catch (error) {
+    if (file === undefined || !(error instanceof OtherRunError)) throw error;
+    throw file.error(error.said);
+  }
+}
+
+/** Prints which files could not be written, and returns the exit code that follows. */
+export function conclude(errors: readonly OutputError[], exitCode: number, { err }: CommandContext): number {
+  for (const { said } of errors) {
+    err.write(`${labelled(err.say("error-label"), err.red, wordsOf(said, err.language))}\n`);
+  }
+  return errors.length > 0 ? ExitCode.INTERNAL : exitCode;
+}
+
+/** Saves the plans that failed, and says where. */
+function keepFailures(folder: string, report: SuiteReport, { modes }: SuiteRequest, { err }: CommandContext): void {
+  const saved = saveFailures(folder, report, modes);
+  if (saved.length > 0) err.write(`${err.say("run-cases-saved", { files: err.list(saved) })}\n`);
+}
+
+function tried(write: () => void): OutputError[] {
+  try {
+    write();
+    return [];
+  } catch (error) {
+    if (error instanceof OutputError) return [error];
+    throw error;
+  }
+}
+
+/** Returns the size of a recorded trace, which shows whether its times were read in the right unit. */
+function traceDetails(scenario: Scenario, out: Terminal): string[] {
+  if (!isTraceScenario(scenario)) return [];
+  const { operations, span, timed } = scenario.trace;
+  return [out.say(timed ? "console-trace" : "console-trace-untimed", { count: operations, span })];
+}
+
+/** @param before the number of seeds that the run had finished before it was continued */
+function titleOf(request: SuiteRequest, before: number, out: Terminal): RunTitle {
+  const { suite, cases, modes, options, shard, workers } = request;
+  const [only] = modes;
+  const total = seedsToRun(request);
+  const seeds =
+    total === Infinity
+      ? out.say("console-seconds-of-seeds", { seconds: options.time ?? 0 })
+      : total === 1
+        ? out.say("replay-seed", { seed: options.firstSeed })
+        : counted("seed", total, out);
+  const part = shard === undefined ? [] : [out.say("console-shard", { index: shard.index, of: shard.of })];
+  const past = before === 0 ? [] : [out.say("console-resumed", { count: before })];
+  const common = [seeds, ...past, ...part, counted("worker", workers, out), out.say("console-build", { build })];
+  if (suite === undefined && only !== undefined) {
+    const designs = modes.length === 1 ? only.topology : counted("mode", modes.length, out);
+    return { name: only.scenario.name, details: [designs, ...traceDetails(only.scenario, out), ...common] };
+  }
+  return {
+    name: out.say("console-suite", { suite: suite ?? "" }),
+    details: [casesAndModes(cases.length, modes.length, out), ...common],
+  };
+}

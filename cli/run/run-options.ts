@@ -1,0 +1,183 @@
+import { availableParallelism } from "node:os";
+import type { SuiteReport } from "../../report/suite-report.ts";
+import { scenarios, topologies } from "../../scenarios/catalogue.ts";
+import { coveredBy } from "../../scenarios/claims/entries-for.ts";
+import { ledger } from "../../scenarios/claims/ledger.ts";
+import { modesOf, type Shard, type Suite } from "../../runs/suite.ts";
+import { suites } from "../../scenarios/suites.ts";
+import { numberOfWorkers, oneOf, parseArguments, someScenarios, wholeNumber } from "../terminal/arguments.ts";
+import { readCases } from "./case-folder.ts";
+import { chooseAll, MAX_SEED, type Choice } from "../files/choose.ts";
+import { parseDuration } from "../terminal/duration.ts";
+import { scenarioHash, scenarioReference } from "../files/load-scenario.ts";
+import { parseShard } from "./shard.ts";
+import { seedsToRun, type SuiteRequest } from "./suite-runner.ts";
+import { TRACE_OPTIONS } from "../files/trace-options.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+
+const DEFAULT_SEEDS = 100;
+/** The maximum number of seeds per mode in one run. */
+export const MOST_SEEDS = 1_000_000_000;
+/** The number of seeds per mode up to which a comparison lists every run, so that its figures have a spread. */
+const MOST_LISTED = 1_000;
+/** Joins the chosen topologies in a report. */
+const TOPOLOGY_SEPARATOR = ",";
+
+/** The parsed arguments of `faultline run`. */
+export interface RunOptions {
+  readonly request: SuiteRequest;
+  readonly reporters: readonly string[];
+  readonly blob: string | undefined;
+  /** The folder of failing plans to run first, and to save new ones in. */
+  readonly cases: string | undefined;
+  /** The file from which the run resumes and to which it saves its progress. */
+  readonly resume: string | undefined;
+}
+
+/** Parses the arguments of `faultline run`. @throws UsageError */
+export async function parseRunOptions(words: readonly string[]): Promise<RunOptions> {
+  const parsed = parseArguments(
+    "run",
+    words,
+    {
+      suite: { type: "string" },
+      topology: { type: "string", multiple: true },
+      seeds: { type: "string" },
+      seed: { type: "string" },
+      "seed-base": { type: "string" },
+      time: { type: "string" },
+      bail: { type: "boolean" },
+      workers: { type: "string" },
+      shard: { type: "string" },
+      blob: { type: "string" },
+      cases: { type: "string" },
+      resume: { type: "string" },
+      reporter: { type: "string", multiple: true },
+      ...TRACE_OPTIONS,
+    },
+    1,
+  );
+  const { bail, ...rest } = parsed.values;
+  const values = rest as Record<string, string | undefined>;
+  const { suite, seed, shard, blob, cases, resume } = values;
+  const chosen = parsed.lists["topology"] ?? [];
+  const [scenario] = parsed.words;
+  if (suite !== undefined && scenario !== undefined) {
+    throw new UsageError(text("error-exclusive", { one: scenario, other: "--suite" }));
+  }
+  if (suite === undefined && scenario === undefined) {
+    throw new UsageError(
+      text("error-which-scenario", { command: "run" }),
+      text("error-valid-scenarios", { names: someScenarios(scenarios.keys()) }),
+      text("error-valid-suites", { names: [...suites.keys()].map((name) => `--suite ${name}`).join(", ") }),
+    );
+  }
+  for (const option of ["seeds", "seed-base", "time"]) {
+    if (seed !== undefined && values[option] !== undefined) {
+      throw new UsageError(text("error-exclusive", { one: "--seed", other: `--${option}` }));
+    }
+  }
+  const traceOption = Object.keys(TRACE_OPTIONS).find((name) => values[name] !== undefined);
+  if (suite !== undefined && traceOption !== undefined) {
+    throw new UsageError(text("error-exclusive", { one: "--suite", other: `--${traceOption}` }));
+  }
+  const repeated = chosen.find((topology, at) => chosen.indexOf(topology) !== at);
+  if (repeated !== undefined) throw new UsageError(text("error-same-topology", { topology: repeated }));
+  const options = { ...seedOptions(values), bail: bail === true, topology: chosen.join(TOPOLOGY_SEPARATOR) || null };
+  const part = shard === undefined ? undefined : parseShard(shard, process.env);
+  const request =
+    suite === undefined
+      ? await requestScenario(await chooseAll("run", scenario, chosen, values), options, part)
+      : requestSuite(oneOf("suite", suite, suites), options, part, chosen);
+  const lanes = numberOfWorkers(values["workers"]);
+  const kept = cases === undefined ? [] : await readCases(cases, request.modes);
+  const all = { ...request, cases: [...kept, ...request.cases] };
+  const workers = Math.max(1, Math.min(lanes, seedsToRun(all)));
+  return { request: { ...all, workers }, reporters: parsed.lists["reporter"] ?? [], blob, cases, resume };
+}
+
+type SharedOptions = Omit<SuiteReport["options"], "scenario" | "scenarioHash">;
+
+function seedOptions(
+  values: Readonly<Record<string, string | undefined>>,
+): Pick<SharedOptions, "seeds" | "firstSeed" | "time"> {
+  const { seed, seeds, time } = values;
+  const base = values["seed-base"];
+  if (seed !== undefined) return { seeds: 1, firstSeed: wholeNumber("seed", seed, 0, MAX_SEED), time: null };
+  return {
+    seeds: seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MOST_SEEDS),
+    firstSeed: base === undefined ? 1 : wholeNumber("seed-base", base, 0, MAX_SEED - MOST_SEEDS),
+    time: time === undefined ? null : parseDuration("time", time),
+  };
+}
+
+/** Builds the request for a scenario on one or more topologies with the given options. */
+export async function requestScenario(
+  choices: readonly [Choice, ...Choice[]],
+  options: SharedOptions,
+  shard: Shard | undefined,
+): Promise<SuiteRequest> {
+  const [{ word }] = choices;
+  const reference = scenarioReference(word);
+  const modes = choices.map(({ scenario, topology, expectation }) => ({
+    scenario,
+    topology,
+    expectation,
+    // With fewer seeds, nobody could tell whether the expectation is met.
+    seeds: Math.max(DEFAULT_SEEDS, expectation.kind === "violates" ? expectation.withinSeeds : 0),
+    reference,
+  }));
+  return {
+    suite: undefined,
+    modes,
+    cases: [],
+    claims: [],
+    tables: [],
+    options: { scenario: word, scenarioHash: (await scenarioHash(word)) ?? null, ...options },
+    shard,
+    workers: availableParallelism(),
+    // The same seeds are listed with and without a time limit, so that a saved run can be continued without it.
+    listed: modes.length > 1 && (options.seeds ?? (options.time === null ? 0 : Infinity)) <= MOST_LISTED,
+  };
+}
+
+/**
+ * Builds the request for a suite with the given options.
+ *
+ * @param chosen the topologies to run on; none for all
+ * @throws UsageError if the suite does not use a chosen topology
+ */
+export function requestSuite(
+  suite: Suite,
+  options: SharedOptions,
+  shard: Shard | undefined,
+  chosen: readonly string[] = [],
+): SuiteRequest {
+  const all = modesOf(suite, scenarios).map((mode) => ({ ...mode, reference: mode.scenario.name }));
+  for (const topology of chosen) {
+    oneOf("topology", topology, topologies);
+    if (all.some((mode) => mode.topology === topology)) continue;
+    const valid = [...new Set(all.map((mode) => mode.topology))].join(", ");
+    throw new UsageError(
+      text("error-suite-topology", { suite: suite.name, topology }),
+      text("error-suite-topologies", { names: valid }),
+    );
+  }
+  const isChosen = (topology: string): boolean => chosen.length === 0 || chosen.includes(topology);
+  const modes = all.filter(({ topology }) => isChosen(topology));
+  const cases = suite.cases.filter(({ plan }) => isChosen(plan.topology));
+  return {
+    suite: suite.name,
+    modes,
+    cases,
+    claims: coveredBy(
+      suite.judgesClaims === false ? [] : [...ledger.values()],
+      modes.map(({ scenario, topology: id, seeds }) => ({ scenario: scenario.name, topology: id, seeds })),
+    ),
+    tables: suite.tables ?? [],
+    marks: suite.marks,
+    options: { scenario: null, scenarioHash: null, ...options },
+    shard,
+    workers: availableParallelism(),
+  };
+}

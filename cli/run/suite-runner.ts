@@ -1,0 +1,314 @@
+import { EntryRecord, withoutSamples, type EntrySubject } from "../../report/entry-record.ts";
+import { judgeClaims } from "../../report/judge-claims.ts";
+import { judgeSuite } from "../../report/judge-suite.ts";
+import { judgeMarks, needsOf } from "../../report/suite-marks.ts";
+import { REPORT_SCHEMA, type SuiteReport } from "../../report/suite-report.ts";
+import type { Claim } from "../../scenarios/claims/claim.ts";
+import { metricsFor } from "../../scenarios/claims/entries-for.ts";
+import { fillTable, type TableDefinition } from "../../runs/comparison-table.ts";
+import type { MarkNeeds } from "../../runs/marks.ts";
+import { belongsTo, drawSeeds, type Shard, type SuiteCase, type SuiteMode } from "../../runs/suite.ts";
+import { build } from "../build.ts";
+import { currentCommit } from "../commit.ts";
+import { OtherRunError, otherRun, placeOf } from "./other-run.ts";
+import type { Outcome, SavedRun } from "./saved-run.ts";
+import type { SeedJob, SeedResult } from "../workers/worker-messages.ts";
+import { WorkerPool, type OwnedJob, type SeedThread } from "../workers/worker-pool.ts";
+
+/** A request to run a suite or a single scenario. */
+export interface SuiteRequest {
+  /** The suite's name; undefined for a single scenario. */
+  readonly suite: string | undefined;
+  readonly modes: readonly RequestedMode[];
+  readonly cases: readonly SuiteCase[];
+  /** Claims and comparisons to judge from the results. */
+  readonly claims: readonly Claim[];
+  readonly tables: readonly TableDefinition[];
+  /** The marks that the runs must reach. Default none. */
+  readonly marks?: MarkNeeds | undefined;
+  readonly options: SuiteReport["options"];
+  readonly shard: Shard | undefined;
+  readonly workers: number;
+  /** Whether the report lists every run. */
+  readonly listed?: boolean;
+  /** Whether nobody will read the report's metrics. Default false. */
+  readonly unmeasured?: boolean;
+}
+
+export interface RequestedMode extends SuiteMode {
+  /** The name by which worker threads load the scenario. */
+  readonly reference: string;
+}
+
+export interface SuiteRunOptions {
+  readonly program: URL;
+  readonly interrupted: AbortSignal;
+  /** The first worker thread, if it has started already. */
+  readonly started?: SeedThread | undefined;
+  /** The state from which to continue. Default: begin with the first seed. */
+  readonly saved?: SavedRun | undefined;
+  /** Called once for each seed when its result arrives. */
+  readonly onResult?: (result: SeedResult, unexpected: boolean) => void;
+  /** Other jobs for the same threads, once no seed is left. */
+  readonly afterwards?: Iterator<OwnedJob, undefined>;
+}
+
+/** A seed to run on a worker thread. */
+interface SuiteJob extends SeedJob {
+  readonly entry: number;
+  /** How the first run went, if this run checks whether it is reproducible. */
+  readonly before?: Outcome;
+  /** How the second run went, if it differed from the first. */
+  readonly differently?: Outcome;
+}
+
+/** Returns how many seeds this machine will run; Infinity if only a time limit ends the run. */
+export function seedsToRun({ modes, cases, options, shard }: SuiteRequest): number {
+  const counts = modes.map((mode) => plannedSeeds(mode, options) ?? Infinity);
+  if (counts.includes(Infinity)) return Infinity;
+  if (shard === undefined) return counts.reduce((sum, count) => sum + count, cases.length);
+  const own = cases.filter((_, place) => belongsTo(shard, place)).length;
+  // A shard runs every n-th round of a mode, beginning with its own number.
+  return counts.reduce((sum, count, mode) => {
+    const first = (((shard.index - 1 - mode) % shard.of) + shard.of) % shard.of;
+    return sum + Math.max(0, Math.ceil((count - first) / shard.of));
+  }, own);
+}
+
+/** Returns the number of seeds of a mode over all shards; undefined if only a time limit ends the run. */
+function plannedSeeds({ seeds, fixed = false }: SuiteMode, options: SuiteReport["options"]): number | undefined {
+  if (options.seeds !== null) return fixed ? seeds : options.seeds;
+  return options.time === null ? seeds : undefined;
+}
+
+/** Runs a request and summarises it. Seeds with unexpected results run twice to check that they are reproducible. */
+export class SuiteRun {
+  private readonly request: SuiteRequest;
+  private readonly options: SuiteRunOptions;
+  /** The records of the cases, followed by those of the modes. */
+  private readonly records: readonly EntryRecord[];
+  private readonly fresh: Iterator<SuiteJob, undefined>;
+  private readonly again: SuiteJob[] = [];
+  /** For each entry, the smallest seed that no job has had yet. */
+  private readonly next: number[];
+  /** The jobs without a result. An interrupted run leaves some. */
+  private readonly open = new Set<SuiteJob>();
+  /** When the run began, and how long it had taken before it was continued. */
+  private readonly past: { readonly startedAt: string; readonly seconds: number };
+  private readonly begun = performance.now();
+  private ended: SuiteReport["ended"] = "complete";
+  private compared = false;
+  /** Seconds until the last result. */
+  private lasted = 0;
+
+  constructor(request: SuiteRequest, options: SuiteRunOptions) {
+    this.request = request;
+    this.options = options;
+    const subjects = subjectsOf(request);
+    this.records = subjects.map((subject) => new EntryRecord(subject));
+    this.next = subjects.map(() => 0);
+    const { saved } = options;
+    this.past = saved?.report.timings ?? { startedAt: new Date().toISOString(), seconds: 0 };
+    if (saved !== undefined) this.restore(saved, subjects);
+    this.fresh = this.draw();
+  }
+
+  /** The state to continue from, if this process ends now. */
+  get state(): SavedRun {
+    const jobs = [...this.open, ...this.again];
+    return {
+      report: this.report(false),
+      positions: this.next.map((next, entry) => ({
+        next,
+        open: jobs.filter((job) => job.entry === entry && job.before === undefined).map(({ seed }) => seed),
+      })),
+      repeats: jobs.flatMap(({ entry, seed, before, differently }) =>
+        before === undefined ? [] : [{ entry, seed, before, differently }],
+      ),
+    };
+  }
+
+  /** @throws WorkerStartError */
+  async run(): Promise<SuiteReport> {
+    const { interrupted, program, afterwards, started } = this.options;
+    const pool = new WorkerPool({ workers: this.request.workers, program, interrupted, started });
+    const seeds: Iterator<OwnedJob, undefined> = { next: () => this.handOut() };
+    await pool.runAll(afterwards === undefined ? [seeds] : [seeds, afterwards]);
+    if (interrupted.aborted) this.ended = "interrupted";
+    const { shard } = this.request;
+    return this.report(shard === undefined || shard.of === 1);
+  }
+
+  /**
+   * Takes over what a saved run has finished. It may lack a case that has been saved since.
+   *
+   * @throws OtherRunError
+   */
+  private restore({ report, positions, repeats }: SavedRun, subjects: readonly EntrySubject[]): void {
+    const { options, shard, suite } = this.request;
+    const difference = otherRun(report, { suite, options, shard, subjects });
+    if (difference !== undefined) throw new OtherRunError(difference);
+    const places = new Map(subjects.map((subject, place) => [placeOf(subject), place]));
+    const found = report.entries.map((entry) => places.get(placeOf(entry)));
+    for (const [index, entry] of report.entries.entries()) {
+      const [place, position] = [found[index], positions[index]];
+      const record = place === undefined ? undefined : this.records[place];
+      if (place === undefined || record === undefined || position === undefined) continue;
+      record.merge(entry);
+      record.seconds = report.timings.entrySeconds[index] ?? 0;
+      this.next[place] = position.next;
+      this.again.push(...position.open.map((seed) => this.jobOf(place, seed)));
+    }
+    for (const { entry, seed, before, differently } of repeats) {
+      const place = found[entry];
+      if (place === undefined) continue;
+      this.again.push({ ...this.jobOf(place, seed), before, ...(differently && { differently, compare: true }) });
+    }
+  }
+
+  private jobOf(entry: number, seed: number): SuiteJob {
+    const { cases, modes, unmeasured = false } = this.request;
+    const plan = cases[entry]?.plan;
+    if (plan !== undefined) return { entry, scenario: plan.scenario, topology: plan.topology, seed, plan };
+    const { reference, topology, expectation } = modes[entry - cases.length] as RequestedMode;
+    // Situations that must occur are counted in the metrics.
+    const needed = expectation.kind === "holds" && expectation.meets !== undefined;
+    return { entry, scenario: reference, topology, seed, ...(unmeasured && !needed ? { unmeasured } : {}) };
+  }
+
+  /** Returns the job of a seed, or nothing if the run that this one continues has begun it. */
+  private begin(entry: number, seed: number): SuiteJob[] {
+    if (seed < (this.next[entry] ?? 0)) return [];
+    this.next[entry] = seed + 1;
+    return [this.jobOf(entry, seed)];
+  }
+
+  private *draw(): Generator<SuiteJob, undefined> {
+    const { cases, modes, options, shard } = this.request;
+    for (const [place, { plan }] of cases.entries()) {
+      if (belongsTo(shard, place)) yield* this.begin(place, plan.seed);
+    }
+    const counts = modes.map((mode) => plannedSeeds(mode, options) ?? Infinity);
+    for (const { mode, seed } of drawSeeds(counts, options.firstSeed, shard)) {
+      yield* this.begin(cases.length + mode, seed);
+    }
+    return undefined;
+  }
+
+  /** Returns the next job. After undefined, there may be another one, because of a result that arrives later. */
+  private nextJob(): SuiteJob | undefined {
+    const again = this.again.shift();
+    if (again !== undefined) return again;
+    const { time } = this.request.options;
+    if (this.ended === "complete" && time !== null && this.seconds >= time) this.ended = "time";
+    return this.ended === "complete" ? this.fresh.next().value : undefined;
+  }
+
+  private handOut(): IteratorResult<OwnedJob, undefined> {
+    const job = this.nextJob();
+    if (job === undefined) return { done: true, value: undefined };
+    this.open.add(job);
+    return { done: false, value: { ...job, take: (result) => this.take(result, job) } };
+  }
+
+  private take(result: SeedResult, job: SuiteJob): void {
+    this.open.delete(job);
+    const record = this.records[job.entry] as EntryRecord;
+    record.seconds += result.seconds;
+    this.lasted = this.seconds;
+    if (job.before !== undefined) {
+      this.compare(job.before, outcomeOf(result), job, result.divergence ?? null);
+      return;
+    }
+    const unexpected = record.add(result);
+    if (unexpected && this.request.options.bail && this.ended === "complete") this.ended = "bail";
+    if (unexpected && result.repeated !== true) this.again.push({ ...job, before: outcomeOf(result) });
+    this.options.onResult?.(result, unexpected);
+  }
+
+  private compare(before: Outcome, result: Outcome, job: SuiteJob, divergence: string | null): void {
+    const record = this.records[job.entry] as EntryRecord;
+    const second = job.differently ?? result;
+    if (job.differently === undefined) {
+      if (before.signature === result.signature) return;
+      // Compare only one seed: the others most likely differ for the same reason.
+      if (!this.compared) {
+        this.compared = true;
+        this.again.push({ ...job, differently: result, compare: true });
+        return;
+      }
+    }
+    record.distrust({
+      seed: job.seed,
+      fingerprints: [before, second].map(({ fingerprint }) => (fingerprint === "" ? "none" : fingerprint)),
+      divergence,
+    });
+  }
+
+  private get seconds(): number {
+    return (performance.now() - this.begun) / 1000;
+  }
+
+  /** @param whole whether the report has all runs, rather than a part that others are added to */
+  private report(whole: boolean): SuiteReport {
+    const { suite, options, shard, workers } = this.request;
+    const commit = currentCommit();
+    const entries = this.records.map((record) => record.finish(whole));
+    const claims = judgeClaims(this.request.claims, entries, whole);
+    const { topology } = options;
+    const marks =
+      suite === undefined ? undefined : judgeMarks(needsOf(this.request.marks), entries, { whole, topology });
+    return {
+      format: "faultline-report",
+      schema: REPORT_SCHEMA,
+      build,
+      suite: suite ?? null,
+      options,
+      shard: shard === undefined ? null : { index: shard.index, of: shard.of },
+      ended: this.ended,
+      verdict: judgeSuite(entries, claims, this.ended, marks),
+      entries: whole ? entries.map(withoutSamples) : entries,
+      claims,
+      ...(marks === undefined ? {} : { marks }),
+      tables: this.request.tables.map((table) => fillTable(table, entries)),
+      timings: {
+        startedAt: this.past.startedAt,
+        ...(commit === undefined ? {} : { commit }),
+        seconds: rounded(this.past.seconds + this.lasted),
+        workers,
+        entrySeconds: this.records.map(({ seconds }) => rounded(seconds)),
+      },
+    };
+  }
+}
+
+/** The signatures of two runs of a seed are equal if and only if they went the same way. */
+function outcomeOf({ verdict, fingerprint, nodeDigest, failure }: SeedResult): Outcome {
+  return { signature: [verdict, fingerprint, nodeDigest, failure?.reason ?? ""].join(" "), fingerprint };
+}
+
+/** Returns what the entries of the report cover: first the cases, then the modes. */
+function subjectsOf({ cases, modes, options, claims, listed = false }: SuiteRequest): EntrySubject[] {
+  return [
+    ...cases.map(({ source, plan: { scenario, topology, seed }, expectation }) => {
+      return { scenario, topology, case: source, expectation, firstSeed: seed, planned: 1 };
+    }),
+    ...modes.map((mode) => {
+      const { scenario, topology, expectation } = mode;
+      return {
+        scenario: scenario.name,
+        topology,
+        case: null,
+        expectation,
+        firstSeed: options.firstSeed,
+        planned: plannedSeeds(mode, options) ?? null,
+        listed,
+        sampled: metricsFor(claims, { scenario: scenario.name, topology }),
+      };
+    }),
+  ];
+}
+
+function rounded(seconds: number): number {
+  return Math.round(seconds * 1000) / 1000;
+}

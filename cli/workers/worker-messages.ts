@@ -1,0 +1,73 @@
+import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
+import type { Plan } from "../../runs/plan.ts";
+import type { FindingKind } from "../../runs/scenario.ts";
+import type { RunFailure, Verdict } from "../../runs/run.ts";
+import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
+import type { FromThread } from "./watched-thread.ts";
+import type { FaultActivation } from "../../runs/tally.ts";
+
+/** A job that runs one seed. */
+export interface SeedJob {
+  /** The name of a built-in scenario, or the absolute path of a user's own. */
+  readonly scenario: string;
+  readonly topology: string;
+  readonly seed: number;
+  /** Run this plan instead of drawing one from the seed. */
+  readonly plan?: Plan;
+  /** Measure only how the load was answered; see `answersOnly` of RunPlanOptions. */
+  readonly answersOnly?: boolean;
+  /** Measure nothing, because nobody reads the metrics. */
+  readonly unmeasured?: boolean;
+  /** Stop after this many events, to find out where an earlier run hung. */
+  readonly maxEvents?: number;
+  /** The recorded trace of the scenario, for a thread that started before the trace was read. */
+  readonly trace?: OperationTrace;
+  /** Run the seed twice more and report where the two runs diverge. */
+  readonly compare?: boolean;
+}
+
+/** The result of a seed: the part of its report that is sent between threads. */
+export interface SeedResult {
+  readonly seed: number;
+  readonly verdict: Verdict;
+  /** The findings, one for each kind. */
+  readonly findings: readonly { readonly kind: FindingKind; readonly claim: string | undefined }[];
+  readonly faults: readonly FaultActivation[];
+  readonly metrics: RunMetrics;
+  /** The names of the marks that the run reached. */
+  readonly marks?: readonly string[];
+  readonly failure: RunFailure | undefined;
+  readonly fingerprint: string;
+  readonly nodeDigest: string;
+  readonly events: number;
+  /** True time at the end of the run, in nanoseconds. */
+  readonly time: number;
+  /** The seconds that the thread spent on it. */
+  readonly seconds: number;
+  /** Whether the watchdog has already repeated the run with the same outcome. */
+  readonly repeated?: boolean;
+  /** Where two further runs diverged, if the job asked to compare them. */
+  readonly divergence?: string;
+}
+
+/** Indexes into the memory that a worker shares with its watchdog. */
+export const Heartbeat = {
+  /** The number of events completed in the current seed (low 32 bits). */
+  EVENTS: 0,
+  /** 1 while the plan is drawn and run, 0 while the history is judged. */
+  RUNNING: 1,
+  /** The number of events completed while the database of a load is prepared, before event 1 (low 32 bits). */
+  PREPARING: 2,
+  LENGTH: 3,
+} as const;
+
+export interface ToWorker {
+  readonly job: SeedJob;
+}
+
+/** Sent when the program has loaded. A thread that exits before this message could not start. */
+export interface WorkerNote {
+  readonly type: "ready";
+}
+
+export type FromWorker = FromThread<SeedResult, WorkerNote>;

@@ -1,0 +1,204 @@
+import { getEnvironmentData } from "node:worker_threads";
+import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
+import { ThreadPool, type LostJob } from "./thread-pool.ts";
+import { WatchedThread } from "./watched-thread.ts";
+import { Heartbeat, type SeedJob, type SeedResult, type WorkerNote } from "./worker-messages.ts";
+
+export interface WorkerPoolOptions {
+  readonly workers: number;
+  /** Milliseconds without a completed event after which a worker is considered hung and is ended. Default: 20 s. */
+  readonly patience?: number;
+  /** The worker's bundled program. */
+  readonly program: URL;
+  /** Stops the pool when the user interrupts the command. */
+  readonly interrupted?: AbortSignal;
+  /** The first worker, if it has started already. */
+  readonly started?: SeedThread | undefined;
+}
+
+const DEFAULT_PATIENCE = 20_000;
+
+/**
+ * The space for new objects of a thread that replays a trace. It keeps most of what it creates, and each collection of a smaller
+ * space would copy that: a twelfth of the time.
+ */
+const REPLAY_MEBIBYTES = 24;
+
+/** A job that knows what to do with its result. */
+export interface OwnedJob extends SeedJob {
+  readonly take: (result: SeedResult) => void;
+}
+
+/** The program of the worker threads could not be started. */
+export class WorkerStartError extends Error {
+  override readonly name = "WorkerStartError";
+}
+
+/** A thread that runs seeds. Judging may take any amount of time, but a single event may not. */
+export class SeedThread extends WatchedThread<SeedJob, SeedResult, WorkerNote> {
+  private readonly heartbeat: Int32Array;
+  /** Whether it may lack a trace that the main thread has read. Other threads inherit it when they start. */
+  private early = false;
+
+  /** Starts a thread for a long replay. It loads its program while the main thread still reads the user's files. */
+  static early(program: URL): SeedThread {
+    const thread = new SeedThread(program, DEFAULT_PATIENCE, REPLAY_MEBIBYTES);
+    thread.early = true;
+    thread.unref();
+    return thread;
+  }
+
+  constructor(program: URL, patience = DEFAULT_PATIENCE, youngMebibytes?: number) {
+    const shared = new SharedArrayBuffer(Heartbeat.LENGTH * Int32Array.BYTES_PER_ELEMENT);
+    const heartbeat = new Int32Array(shared);
+    const signOfLife = (): number | undefined => {
+      const { RUNNING, EVENTS, PREPARING } = Heartbeat;
+      return heartbeat[RUNNING] === 0 ? undefined : (heartbeat[EVENTS] ?? 0) + (heartbeat[PREPARING] ?? 0);
+    };
+    super({ program, patience, shared, signOfLife, youngMebibytes });
+    this.heartbeat = heartbeat;
+  }
+
+  /** The number of events completed in the last seed. */
+  get events(): number {
+    return this.heartbeat[Heartbeat.EVENTS] ?? 0;
+  }
+
+  /** The number of events completed so far, including those that prepare the database of a load. */
+  get steps(): number {
+    return this.events + (this.heartbeat[Heartbeat.PREPARING] ?? 0);
+  }
+
+  override run(job: SeedJob): ReturnType<WatchedThread<SeedJob, SeedResult, WorkerNote>["run"]> {
+    const trace = this.early ? (getEnvironmentData(job.scenario) as OperationTrace | undefined) : undefined;
+    this.early = false;
+    return super.run(trace === undefined ? bare(job) : { ...bare(job), trace });
+  }
+}
+
+/**
+ * Runs seeds on worker threads with a watchdog. Only another thread can distinguish an endless loop in a node's code from a
+ * long run, and end it. If a thread dies, only its current seed is lost.
+ */
+export class WorkerPool {
+  private readonly pool: ThreadPool<SeedJob, SeedResult, SeedThread>;
+
+  constructor({ workers, program, patience, interrupted, started }: WorkerPoolOptions) {
+    let next = started;
+    const open = (): SeedThread => {
+      const thread = next ?? new SeedThread(program, patience);
+      next = undefined;
+      return thread;
+    };
+    this.pool = new ThreadPool(workers, open, interrupted);
+  }
+
+  /**
+   * Runs the jobs in order on the next free worker and passes on each result with its job. Returns when all jobs have ended or
+   * {@link stop} was called.
+   *
+   * @throws WorkerStartError
+   */
+  async run<Job extends SeedJob>(jobs: Iterable<Job>, onResult: (result: SeedResult, job: Job) => void): Promise<void> {
+    await this.pool.run(jobs, onResult, async (job, { outcome, thread }: LostJob<SeedThread>) => {
+      if (outcome.kind === "hung") return this.lookAgain(job, thread.events);
+      if (!thread.ready) throw new WorkerStartError(outcome.reason);
+      return broken(job, outcome.reason);
+    });
+  }
+
+  /**
+   * Runs the jobs of several sources on the same threads. A source gets its turn when those before it have no job left, so that no
+   * thread waits in between. One whose results lead to further jobs may have some again later.
+   *
+   * @throws WorkerStartError
+   */
+  async runAll(sources: readonly Iterator<OwnedJob, undefined>[]): Promise<void> {
+    const next = (): IteratorResult<OwnedJob, undefined> => {
+      for (const source of sources) {
+        const step = source.next();
+        if (step.done !== true) return step;
+      }
+      return { done: true, value: undefined };
+    };
+    await this.run({ [Symbol.iterator]: () => ({ next }) }, (result, job) => job.take(result));
+  }
+
+  /** Ends all threads at once, so that a run in progress returns early. */
+  stop(): Promise<void> {
+    return this.pool.stop();
+  }
+
+  /**
+   * Repeats a seed that seemed to hang. A suspended or overloaded machine looks like an endless loop from outside, but does not
+   * stop at the same event twice. If the second run does, its events up to that point show whose code is looping.
+   *
+   * @returns undefined if the pool was stopped
+   */
+  private async lookAgain(job: SeedJob, events: number): Promise<SeedResult | undefined> {
+    const { outcome, thread } = await this.pool.runApart(job);
+    switch (outcome.kind) {
+      case "stopped":
+        return undefined;
+      case "result":
+        return outcome.result;
+      case "broken":
+        return broken(job, `hung after ${events} events; the second time: ${outcome.reason}`);
+      case "hung":
+        if (thread.events === events) return this.locateHang(job, events);
+        return broken(job, `hung after ${events} events, and after ${thread.events} the second time: nondeterministic`);
+    }
+  }
+
+  private async locateHang(job: SeedJob, events: number): Promise<SeedResult | undefined> {
+    const { outcome, thread } = await this.pool.runApart({ ...job, maxEvents: events });
+    if (outcome.kind === "stopped") return undefined;
+    if (outcome.kind === "hung" && thread.events === events) {
+      const where =
+        events === 0
+          ? "while the plan is drawn or its database is prepared"
+          : `of the simulation after event ${events}`;
+      return { ...broken(job, `endless loop ${where}`), repeated: true };
+    }
+    const failure = outcome.kind === "result" ? outcome.result.failure : undefined;
+    if (outcome.kind !== "result" || failure === undefined || outcome.result.events !== events) {
+      return broken(job, `hung twice after ${events} events, and never came so far the third time: nondeterministic`);
+    }
+    const { place } = failure;
+    const where = place.host === "" ? "the world" : `${place.host} (${place.task})`;
+    const message = `endless loop in the code of ${where}, in event ${events + 1}`;
+    return { ...outcome.result, failure: { ...failure, message }, repeated: true };
+  }
+}
+
+/** Removes the fields that only the owner of a job needs, so that they are not sent to the thread. */
+function bare({ scenario, topology, seed, plan, answersOnly, unmeasured, maxEvents, compare }: SeedJob): SeedJob {
+  return {
+    scenario,
+    topology,
+    seed,
+    ...(plan === undefined ? {} : { plan }),
+    ...(answersOnly === undefined ? {} : { answersOnly }),
+    ...(unmeasured === undefined ? {} : { unmeasured }),
+    ...(maxEvents === undefined ? {} : { maxEvents }),
+    ...(compare === undefined ? {} : { compare }),
+  };
+}
+
+/** Returns the result of a seed whose thread failed before the run ended. */
+function broken(job: SeedJob, reason: string): SeedResult {
+  const place = { time: 0, event: 0, host: "", task: "", lastEvents: [] };
+  return {
+    seed: job.seed,
+    verdict: "failed",
+    findings: [],
+    faults: [],
+    metrics: [],
+    failure: { message: reason, reason, place, exact: false },
+    fingerprint: "",
+    nodeDigest: "",
+    events: 0,
+    time: 0,
+    seconds: 0,
+  };
+}

@@ -1,0 +1,31 @@
+import { said, type Said } from "../../checkers/said.ts";
+import type { DirectoryInode, FileInode } from "../../sim/fs/inode.ts";
+import type { Volume } from "../../sim/fs/volume.ts";
+import { FOLDER } from "./recording.ts";
+
+/** Returns the name to show for a path: the part below the test's folder. */
+export function nameOf(path: string): string | Said {
+  if (path === FOLDER) return said`the folder`;
+  return path.startsWith(`${FOLDER}/`) ? path.slice(FOLDER.length + 1) : path;
+}
+
+/** Lists the files of the test's folder, and its empty folders, by name. */
+export function filesOf(volume: Volume): ReadonlyMap<string, Uint8Array | undefined> {
+  const files = new Map<string, Uint8Array | undefined>();
+  const walk = (folder: DirectoryInode, prefix: string): void => {
+    for (const [name, { inode }] of [...folder.entries].sort(([a], [b]) => (a < b ? -1 : 1))) {
+      if (inode.type === "file") files.set(prefix + name, contentOf(volume, inode));
+      else if (inode.entries.size === 0) files.set(`${prefix}${name}/`, undefined);
+      else walk(inode, `${prefix}${name}/`);
+    }
+  };
+  walk(volume.resolveDirectory(FOLDER), "");
+  return files;
+}
+
+/** Returns the bytes that the running system reads from a file. */
+export function contentOf(volume: Volume, file: FileInode): Uint8Array {
+  const content = new Uint8Array(file.size);
+  volume.read(file, content, 0, file.size, 0);
+  return content;
+}

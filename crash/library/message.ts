@@ -1,0 +1,79 @@
+import { said, type Said } from "../../checkers/said.ts";
+import { adviceFor } from "./advice.ts";
+import { caseCode } from "./case-code.ts";
+import type { Line, Piece } from "./crash-test-error.ts";
+import type { Failure } from "./explorer.ts";
+import { eventsOf } from "./failure-events.ts";
+import { filesOf } from "./folder-content.ts";
+import { remainsOf } from "./lost-changes.ts";
+import type { CrashTestReport } from "./options.ts";
+
+const MOST_LINES = 16;
+const MOST_KEPT = 4;
+
+/** Describes a failure: the calls, what the disk had kept, what the library found, and how to fix it. */
+export function describeFailure(failure: Failure, report: CrashTestReport): Line[] {
+  const { where, problem } = failure;
+  const { crashes } = where;
+  const last = crashes.at(-1);
+  const advice = adviceFor(failure);
+  const what = problem.kind === "lost" ? said`saved data is lost` : said`data is damaged`;
+  return [
+    [said`after ${causeOf(failure)}, ${what}: ${problem.text}`],
+    [],
+    ...eventLines(failure),
+    [],
+    ...(last?.state === undefined ? [] : remainsLines(failure, last.state)),
+    [said`The library found:`],
+    ...shortened(fileLines(failure)),
+    [],
+    ...(advice === undefined ? [] : [[said`To fix this, ${advice}`]]),
+    [said`To repeat only this case, add the option only: "${caseCode(where)}".`],
+    [said`(${report.calls} calls, ${report.states} disk states, ${report.checks} of them different)`],
+  ];
+}
+
+function causeOf({ where: { crashes, fault }, powerLost }: Failure): Said {
+  if (fault === undefined) {
+    return crashes.at(-1)?.state === undefined ? said`the process was killed` : said`a power loss`;
+  }
+  const struck = fault.name === "io-error" ? said`an I/O error` : said`the disk was full`;
+  return powerLost === true ? said`${struck} and a power loss` : struck;
+}
+
+function fileLines({ found }: Failure): Line[] {
+  const files = [...filesOf(found())];
+  if (files.length === 0) return [["  ", said`an empty folder`]];
+  return files.map(([name, content]) => [`  ${name}  `, content === undefined ? "" : describeContent(content)]);
+}
+
+/** Lists the calls up to the crash below the line of the library that makes them. */
+function eventLines(failure: Failure): Line[] {
+  return eventsOf(failure).map(({ kind, text, call }) => {
+    if (kind === "call") return [`  ${String(call).padStart(3)}  `, ...text];
+    if (kind === "saved") return ["       ", ...text];
+    return kind === "crash" ? ["    →  ", ...text] : text;
+  });
+}
+
+/** Lists what a power loss left of the unsynced changes, starting with what is missing, because that explains the failure. */
+function remainsLines({ before, found }: Failure, state: readonly number[]): Line[] {
+  const { lost, kept } = remainsOf(before, found(), state);
+  const more = kept.length - MOST_KEPT;
+  const pieces: Piece[] = [...lost, ...kept.slice(-MOST_KEPT), ...(more > 0 ? [said`kept: ${more} more`] : [])];
+  return [[said`Of what was not synced, the disk had:`], ...shortened(pieces.map((piece) => ["  ", piece])), []];
+}
+
+const MOST_CONTENT = 60;
+
+function describeContent(content: Uint8Array): Said {
+  if (content.length === 0) return said`0 bytes`;
+  const start = Buffer.from(content.subarray(0, MOST_CONTENT)).toString("utf8");
+  const text = JSON.stringify(start).replaceAll("\\u0000", "\\0");
+  return said`${content.length} bytes: ${text + (content.length > MOST_CONTENT ? "…" : "")}`;
+}
+
+function shortened(lines: readonly Line[]): Line[] {
+  if (lines.length <= MOST_LINES) return [...lines];
+  return [...lines.slice(0, MOST_LINES - 1), ["  ", said`… and ${lines.length - MOST_LINES + 1} more`]];
+}

@@ -1,0 +1,109 @@
+import { said } from "../../checkers/said.ts";
+import { OptionError } from "./crash-test-error.ts";
+
+/** What a workload gets. */
+export interface WorkloadContext<T> {
+  /** An empty folder on the simulated disk. Everything outside of it is read-only. */
+  readonly folder: string;
+  /** Call this after each save that the library has acknowledged, with the value that `check` must find from then on. */
+  readonly saved: (value: T) => void;
+}
+
+/** What a check gets. */
+export interface CheckContext {
+  /** The folder as the program finds it when it starts again. */
+  readonly folder: string;
+}
+
+/**
+ * - `durable`: every acknowledged value is there.
+ * - `whole`: acknowledged values may be lost, but then an earlier one is there, undamaged.
+ */
+export type SavePromise = "durable" | "whole";
+
+/**
+ * What a power loss may do to changes that are not synced.
+ *
+ * - `ext4`: what Linux's most common file system does.
+ * - `posix`: everything that the standard permits. A library that holds here holds on every file system.
+ */
+export type FileSystemModel = "ext4" | "posix";
+
+export interface CrashTestOptions<T> {
+  /** Saves values with the library under test. It runs many times, each time on a new disk. */
+  readonly workload: (context: WorkloadContext<T>) => unknown;
+  /**
+   * Opens the library anew and returns the value that it finds. It first runs on the untouched folder: what it returns there, or
+   * the error that it throws, counts as the value before the first save.
+   */
+  readonly check: (context: CheckContext) => T | Promise<T>;
+  /** Prepares the folder before the workload. Everything that this writes is safe. */
+  readonly setup?: (context: CheckContext) => unknown;
+  /** Default: "durable". */
+  readonly promise?: SavePromise;
+  /** Default: "ext4". */
+  readonly fileSystem?: FileSystemModel;
+  /** Whether to also try a full disk, short writes and I/O errors; "only" to try nothing else. Default: true. */
+  readonly faults?: boolean | "only";
+  /** The most states of the disk to try. If there are more, a sample is tried, the same one in every run. Default: 2000. */
+  readonly states?: number;
+  /** Tries a single case, which the message of a failure names. */
+  readonly only?: string | undefined;
+  /** Ends the test early: it then throws the reason of the signal. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called from time to time during a long test. */
+  readonly onProgress?: (progress: CrashTestReport) => void;
+}
+
+/** What a test has tried. */
+export interface CrashTestReport {
+  /** The calls of the workload that change the disk. */
+  readonly calls: number;
+  /** The disk states in which `check` had to find a saved value. */
+  readonly states: number;
+  /** Those of them that differ, for which `check` ran. */
+  readonly checks: number;
+}
+
+/** Settings with all defaults applied. */
+export type Settings = Required<Omit<CrashTestOptions<unknown>, "only" | "signal" | "onProgress">> &
+  Pick<CrashTestOptions<unknown>, "only" | "signal" | "onProgress">;
+
+const CHOICES = { promise: ["durable", "whole"], fileSystem: ["ext4", "posix"] } as const;
+
+const NAMES: ReadonlySet<string> = new Set<keyof CrashTestOptions<unknown>>([
+  "workload",
+  "check",
+  "setup",
+  "promise",
+  "fileSystem",
+  "faults",
+  "states",
+  "only",
+  "signal",
+  "onProgress",
+]);
+
+/** Checks what a program in JavaScript may get wrong. @throws TypeError that names the option */
+export function settingsOf<T>(options: CrashTestOptions<T>): Settings {
+  const given = options as unknown as Readonly<Record<string, unknown>> | undefined;
+  for (const name of ["workload", "check"]) {
+    if (typeof given?.[name] !== "function") throw new OptionError(said`'${name}' must be a function`);
+  }
+  for (const name of Object.keys(options)) {
+    if (!NAMES.has(name)) throw new OptionError(said`unknown option '${name}'; valid: ${[...NAMES].join(", ")}`);
+  }
+  for (const [name, valid] of Object.entries(CHOICES)) {
+    const value = given?.[name];
+    if (value === undefined || (valid as readonly unknown[]).includes(value)) continue;
+    const [one = "", other = ""] = valid.map((each) => `"${each}"`);
+    throw new OptionError(said`'${name}' must be ${one} or ${other}`);
+  }
+  const { states = 2_000 } = options;
+  if (!Number.isSafeInteger(states) || states < 1) {
+    throw new OptionError(said`'${"states"}' must be a whole number from 1`);
+  }
+  const defaults = { setup: () => undefined, promise: "durable", fileSystem: "ext4", faults: true } as const;
+  const present = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
+  return { ...defaults, ...(present as unknown as CrashTestOptions<unknown>), states };
+}

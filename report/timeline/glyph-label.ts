@@ -1,0 +1,34 @@
+import type { TraceRecord } from "../../sim/trace.ts";
+import { faultName, type Language } from "../messages/render.ts";
+import { operationText } from "./operation-text.ts";
+
+/**
+ * Returns a short label for the bar that a record begins, such as a key, a number or the name of a fault, or "".
+ *
+ * @param end the record that ends the bar, which for an operation has the value that its client was told
+ */
+export function markLabel(begin: TraceRecord, language: Language, end = begin): string {
+  const { host, data } = begin;
+  const field = (name: string): string => {
+    const value = data[name];
+    return value === undefined ? "" : String(value);
+  };
+  switch (data.kind) {
+    case "client-invoked":
+      return operationText(end, language) ?? operationText(begin, language) ?? `${field("op")} ${field("key")}`.trim();
+    case "fault-began":
+      return `${faultName(field("fault"), language)} · ${host}`;
+    case "flush-started":
+      return `→ ${field("file")}`;
+    case "compaction-started":
+      return `${field("inputs")} → L${field("outputLevel")}`;
+    case "write-stall":
+      return field("reason");
+    case "became-primary":
+      return `primary ${field("epoch")}`;
+    case "became-leader":
+      return `leader ${field("term")}`;
+    default:
+      return "";
+  }
+}

@@ -1,0 +1,31 @@
+import type { TraceRecord } from "../../sim/trace.ts";
+
+/** An operation on a key, as its client saw it. */
+export interface KeyOperation {
+  readonly called: TraceRecord;
+  readonly ended: TraceRecord;
+}
+
+/**
+ * Returns the last operations on the key that `at` concerns, up to its own, in the order in which they ended. Returns an empty
+ * list if the record concerns no single key.
+ */
+export function keyHistory(records: readonly TraceRecord[], at: TraceRecord, most: number): KeyOperation[] {
+  const key = at.data["key"];
+  if (typeof key !== "string" || key === "" || key.includes(" ")) return [];
+  const open = new Map<unknown, TraceRecord>();
+  const found: KeyOperation[] = [];
+  for (const record of records) {
+    const { kind, process } = record.data;
+    if (record.data["key"] !== key) continue;
+    if (kind === "client-invoked") open.set(process, record);
+    if (kind !== "client-answered" && kind !== "client-refused") continue;
+    const called = open.get(process);
+    open.delete(process);
+    if (called === undefined) continue;
+    found.push({ called, ended: record });
+    // A node's record is followed by the answer that its client received.
+    if (record.index >= at.index && called.index <= at.index) break;
+  }
+  return found.slice(-most);
+}

@@ -1,0 +1,94 @@
+import type { Duration } from "../../host/time.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import type { NodeState } from "../../topologies/topology.ts";
+import type { StateChange } from "./moments.ts";
+import { countUpTo } from "./track.ts";
+
+/** How far a replica is behind the node that accepts writes, at any moment of a run. */
+export interface Lag {
+  /** The ranks of the records at which `since` changes, in order. */
+  readonly ranks: readonly number[];
+  /** For each of them, the time since which the replica has lacked something; -1 if it lacks nothing or is down. */
+  readonly since: readonly number[];
+}
+
+/** Returns how long a replica has lacked something. */
+export function lagAt({ ranks, since }: Lag, rank: number, time: number): Duration {
+  const from = since[countUpTo(ranks, rank) - 1] ?? -1;
+  return from < 0 ? 0 : Math.max(0, time - from);
+}
+
+/** Returns the greatest lag during a run. */
+export function greatestLag({ ranks, since }: Lag, records: readonly TraceRecord[]): Duration {
+  const end = records.at(-1)?.time ?? 0;
+  return since.reduce((most, from, step) => {
+    const to = records[ranks[step + 1] ?? -1]?.time ?? end;
+    return from < 0 ? most : Math.max(most, to - from);
+  }, 0);
+}
+
+/**
+ * Computes the lag of each replica from the states that nodes reported. A replica is behind from the moment at which the node
+ * that accepts writes applied something that the replica has not applied yet.
+ */
+export function lagsOf(records: readonly TraceRecord[], states: readonly StateChange[]): ReadonlyMap<string, Lag> {
+  const front = new Front();
+  const positions = new Map<string, number>();
+  const lags = new Map<string, { readonly ranks: number[]; readonly since: number[] }>();
+  const note = (host: string, rank: number, since: number): void => {
+    const lag = lags.get(host) ?? { ranks: [], since: [] };
+    lags.set(host, lag);
+    if (lag.since.at(-1) === since) return;
+    lag.ranks.push(rank);
+    lag.since.push(since);
+  };
+  for (const { rank, host, state } of states) {
+    const position = state === undefined ? undefined : positionOf(state);
+    if (state === undefined || position === undefined) {
+      positions.delete(host);
+      if (lags.has(host)) note(host, rank, -1);
+      continue;
+    }
+    positions.set(host, position);
+    if (front.take(state, position, records[rank]?.time ?? 0)) {
+      note(host, rank, -1);
+      for (const [other, own] of positions) if (other !== host) note(other, rank, front.passed(own));
+    } else note(host, rank, front.passed(position));
+  }
+  return new Map([...lags].filter(([, { since }]) => since.some((from) => from >= 0)));
+}
+
+/** Returns a node's position in the order of writes, if its design reports one. Replicas of a shared disk read whole versions. */
+function positionOf({ fields }: NodeState): number | undefined {
+  const position = fields["applied"] ?? fields["version"];
+  return typeof position === "number" ? position : undefined;
+}
+
+/** What the node that accepts writes has applied, and when. */
+class Front {
+  private readonly positions: number[] = [];
+  private readonly times: number[] = [];
+  private reign = -1;
+
+  /** @returns whether the state is that of the node that accepts writes, and not of one that was replaced without noticing */
+  take({ role, fields }: NodeState, position: number, time: number): boolean {
+    if (role !== "primary" && role !== "leader") return false;
+    const reign = Number(fields["epoch"] ?? fields["term"] ?? 0);
+    if (reign < this.reign) return false;
+    this.reign = reign;
+    // A new primary may lack the last writes of the former one: then nobody is behind for want of these.
+    while ((this.positions.at(-1) ?? -1) > position) {
+      this.positions.pop();
+      this.times.pop();
+    }
+    if (this.positions.at(-1) === position) return true;
+    this.positions.push(position);
+    this.times.push(time);
+    return true;
+  }
+
+  /** Returns when this position was passed, or -1 if it was not. */
+  passed(position: number): number {
+    return this.times[countUpTo(this.positions, position)] ?? -1;
+  }
+}

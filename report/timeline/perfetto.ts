@@ -1,0 +1,54 @@
+import { MICROSECOND } from "../../host/time.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import type { Lanes } from "./lanes.ts";
+
+/** An event in the trace event format, which Perfetto and chrome://tracing open. Times are in microseconds. */
+export type PerfettoEvent =
+  | { readonly ph: "M"; readonly name: string; readonly pid: number; readonly args: { readonly name: string } }
+  | {
+      /** "X" lasts from `ts` for `dur`; "i" is a moment. */
+      readonly ph: "X" | "i";
+      readonly name: string;
+      readonly cat: string;
+      readonly pid: number;
+      readonly tid: number;
+      readonly ts: number;
+      readonly dur?: number;
+      readonly s?: "t";
+      readonly args: Readonly<Record<string, unknown>>;
+    };
+
+/**
+ * Converts the timeline of a run for Perfetto. Each lane becomes a process, and each of its rows a thread.
+ *
+ * @param label describes a bar by the records that begin and end it
+ */
+export function perfettoTrace(
+  records: readonly TraceRecord[],
+  { lanes }: Lanes,
+  label: (begin: TraceRecord, end: TraceRecord) => string,
+): { readonly traceEvents: readonly PerfettoEvent[] } {
+  const traceEvents: PerfettoEvent[] = [];
+  for (const [place, { kind, host, marks }] of lanes.entries()) {
+    const pid = place + 1;
+    const name = host === "" || kind === "node" || kind === "client" ? host || kind : `${host} ${kind}`;
+    traceEvents.push({ ph: "M", name: "process_name", pid, args: { name } });
+    for (let mark = 0; mark < marks.count; mark++) {
+      const begin = records[marks.startRank[mark] ?? -1];
+      const end = records[marks.endRank[mark] ?? -1] ?? begin;
+      if (begin === undefined || end === undefined) continue;
+      const from = marks.start[mark] ?? 0;
+      const lasts = (marks.end[mark] ?? from) - from;
+      traceEvents.push({
+        name: label(begin, end),
+        cat: begin.data.kind,
+        pid,
+        tid: (marks.row[mark] ?? 0) + 1,
+        ts: from / MICROSECOND,
+        ...(lasts > 0 ? { ph: "X", dur: lasts / MICROSECOND } : { ph: "i", s: "t" }),
+        args: { ...begin.data, ...end.data },
+      });
+    }
+  }
+  return { traceEvents };
+}

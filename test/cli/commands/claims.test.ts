@@ -1,0 +1,46 @@
+import { beforeAll, expect, test } from "vitest";
+import { displayWidth } from "../../../cli/terminal/terminal.ts";
+import { ledger } from "../../../scenarios/claims/ledger.ts";
+import { answer, bundled } from "../support/faultline.ts";
+
+beforeAll(bundled, 120_000);
+
+test("faultline claims lists every claim with its verdict or its evidence, in both languages", async () => {
+  for (const words of ["claims", "claims --lang zh-CN", "claims --method", "claims --method --lang zh-CN"]) {
+    const { code, out } = await answer(words);
+    expect(code).toBe(0);
+    for (const { id, words: own } of ledger.values()) {
+      expect(out).toContain(`  ${id} `);
+      expect(out.replaceAll(/\s/g, "")).toContain(own.replaceAll(/\s/g, ""));
+    }
+    for (const line of out.split("\n")) expect(displayWidth(line)).toBeLessThanOrEqual(100);
+  }
+  const { out } = await answer("claims SD-2 --method");
+  expect(out.replaceAll(/\s+/g, " ")).toContain("in 50 runs of compaction-race on shared-disk:as-written;");
+  expect(out).not.toContain("SD-3");
+});
+
+test("a claim that is not entirely right comes with what the document should have said", async () => {
+  const { out } = await answer("claims SD-2 SD-28");
+  const [right, wrong] = out.split("\n  SD-28");
+  expect(right).not.toContain("it should have said");
+  expect(wrong).toMatch(/refuted · literature: refuted\n[^]*it should have said: Read-only replicas take no lock/);
+});
+
+test("--run judges a claim, and leaves it undecided after too few seeds", async () => {
+  const few = await answer("claims SD-2 --run --seeds 2 --workers 1");
+  expect(few.out).toMatch(/SD-2 +undecided · expected: confirmed\n/);
+  expect(few.out).toMatch(/too few\s+runs: 50 are needed/);
+  // The scenarios' own expectations need more seeds too.
+  expect(few.code).toBe(2);
+});
+
+test("invalid arguments are refused in one line", async () => {
+  const refused = async (words: string, complaint: string) => {
+    const { code, err } = await answer(words);
+    expect([code, err.split("\n")[0]]).toEqual([254, `error: ${complaint}`]);
+  };
+  await refused("claims SD-99", "unknown claim 'SD-99'");
+  await refused("claims SD-2 --seeds 5", "faultline claims: --seeds needs --run");
+  await refused("claims --lang fr", "--lang: no language 'fr'");
+});

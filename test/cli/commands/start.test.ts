@@ -1,0 +1,235 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { get } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { displayWidth } from "../../../cli/terminal/terminal.ts";
+import { noMeasurements, withSeed } from "../../../evaluation/saved/measurements.ts";
+import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { COLUMN_IDS } from "../../../report/comparison/columns.ts";
+import { readSuiteReport } from "../../../report/suite-report.ts";
+import { topologies } from "../../../scenarios/catalogue.ts";
+import { answer, faultline, withoutColours } from "../support/faultline.ts";
+
+/** Modes for upgrades begin like other designs, and nobody orders an upgrade here. */
+const compared = [...topologies.keys()].filter((id) => !id.startsWith("upgrade:"));
+const folder = mkdtempSync(join(tmpdir(), "faultline-start-"));
+const json = join(folder, "report.json");
+const html = join(folder, "report.html");
+let started: Awaited<ReturnType<typeof faultline>>;
+
+beforeAll(async () => {
+  started = await faultline(`start --seeds 1 --workers 1 --out ${folder}`);
+}, 300_000);
+
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
+describe("faultline start", () => {
+  test("finds nothing unexpected in any mode, whatever fails", () => {
+    // With a single seed, some expectations stay undecided.
+    expect([0, 2], started.out).toContain(started.code);
+  });
+
+  test("prints a line for every mode, none wider than 100 columns, and finally where the report is", () => {
+    const lines = started.out.trimEnd().split("\n");
+    for (const id of compared) {
+      const mode = id.slice(id.indexOf(":") + 1);
+      expect(lines.filter((line) => line.trimStart().startsWith(`${mode} `)).length, id).toBeGreaterThan(0);
+    }
+    // Each command is on a line of its own, so that users can copy it.
+    for (const line of lines.filter((each) => !each.includes("npx ") && !each.includes(folder))) {
+      expect(displayWidth(line), line).toBeLessThanOrEqual(100);
+    }
+    expect(lines.at(-1)).toContain(html);
+    // The command must find the report of this run, which is not in the usual folder.
+    expect(started.out).toContain(`npx faultline why raft:read-index recovery --report ${json}\n`);
+  });
+
+  test("fails before it runs anything if it could not write the report", async () => {
+    const { code, out, err } = await answer(`start --out ${json}/deeper`);
+    expect([code, out, err]).toEqual([
+      255,
+      "",
+      `error: cannot write ${json}/deeper: a part of the path is not a folder\n`,
+    ]);
+  });
+
+  test("says on one line for each mode which promise it kept or broke", () => {
+    const [table = ""] = started.out.split("\n\n").slice(1);
+    const marked = table.split("\n").filter((line) => /[✔✘?] /.test(line));
+    expect(marked).toHaveLength(compared.length);
+    expect(table.split("\n").length - marked.length).toBeLessThan(marked.length / 2);
+    expect(table).toMatch(/ as-written +✘ not linearizable \(100 % of the runs, smallest seed 1\)/);
+  });
+
+  test("says how little a single seed proves, and claims nothing where an expected violation has not shown yet", () => {
+    expect(started.out).toContain("\n✔: no violation in 1 run; up to 95 % of all runs may still have one\n");
+    expect(started.out).toMatch(/ as-written +\? too few seeds to decide: 1 of 12\n/);
+  });
+
+  test("writes a report that lists every run with its fingerprint", () => {
+    const report = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
+    expect(new Set(report.entries.map(({ topology }) => topology))).toEqual(new Set(compared));
+    for (const { runs, scenario, topology } of report.entries) {
+      expect(
+        runs?.map(({ seed }) => seed),
+        `${scenario} on ${topology}`,
+      ).toEqual([1]);
+      expect(runs?.[0]?.fingerprint).toMatch(/^[0-9a-f]{4}( [0-9a-f]{4}){3}$/);
+    }
+  });
+
+  test("writes a page of at most two megabytes, whose policy forbids loading anything", () => {
+    const page = readFileSync(html, "utf8");
+    expect(page.length).toBeLessThan(2_000_000);
+    const [, policy = ""] = /http-equiv="Content-Security-Policy"\s+content="([^"]+)"/.exec(page) ?? [];
+    expect(policy.split("; ").map((rule) => rule.replaceAll(/'sha256-[^']+'/g, "HASH"))).toEqual([
+      "default-src 'none'",
+      "script-src 'wasm-unsafe-eval' HASH HASH",
+      "style-src HASH",
+      "worker-src blob:",
+      "img-src data:",
+      "base-uri 'none'",
+      "form-action 'none'",
+    ]);
+  });
+});
+
+describe("faultline report", () => {
+  test("writes a page from a saved report, and the same page each time", async () => {
+    const pages = [join(folder, "one.html"), join(folder, "other.html")];
+    for (const page of pages) {
+      const { code, out } = await faultline(`report ${json} --out ${page}`);
+      expect(code).toBe(0);
+      expect(out).toContain(page);
+    }
+    const [one = "", other = ""] = pages.map((page) => readFileSync(page, "utf8"));
+    expect(one === other).toBe(true);
+    const templateOf = (page: string): string => page.replace(/(<template id="report">)[^<]+/, "$1");
+    expect(templateOf(one) === templateOf(readFileSync(html, "utf8"))).toBe(true);
+  });
+
+  test("refuses a file that is not a report", async () => {
+    const other = join(folder, "other.json");
+    writeFileSync(other, '{"format":"something"}');
+    const refused = async (words: string) => (await answer(words)).err.split("\n")[0];
+    expect(await refused(`report ${other}`)).toBe(`error: report ${other}: it is not a report from Faultline`);
+    expect(await refused(`report ${folder}/none.json`)).toBe(
+      `error: report ${folder}/none.json: there is no such file`,
+    );
+    writeFileSync(other, "{");
+    expect(await refused(`report ${other}`)).toContain(`error: report ${other}: it is not JSON`);
+  });
+});
+
+describe("faultline why", () => {
+  test("explains every cell, and prints the command to replay it", async () => {
+    for (const metric of ["consistency", ...COLUMN_IDS]) {
+      const { code, out } = await answer(`why raft:as-written ${metric} --report ${json}`);
+      expect(code, metric).toBe(0);
+      expect(out).toMatch(/based on +1 run, seeds 1 to 1\n/);
+      expect(out).toMatch(/definition +\w/);
+      expect(out).toContain("npx faultline replay failover --topology raft:as-written --seed 1 --build ");
+      for (const line of out.split("\n").slice(0, -3)) expect(displayWidth(line), line).toBeLessThanOrEqual(100);
+    }
+  });
+
+  test("prints the same text with colours", async () => {
+    for (const metric of ["consistency", "recovery"]) {
+      const words = `why raft:as-written ${metric} --report ${json}`;
+      const [plain, coloured] = [await answer(words), await answer(words, true)];
+      expect(coloured.out).toContain("\u001b[");
+      expect(withoutColours(coloured.out)).toBe(plain.out);
+    }
+  });
+
+  test("suggests valid names if it does not know one", async () => {
+    const { code, err } = await answer(`why raft:leas recovery --report ${json}`);
+    expect([code, err.split("\n").slice(0, 2)]).toEqual([
+      254,
+      ["error: unknown mode 'raft:leas'", "  did you mean 'raft:lease'?"],
+    ]);
+    const { err: other } = await answer(`why raft:lease rto --report ${json}`);
+    expect(other).toContain("error: unknown metric 'rto'");
+  });
+});
+
+/** Asks the server at an address under another name. */
+function statusFor(address: string, host: string): Promise<number | undefined> {
+  return new Promise((resolve, reject) => {
+    get(address, { headers: { host } }, (response) => {
+      response.resume();
+      resolve(response.statusCode);
+    }).on("error", reject);
+  });
+}
+
+describe("faultline compare", () => {
+  const { load } = DEFAULT_SYSTEM;
+  const small = noMeasurements(
+    {
+      ...DEFAULT_SYSTEM,
+      // Slow machines, because the highest rate is looked for by trying.
+      machines: { count: 3, cores: 1, requestCost: MILLISECOND },
+      load: { ...load, rate: 200, keys: 50 },
+      repair: { ...DEFAULT_SYSTEM.repair, process: SECOND },
+    },
+    { warmUp: 10 * MILLISECOND, measured: 50 * MILLISECOND },
+  );
+  const path = join(folder, "measurements.json");
+  const another = { build: "0000000", date: "2026-01-02" };
+
+  test("measures what is missing, and prints the designs with what was measured before", async () => {
+    const series = { design: "raft:read-index", experiment: "rest" } as const;
+    const values = { writeP50: 390_000, traffic: 1_000 };
+    writeFileSync(path, JSON.stringify(withSeed(small, series, { seed: 1, ...another, values })));
+    const { code, out, err } = await answer(`compare --from ${path} --measure single --seeds 1 --workers 1`);
+    expect(code).toBe(0);
+    expect(err).toContain(`saved in ${path}\n`);
+    expect(out).toMatch(/^single +\d/m);
+    expect(out).not.toContain("read-index");
+    const { out: all } = await answer(`compare --from ${path}`);
+    expect(all).toMatch(/^ read-index +– +\*?0\.39 ms/m);
+    expect(all).toContain("measured by build 0000000 on 2026-01-02; this is ");
+    for (const line of all.split("\n")) expect(displayWidth(line), line).toBeLessThanOrEqual(100);
+    const { out: pair } = await answer(`compare raft:read-index single --from ${path}`);
+    expect(pair).toContain("write latency at rest: cannot be told apart");
+  });
+
+  test("says which file it cannot read, and where it is wrong", async () => {
+    const refused = async (words: string) => (await answer(`compare ${words}`)).err.split("\n")[0];
+    expect(await refused(`--from ${folder}/none.json`)).toContain("none.json: there is no such file");
+    writeFileSync(path, JSON.stringify({ ...small, system: { ...small.system, load: { ...load, rate: "fast" } } }));
+    expect(await refused(`--from ${path}`)).toContain("system.load.rate");
+    expect(await refused("--seeds 3")).toBe("error: faultline compare: --seeds needs --measure");
+  });
+});
+
+test("faultline ui serves the page on this machine only, until it is stopped", async () => {
+  const launcher = join(import.meta.dirname, "../../../cli/faultline.js");
+  const child = spawn(process.execPath, [launcher, "ui", json, "--port", "0"], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const address = await new Promise<string>((resolve) => {
+    let out = "";
+    child.stdout.on("data", (data: Buffer) => {
+      out += data.toString();
+      const [found] = /http:\/\/\S+/.exec(out) ?? [];
+      if (found !== undefined) resolve(found);
+    });
+  });
+  expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
+  expect(await (await fetch(address)).text()).toMatch(/<template id="report">[^<]{1000}/);
+  expect((await fetch(`${address}../etc/passwd`)).status).toBe(404);
+  // Another site could point its own name at this machine, and then read the report.
+  expect(await statusFor(address, "example.test")).toBe(421);
+  expect(await statusFor(address, `localhost:${new URL(address).port}`)).toBe(200);
+  const ended = new Promise((resolve) => child.on("close", resolve));
+  child.kill("SIGINT");
+  expect(await ended).toBe(0);
+});

@@ -1,0 +1,169 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { compareSystem, type Measure, type SystemRequest } from "../../../cli/compare/compare-system.ts";
+import { missingSeeds } from "../../../cli/compare/measure-designs.ts";
+import { readSystemFile } from "../../../cli/compare/system-file.ts";
+import { textTerminal } from "../../../cli/terminal/terminal.ts";
+import { withSeed } from "../../../evaluation/saved/measurements.ts";
+import type { SeedValues } from "../../../evaluation/trial.ts";
+import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
+import type { Language } from "../../../report/messages/render.ts";
+import { topologyNamed } from "../../../scenarios/catalogue.ts";
+import type { Topology } from "../../../topologies/topology.ts";
+import { answer } from "../support/faultline.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-system-"));
+const home = process.cwd();
+afterAll(() => {
+  process.chdir(home);
+  rmSync(folder, { recursive: true });
+});
+
+/** Writes a system file into an empty folder, where the command also saves its results. */
+function systemFile(name: string, content: string): string {
+  process.chdir(folder);
+  writeFileSync(name, content);
+  return name;
+}
+
+const asked: string[] = [];
+
+/** Stands in for runs: writes take one round trip, or two in WAL streaming; a single node waits for its repair. */
+const measure: Measure = (_path, before, request) => {
+  const missing = missingSeeds(before, request);
+  const roundTrip = before.system.roundTrip["node-node"];
+  const all = missing.reduce((measurements, series) => {
+    const { design, experiment, seed } = series;
+    asked.push(`${design} ${experiment} ${seed}`);
+    const trips = { single: 0, "raft:read-index": 1, "wal-stream:semi:supervised": 2 }[design] ?? 1;
+    const writeP50 = MILLISECOND + trips * roundTrip;
+    const down = design === "single" ? 10 * MINUTE : SECOND;
+    const values: SeedValues = { writeP50, writeP99: 2 * writeP50, p99: 0, traffic: 500, down, lost: 0 };
+    return withSeed(measurements, series, { seed, build: "1234567", date: "2026-12-23", values });
+  }, before);
+  return Promise.resolve(all);
+};
+
+const designs = ["single", "wal-stream:semi:supervised", "raft:read-index"].map((id) => topologyNamed(id) as Topology);
+
+async function compare(file: string, sweep?: string, language: Language = "en"): Promise<string> {
+  const request: SystemRequest = { file, designs, seeds: 6, workers: 1, sweep };
+  const out = textTerminal(language);
+  const context = { out, err: textTerminal(), interrupted: new AbortController().signal, commands: new Map() };
+  expect(await compareSystem(request, measure, context)).toBe(0);
+  return out.text;
+}
+
+describe("faultline compare --system", () => {
+  test("names the design to choose, what the others miss, and the defaults", async () => {
+    const file = systemFile("far.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { writeP99: "60ms" }, } // far`);
+    const text = await compare(file);
+    expect(text).toContain("Choose raft:read-index.");
+    expect(text).toMatch(/single: writes do not work for 10 min when .*; allowed: 60 s/);
+    expect(text).toMatch(/wal-stream:semi:supervised: 1 of 100 writes takes longer than 82 ms; allowed: 60 ms/);
+    expect(text).toMatch(/needs.writeP99 from about 4\dms down: no design/);
+    expect(text).toContain("roundTrip: client-primary 120us\n");
+    const [, plan = ""] = /npx faultline replay (\S+single\S+)/.exec(text) ?? [];
+    expect(JSON.parse(readFileSync(plan, "utf8"))).toMatchObject({ topology: "single", seed: 1 });
+    // One run has ruled out the single node.
+    expect(asked).toContain("raft:read-index machine 6");
+    expect(asked).not.toContain("single machine 2");
+    expect(await compare(file, undefined, "zh-CN")).toContain("选择 raft:read-index。");
+  });
+
+  test("says what to choose if only a need that the file leaves open rules it out", async () => {
+    const open = await compare(systemFile("open.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`));
+    expect(open).toContain("No design meets all needs.\nBut the file sets no limit for write latency.");
+    expect(open.replaceAll(/\s+/g, " ")).toContain("choose raft:read-index.");
+    const file = systemFile(
+      "strict.json5",
+      `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0, writeP99: "10ms" } }`,
+    );
+    expect(await compare(file)).not.toContain("choose raft:read-index.");
+  });
+
+  test("recommends nothing for good before everything is measured", async () => {
+    const file = systemFile("cut.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`);
+    const until = async (count: number): Promise<string> => {
+      const measureSome: Measure = (path, before, request, context) =>
+        measure(path, before, { ...request, designs: designs.slice(0, count) }, context);
+      const out = textTerminal();
+      const context = { out, err: textTerminal(), interrupted: AbortSignal.abort(), commands: new Map() };
+      const request: SystemRequest = { file, designs, seeds: 6, workers: 1, sweep: undefined };
+      expect(await compareSystem(request, measureSome, context)).toBe(130);
+      return out.text;
+    };
+    const early = await until(1);
+    expect(early).toContain("None of the designs measured so far meets all needs.");
+    expect(early).toContain("not measured: wal-stream:semi:supervised, raft:read-index");
+    systemFile("cut.json5", `{ needs: { lost: 0, writeP99: "1s" } }`);
+    expect(await until(3)).toContain("suits best, but not everything has been measured.");
+    for (const text of [early, await until(2)]) expect(text).not.toMatch(/choose/i);
+  });
+
+  test("shows between which values of a field the choice changes", async () => {
+    const text = await compare(systemFile("near.json5", "{}"), "node-node=0.1ms..100ms");
+    // With 4 ms, Raft needs 10 ms for 99 of 100 writes, which is the limit.
+    const [, from, to] = /Between ([\d.]+)ms and ([\d.]+)ms, the choice changes from raft:read-index to no design/.exec(
+      text,
+    ) as RegExpExecArray;
+    expect(Number(from)).toBeLessThanOrEqual(4);
+    expect(Number(to)).toBeGreaterThan(4);
+    expect(text).toContain("raft:read-index misses a need: 1 of 100 writes takes longer than");
+  });
+
+  test("takes the load from a trace or from YCSB, apart from what the file says itself", async () => {
+    systemFile("trace.csv", "time,op,key,size\n0,get,a,\n1,set,b,300\n2,get,a,\n4,get,c,\n");
+    const traced = await compare(systemFile("traced.json5", `{ load: { trace: "trace.csv", rate: 70 } }`));
+    expect(traced).toContain("70 operations per second, 75 % of them reads");
+    expect(await compare(systemFile("ycsb.json5", `{ load: { ycsb: "b" } }`))).toContain("95 % of them reads");
+    const { err } = await answer(
+      `compare --system ${systemFile("no.json5", `{ load: { trace: "no.csv", ycsb: "Z" } }`)}`,
+    );
+    expect(err).toContain("2 mistakes");
+    expect(err).toContain('load.ycsb: "Z" is not a workload of YCSB; write one of A, B, C, D, E, F');
+    expect(err).toContain("there is no such file");
+  });
+
+  test("takes disks from fio and round trips from ping", () => {
+    const percentile = (p50: number, p99: number) => ({ percentile: { "50.000000": p50, "99.000000": p99 } });
+    const jobs = [
+      { write: { clat_ns: percentile(17_280, 43_264) }, sync: { lat_ns: percentile(260_416, 1_993_088) } },
+      { read: { clat_ns: percentile(90_000, 300_000) }, sync: { lat_ns: { min: 0, max: 0 } } },
+    ];
+    systemFile("fio.json", `fio: this is a note\n${JSON.stringify({ "fio version": "fio-3.41", jobs })}\n`);
+    const times = [0.9, 0.037, 0.032].map((time) => `64 bytes from 10.0.0.2: icmp_seq=1 ttl=64 time=${time} ms\n`);
+    systemFile("ping.txt", `PING 10.0.0.2 (10.0.0.2) 56(84) bytes of data.\n${times.join("")}`);
+    const sources = `{ disk: { fio: "fio.json" }, roundTrip: { ping: "ping.txt", "client-primary": "5ms" } }`;
+    const { system } = readSystemFile(systemFile("measured.json5", sources));
+    expect(system.disk).toEqual({ sync: { p50: 277_696, p99: 2_036_352 }, read: { p50: 90_000, p99: 300_000 } });
+    expect(system.roundTrip).toEqual({ "client-primary": 5_000_000, "node-node": 37_000 });
+    const wrong = systemFile("wrong.json5", `{ disk: { fio: "ping.txt" }, roundTrip: { ping: "fio.json" } }`);
+    expect(() => readSystemFile(wrong)).toThrow("2 mistakes");
+  });
+
+  test("refuses a file with all its mistakes at once, and a sweep of an unknown field", async () => {
+    const file = systemFile("bad.json5", `{ disk: { sink: {} }, rate: 5, needs: { lost: "none" } }`);
+    const { code, err } = await answer(`compare --system ${file}`);
+    expect(code).toBe(254);
+    expect(err).toContain("bad.json5: 3 mistakes");
+    for (const part of ["disk.sink", "'sync'", "'load.rate'", 'needs.lost is "none"; write a number from 0']) {
+      expect(err).toContain(part);
+    }
+    expect((await answer(`compare --system ${systemFile("cut.json5", "{\n load: {")}`)).err).toContain("line 2");
+    const swept = await answer(`compare --system ${systemFile("near.json5", "{}")} --sweep raft.electionTick=5..50`);
+    expect(swept.err).toContain("'raft.electionTicks'");
+    const short = await answer(`compare --system ${systemFile("near.json5", "{}")} --sweep nod-node=0.1ms..100ms`);
+    expect(short.err).toContain("did you mean 'node-node'?");
+  });
+});
+
+test("faultline compare --template writes a file that describes the default system, and never replaces one", async () => {
+  process.chdir(folder);
+  expect((await answer("compare --template new.json5")).code).toBe(0);
+  expect(readFileSync("new.json5", "utf8")).toContain('sync: { p50: "30us", p99: "200us" },');
+  expect(await compare("new.json5")).not.toContain("Defaults used");
+  expect((await answer("compare --template new.json5")).err).toContain("exists already");
+});

@@ -1,0 +1,84 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parse } from "junit2json";
+import { afterAll, expect, test } from "vitest";
+import { answer, faultline } from "../support/faultline.ts";
+
+const results = mkdtempSync(join(tmpdir(), "faultline-crash-"));
+afterAll(() => {
+  rmSync(results, { recursive: true });
+});
+
+const careful = "test/cli/fixtures/crash/careful.mjs";
+const careless = "test/cli/fixtures/crash/careless.mjs";
+
+test("a library that keeps its data passes", async () => {
+  const { code, out, err } = await answer(`crash ${careful}`);
+  expect(err).toBe("");
+  expect(out).toMatch(/careful\.mjs\n {2}saved data survived: 10 calls, \d+ disk states ✔\n$/);
+  expect(code).toBe(0);
+  expect((await answer(`crash ${careful} --lang zh-CN`)).out).toContain("已保存的数据均未丢失：10 次调用");
+});
+
+test("a library that loses data fails, and the printed code repeats the case", async () => {
+  const { code, out } = await answer(`crash ${careless}`);
+  expect(code).toBe(1);
+  expect(out).toContain("after a power loss, data is damaged: the library found ''");
+  expect(out).toContain("sync a.tmp before renaming it to a.");
+  expect(out).not.toContain("\u001b");
+  const only = /only: "([^"]+)"/.exec(out)?.[1] ?? "";
+  const again = await answer(`crash ${careless} --only ${only}`);
+  expect(again.out.split("\n  (")[0]).toBe(out.split("\n  (")[0]);
+  expect(again.code).toBe(1);
+});
+
+test("a workload may import the package although none is installed near it", async () => {
+  const path = join(results, "elsewhere.mjs");
+  writeFileSync(path, `import "faultline/engine";\n${readFileSync(careful, "utf8")}`);
+  const { code, out, err } = await faultline(`crash ${path}`);
+  expect(err).not.toContain("error");
+  expect(out).toContain("saved data survived");
+  expect(code).toBe(0);
+});
+
+test("both results are in a JUnit file", async () => {
+  const file = join(results, "junit.xml");
+  expect((await answer(`crash ${careful} ${careless} --reporter junit=${file}`)).code).toBe(1);
+  const { testsuite } = (await parse(readFileSync(file, "utf8"))) as { testsuite: { testcase: object[] }[] };
+  expect(testsuite[0]?.testcase).toMatchObject([
+    { name: careful },
+    { name: careless, failure: [{ type: "CrashTestError" }] },
+  ]);
+});
+
+test("a failure is told in Chinese too", async () => {
+  const { out } = await answer(`crash ${careless} --lang zh-CN`);
+  expect(out).toContain("断电后，数据损坏：库读到 ''，而它从未保存过");
+  expect(out).toContain("将 a.tmp 重命名为 a");
+  expect(out).toContain("解决办法：先对 a.tmp 执行 fsync，再将它重命名为 a。");
+});
+
+test("a page shows which files were on the disk when the power failed", async () => {
+  const file = join(results, "crash.html");
+  await answer(`crash ${careful} ${careless} --reporter html=${file}`);
+  const page = readFileSync(file, "utf8");
+  expect(page).toContain("saved data survived");
+  expect(page).toContain('<td>rename a.tmp to a</td><td>–</td><td class="risk">○ 10 bytes</td>');
+  expect(page).toContain("<td>the library found</td><td>–</td><td>0 bytes</td>");
+  expect(page).toContain("[31m&lt;one&gt;");
+  expect(page).not.toContain("<one>");
+});
+
+test.each([
+  ["crash ./nothing.mjs", "./nothing.mjs: it cannot be loaded"],
+  ["crash test/cli/support/faultline.ts", "must export the functions 'workload' and 'check'"],
+  [`crash ${careful} --reporter junt`, "unknown reporter 'junt'"],
+  [`crash ${careful} --reporter html`, "--reporter html: which file?"],
+  [`crash ${careful} --states none`, "--states"],
+  [`crash ${careful} --bound 3`, "--bound"],
+])("bad input is answered in one clear line: faultline %s", async (words, complaint) => {
+  const { code, err } = await answer(words);
+  expect(err).toContain(complaint);
+  expect(code).toBe(254);
+});

@@ -1,0 +1,75 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { loadTopology } from "../../../cli/files/load-topology.ts";
+import { UsageError } from "../../../cli/terminal/usage-error.ts";
+import { topologyNamed } from "../../../scenarios/catalogue.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-topology-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function moduleWith(name: string, source: string): string {
+  const path = join(folder, name);
+  writeFileSync(path, source);
+  return path;
+}
+
+const SOUND = `{
+  id: "mine", summary: "does nothing", promises: [], faultModel: { within: new Map() }, roles: [], invariants: [], actions: [],
+  place() {}, cores() {}, startNode() {}, connect() {},
+}`;
+
+test("a design from a module is known under the path of its module", async () => {
+  const path = moduleWith("mine.mjs", `export default ${SOUND};`);
+  await loadTopology(path);
+  expect(topologyNamed(path)).toMatchObject({ id: path, summary: "does nothing" });
+});
+
+test.each([
+  ["no file", "none.mjs", undefined, /none\.mjs: there is no such file/],
+  ["a folder", ".", undefined, /: this is not a file/],
+  [
+    "a syntax error",
+    "broken.mjs",
+    "export default {\n  id: );\n",
+    /broken\.mjs: it cannot be loaded: .*, at \S*broken\.mjs:2/,
+  ],
+  ["an error", "throws.mjs", "\nthrow new Error('no luck')", /throws\.mjs: it cannot be loaded: no luck, at \S*:2:7/],
+  ["no default export", "empty.mjs", "export const a = 1;", /default export: must be an object/],
+  [
+    "missing parts, all at once",
+    "partial.mjs",
+    `export default { ...${SOUND}, place: 1, connect: undefined };`,
+    /place: must be a function; connect: must be a function/,
+  ],
+  [
+    "a mistyped method",
+    "mistyped.mjs",
+    `const { place, ...rest } = ${SOUND}; export default rest;`,
+    /: place is missing/,
+  ],
+  [
+    "a promise that does not exist",
+    "promise.mjs",
+    `export default { ...${SOUND}, promises: [{ property: "linearisable" }] };`,
+    /promises.0.property: there is no promise 'linearisable'; did you mean 'linearizable'/,
+  ],
+  [
+    "a promise without its duration",
+    "duration.mjs",
+    `export default { ...${SOUND}, promises: [{ property: "progress" }] };`,
+    /promises.0.within is missing/,
+  ],
+  [
+    "a fault that would never be injected",
+    "fault.mjs",
+    `export default { ...${SOUND}, faultModel: { within: new Map([["power-los", "any"]]) } };`,
+    /there is no kind of fault 'power-los'; did you mean 'power-loss'/,
+  ],
+])("%s is explained", async (_, name, source, message) => {
+  const path = source === undefined ? join(folder, name) : moduleWith(name, source);
+  const error = await loadTopology(path).catch((thrown: unknown) => thrown);
+  expect(error).toBeInstanceOf(UsageError);
+  expect((error as UsageError).message).toMatch(message);
+});

@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import { thrownAt } from "../../../cli/files/thrown-at.ts";
+
+/** The folder that contains the command line, and so the bundle when one runs. */
+const HERE = new URL("../../../cli/", import.meta.url).href;
+
+function thrownFrom(...places: readonly string[]): Error {
+  const error = new TypeError("no luck");
+  error.stack = ["TypeError: no luck", ...places].join("\n    at ");
+  return error;
+}
+
+test("an error is traced to the first place in a module of the user", () => {
+  const places = [
+    `Database.write (${HERE}main.js:1:2)`,
+    `WriteBatch.put (${new URL("../lib/topologies.js", HERE).href}:3:4)`,
+    "ChainNode.store (file:///home/me/my%20designs/chain.mjs:114:16)",
+    "async ChainNode.change (file:///home/me/my%20designs/chain.mjs:88:20)",
+  ];
+  expect(thrownAt(thrownFrom(...places))).toBe("/home/me/my designs/chain.mjs:114:16");
+  expect(thrownAt(thrownFrom("async file:///home/me/chain.mjs:7:1"))).toBe("/home/me/chain.mjs:7:1");
+  expect(thrownAt(thrownFrom("plan (/home/me/my plans/mine.cjs:7:1)"))).toBe("/home/me/my plans/mine.cjs:7:1");
+});
+
+test("a place in this program tells the user nothing, and other values have none", () => {
+  expect(thrownAt(thrownFrom(`Database.write (${HERE}main.js:1:2)`, "node:internal/process:9:9"))).toBeUndefined();
+  expect(thrownAt("no luck")).toBeUndefined();
+});

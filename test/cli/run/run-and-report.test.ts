@@ -1,0 +1,332 @@
+import { execFileSync } from "node:child_process";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { english } from "../../../report/messages/english.ts";
+import { deterministicPart, readSuiteReport, type SuiteReport } from "../../../report/suite-report.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
+import { modesOf, type Suite } from "../../../runs/suite.ts";
+import { suites } from "../../../scenarios/suites.ts";
+import { answer, bundled, faultline } from "../support/faultline.ts";
+
+const FIXTURES = join(import.meta.dirname, "../fixtures");
+
+let folder = "";
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), "faultline-suite-"));
+  await bundled();
+}, 120_000);
+
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
+const at = (name: string): string => join(folder, name);
+const read = (name: string): SuiteReport => readSuiteReport(JSON.parse(readFileSync(at(name), "utf8")));
+const stable = (report: SuiteReport): string => JSON.stringify(deterministicPart(report));
+
+/** Removes the progress lines that a run prints on a slow machine. */
+const withoutProgress = (text: string): string => text.replace(/^ +\d+ of \d+ seeds, .*\n/gm, "");
+
+describe("a suite", () => {
+  // One topology has cases, modes and claims of each verdict.
+  const topology = "shared-disk:as-written";
+  const words = `run --suite ci --seeds 1 --topology ${topology}`;
+  const suite = suites.get("ci") as Suite;
+  const modes = modesOf(suite, scenarios).filter((mode) => mode.topology === topology).length;
+  const cases = suite.cases.filter(({ plan }) => plan.topology === topology).length;
+  let whole: Awaited<ReturnType<typeof faultline>>;
+
+  beforeAll(async () => {
+    whole = await faultline(`${words} --workers 1 --reporter list --reporter json=${at("whole.json")}`);
+    for (const index of [1, 2, 3]) {
+      const workers = index === 1 ? 2 : 1;
+      const shard = await answer(`${words} --workers ${workers} --shard ${index}/3 --blob ${at(`${index}.blob`)}`);
+      expect([index, shard.code, withoutProgress(shard.err)]).toEqual([index, 0, ""]);
+    }
+  });
+
+  test("prints its size, a line for every mode, and how to replay one", () => {
+    const { code, out, err } = whole;
+    expect(withoutProgress(err)).toBe("");
+    // With so few seeds, some expectations stay undecided.
+    expect([0, 2]).toContain(code);
+    const all = cases + modes;
+    const size = `${cases} cases, ${modes} modes · ${all} seeds · 1 worker`;
+    expect(out).toMatch(new RegExp(`^suite ci · ${size} · build [0-9a-f]{7}\\n`));
+    expect(out).toContain(`✔ stale-manifest · ${topology} · violates SD-3`);
+    expect(out).toMatch(new RegExp(`(as expected|undecided) · \\d+ of ${all} expectations met`));
+    expect(out).toMatch(/replay:\n {2}npx faultline replay .* --build [0-9a-f]{7}\n$/);
+    for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
+  });
+
+  test("gives the same report in shards, one on two workers, as in one run on one worker, except for timings", async () => {
+    const blobs = [3, 1, 2].map((index) => at(`${index}.blob`)).join(" ");
+    const { code, out, err } = await answer(`merge ${blobs} --reporter list --reporter json=${at("merged.json")}`);
+    expect([code, err]).toEqual([whole.code, ""]);
+    expect(out).toMatch(new RegExp(`^suite ci · ${cases} cases, ${modes} modes · 3 shards · build`));
+    expect(stable(read("merged.json"))).toBe(stable(read("whole.json")));
+    const { entries, timings } = read("merged.json");
+    expect(entries.map(({ counts }) => counts.seeds)).toEqual([
+      ...Array.from({ length: cases }, () => 1),
+      ...Array.from({ length: modes }, () => 1),
+    ]);
+    expect(timings.entrySeconds).toHaveLength(cases + modes);
+  });
+
+  test("leaves an expectation undecided in one shard, which fails the run unless a blob is written", async () => {
+    const alone = await answer("run compaction-race --topology shared-disk:as-written --seeds 4 --shard 1/4");
+    expect(alone.code).toBe(2);
+    expect(alone.out).toContain("expected: violates SD-2 within 50 seeds ?");
+    expect(alone.out).toContain(english["problem-one-shard-only"]);
+    const kept = await answer(
+      `run compaction-race --topology shared-disk:as-written --seeds 4 --shard 1/4 --blob ${at("alone.blob")}`,
+    );
+    expect(kept.code).toBe(0);
+  });
+
+  test("of one scenario is merged under the same title, with the spread of its figures", async () => {
+    const modes = "run compaction-race --topology single --topology wal-stream:async --seeds 2 --workers 1";
+    for (const index of [1, 2]) await answer(`${modes} --shard ${index}/2 --blob ${at(`half-${index}.blob`)}`);
+    const { out } = await answer(`merge ${at("half-1.blob")} ${at("half-2.blob")}`);
+    expect(out).toMatch(/^compaction-race · 2 modes · 2 shards · build/);
+    // The line below the figures of a mode.
+    expect(out).toMatch(/\n +\d[\d.]*–\d/);
+  });
+
+  test("is not merged if a shard is missing, duplicate, damaged or from another run", async () => {
+    const merge = async (...names: string[]) => {
+      const { code, out, err } = await answer(`merge ${names.map(at).join(" ")} --reporter json=${at("never.json")}`);
+      expect([code, out]).toEqual([254, ""]);
+      expect(existsSync(at("never.json"))).toBe(false);
+      return err;
+    };
+    expect(await merge("1.blob", "3.blob")).toContain("shard 2/3 missing");
+    expect(await merge("1.blob", "2.blob", "2.blob", "3.blob")).toContain("shard 2/3 was given twice");
+    await answer(`run --suite ci --seeds 1 --workers 1 --topology single --shard 2/3 --blob ${at("other.blob")}`);
+    expect(await merge("1.blob", "other.blob", "3.blob")).toContain("options (topology) differ");
+    expect(await merge("1.blob", "alone.blob")).toContain("suites differ");
+    const blob = readFileSync(at("1.blob"), "utf8");
+    writeFileSync(at("cut.blob"), blob.slice(0, 500));
+    expect(await merge("cut.blob", "2.blob", "3.blob")).toContain("cut.blob: it is cut short or damaged");
+    writeFileSync(at("edited.blob"), blob.replace('"failed":0', '"failed":1'));
+    expect(await merge("edited.blob", "2.blob", "3.blob")).toContain("edited.blob: it was changed");
+    writeFileSync(at("foreign.blob"), '{"name": "something else"}');
+    expect(await merge("foreign.blob")).toContain("foreign.blob: it is not a blob");
+    writeFileSync(at("binary.blob"), Uint8Array.from([0, 255, 3, 1]));
+    expect(await merge("binary.blob")).toContain("binary.blob: line 1 is not valid UTF-8");
+    expect(await merge("whole.json")).toContain("whole.json: this is a report: faultline report, why and diff read it");
+  });
+});
+
+describe("reports", () => {
+  test("that cannot be written end the command before the first seed, and existing files stay as they are", async () => {
+    writeFileSync(at("file"), "");
+    writeFileSync(at("old.json"), "old");
+    const run = `run compaction-race --topology single --seed 1 --reporter json=${at("old.json")} --reporter dot`;
+    const refused = await answer(`${run} --reporter junit=${at("file/junit.xml")}`);
+    expect([refused.code, refused.out]).toEqual([255, ""]);
+    expect(refused.err).toBe(`error: cannot write ${at("file/junit.xml")}: a part of the path is not a folder\n`);
+    expect((await answer(`${run} --blob ${at(".")}`)).err).toBe(`error: cannot write ${at(".")}: it is a folder\n`);
+    expect(readFileSync(at("old.json"), "utf8")).toBe("old");
+    expect(readdirSync(at(".")).filter((name) => name.endsWith(".tmp"))).toEqual([]);
+  });
+
+  test("are written into new folders", async () => {
+    const { code, out } = await answer(
+      `run compaction-race --topology single --seed 1 --reporter json=${at("deep/er/report.json")} ` +
+        `--reporter list=${at("list.txt")} --reporter dot`,
+    );
+    expect(code).toBe(0);
+    expect(out).toContain("\n.\n");
+    expect(read("deep/er/report.json").verdict).toBe("as-expected");
+    expect(readFileSync(at("list.txt"), "utf8")).toContain("expected: holds ✔");
+    expect(readdirSync(at("deep/er"))).toEqual(["report.json"]);
+  });
+
+  test.skipIf(!existsSync("/dev/full"))("fail with one line if the disk is full", async () => {
+    const { code, err } = await answer(
+      `run compaction-race --topology single --seed 1 --reporter json=/dev/full --reporter json=${at("kept.json")}`,
+    );
+    expect(code).toBe(255);
+    expect(err).toBe("error: cannot write /dev/full: no space is left on the device\n");
+    expect(read("kept.json").verdict).toBe("as-expected");
+    expect(statSync("/dev/full").isFile()).toBe(false);
+  });
+
+  test("of a saved run whose time is up say how to continue it", async () => {
+    const file = at("timed.run");
+    const { err } = await answer(`run compaction-race --topology single --time 1s --workers 1 --resume ${file}`);
+    expect(withoutProgress(err)).toBe(`the same command continues it from ${file}\n`);
+  });
+
+  test("as JSON are the only output", async () => {
+    const { out } = await answer("run compaction-race --topology single --seed 1 --reporter json");
+    expect(readSuiteReport(JSON.parse(out)).entries[0]?.counts.verdicts.holds).toBe(1);
+  });
+});
+
+describe("a run ends", () => {
+  test("when the time is up", async () => {
+    const words = `run compaction-race --topology single --time 0.2s --workers 2 --reporter json=${at("time.json")}`;
+    const { code } = await answer(words);
+    const { ended, entries, timings } = read("time.json");
+    expect([code, ended]).toEqual([0, "time"]);
+    expect(entries[0]?.planned).toBeNull();
+    expect(entries[0]?.counts.seeds).toBeGreaterThan(1);
+    expect(timings.seconds).toBeGreaterThanOrEqual(0.2);
+  });
+
+  test("at the first unexpected seed with --bail, and names it", async () => {
+    const words = `run ${join(FIXTURES, "careless.mjs")} --topology shared-disk:as-written --seeds 1000 --bail --workers 1`;
+    const { code, out } = await answer(`${words} --reporter list --reporter json=${at("bail.json")}`);
+    expect(code).toBe(1);
+    expect(out).toContain("stopped at the first unexpected seed · expected: holds ✘");
+    const { ended, entries } = read("bail.json");
+    expect(ended).toBe("bail");
+    expect(entries[0]?.unexpected).toHaveLength(1);
+    expect(entries[0]?.unexpected[0]?.fingerprint).toMatch(/^[0-9a-f]{4}( [0-9a-f]{4}){3}$/);
+  });
+
+  test("at Ctrl-C, with all reports written and exit code 130", async () => {
+    const words = `run --suite ci --seeds 100000 --reporter list --reporter json=${at("interrupted.json")}`;
+    const { code, out } = await faultline(words, "build");
+    expect(code).toBe(130);
+    expect(out).toMatch(/interrupted after \d+ of \d{7,} seeds/);
+    expect(out).not.toContain("too few seeds");
+    expect(read("interrupted.json")).toMatchObject({ ended: "interrupted", verdict: "undecided" });
+  });
+
+  test("with exit code 2 after too few seeds", async () => {
+    const { code, out } = await answer("run compaction-race --topology shared-disk:as-written --seeds 1");
+    expect(code).toBe(2);
+    expect(out).toContain("too few seeds to decide: 1 of 50");
+  });
+});
+
+describe("a scenario file", () => {
+  test("runs on the given topology", async () => {
+    const { code, out } = await answer(`run ${join(FIXTURES, "careless.mjs")} --topology single --seeds 3 --workers 1`);
+    expect(out).toMatch(/^careless · single · 3 seeds/);
+    expect(code).toBe(0);
+  });
+
+  test("is part of the replay command if its expectation is missed", async () => {
+    const file = join(FIXTURES, "careless.mjs");
+    const { code, out } = await answer(`run ${file} --seeds 2 --workers 1`);
+    expect(code).toBe(1);
+    expect(out).toContain("unexpected: read failed: SSTable vanished (SD-2)");
+    expect(out).toContain(`npx faultline replay ${file} --topology shared-disk:as-written --seed`);
+  });
+
+  test.each([
+    ["draws from the machine's randomness", "Math.random()"],
+    ["does so when it is loaded", "LOADED"],
+    ["counts its calls", "calls++"],
+    ["reads the clock", "Date.now() % 1000"],
+  ])("that %s is refused in one line with exit code 255", async (_, value) => {
+    mkdirSync(at("own"), { recursive: true });
+    const file = at(`own/${value.replaceAll(/\W/g, "")}.mjs`);
+    const careless = JSON.stringify(join(FIXTURES, "careless.mjs"));
+    writeFileSync(
+      file,
+      `import careless from ${careless};
+       const LOADED = Math.random();
+       let calls = 0;
+       export default { ...careless, plan: (random) => ({ ...careless.plan(random), limit: Math.floor(1e9 + 1e6 * (${value})) }) };`,
+    );
+    const { code, out, err } = await answer(`run ${file} --seeds 3`);
+    expect([code, out]).toEqual([255, ""]);
+    expect(err).toMatch(/^error: scenario file .*: plan\(\) gave two different plans for seed \d \(limit\): .*\n$/);
+  });
+
+  test("whose plans differ in some seeds only is nondeterministic, with exit code 255", async () => {
+    const { code, out } = await answer(
+      `run ${join(FIXTURES, "rarely-drifting.mjs")} --seed-base 5 --seeds 2 --workers 1`,
+    );
+    expect(code).toBe(255);
+    expect(out).toMatch(/nondeterministic: seed \d+ of rarely-drifting/);
+    expect(out).toContain("the scenario draws another plan each time");
+  });
+
+  test.each([
+    ["missing.mjs", undefined, "there is no such file"],
+    ["syntax.mjs", "export default {", "cannot be loaded"],
+    ["throws.mjs", "throw new Error('no luck')", "cannot be loaded: no luck"],
+    ["import.mjs", "import 'no-such-package'; export default 1", "Cannot find package 'no-such-package'"],
+    ["named.mjs", "export const scenario = {}", "it has no default export (it exports scenario)"],
+    ["number.mjs", "export default 7", "the default export must be an object"],
+    ["mistyped.mjs", "export default { sumary: 'x' }", "there is no field 'sumary': did you mean 'summary'?"],
+    ["number-of.mjs", scenario("expectations: 3"), "expectations must be a list of topologies"],
+    ["topology.mjs", scenario("expectations: new Map([['raft', { kind: 'holds' }]])"), 'no topology "raft"'],
+    ["kind.mjs", scenario("expectations: new Map([['single', { kind: 'works' }]])"), "kind 'holds' or 'violates'"],
+    ["vague.mjs", scenario("expectations: { single: { kind: 'violates' } }"), "expectations.single.finding is missing"],
+    ["empty.mjs", scenario("expectations: new Map()"), "at least one topology"],
+    ["planless.mjs", scenario("plan: 3"), "plan must be an object, or a function"],
+    ["failing.mjs", scenario("plan() { throw new Error('no luck') }"), "plan() failed: no luck, at "],
+    [
+      "clients.mjs",
+      scenario("plan: () => ({ cluster: { replicas: 'two' } })"),
+      'plan: cluster.replicas must be a number, not "two"',
+    ],
+  ])("%s is refused in one line with exit code 254", async (name, content, complaint) => {
+    mkdirSync(at("own"), { recursive: true });
+    if (content !== undefined) writeFileSync(at(`own/${name}`), content);
+    const { code, out, err } = await answer(`run ${at(`own/${name}`)}`);
+    expect(err.split("\n")[0]).toContain(complaint);
+    expect(err).not.toMatch(/^\s+at /m);
+    expect([code, out]).toEqual([254, ""]);
+  });
+
+  test("with several mistakes is told all of them at once", async () => {
+    mkdirSync(at("own"), { recursive: true });
+    const plan = `{ disks: { local: "tape" }, netwrk: "rack", network: { latency: "5ms" }, faults: [{ fault: "partitoin", at: "1s" }] }`;
+    writeFileSync(
+      at("own/wrong.mjs"),
+      `export default { name: "my scenario", expectations: ["raft:read-indx"], plan: ${plan} };`,
+    );
+    const { code, err } = await answer(`run ${at("own/wrong.mjs")}`);
+    expect(code).toBe(254);
+    expect(err).toContain("wrong.mjs: 7 things are wrong");
+    expect(err).toContain("- name must consist of letters, digits");
+    expect(err).toContain(`no topology "raft:read-indx"; did you mean 'raft:read-index'?`);
+    expect(err).toMatch(/- plan: disks\.local must be one of "nvme", .*, not "tape"/);
+    expect(err).toContain("- plan: there is no field netwrk; did you mean 'network'?");
+    expect(err).toContain('- plan: network.latency must be a number, not "5ms"');
+    expect(err).toContain('- plan: faults[0].at must be a number, not "1s"');
+    expect(err).toContain(`- plan: faults[0].fault.kind cannot be "partitoin"; did you mean 'partition'?`);
+  });
+
+  test("needs only what it is about, and is found again from another folder", async () => {
+    mkdirSync(at("own/out"), { recursive: true });
+    // It imports the package although none is installed near it.
+    const source = `import { SECOND } from "faultline/scenarios";
+      export default { expectations: ["single"], plan: { faults: [{ fault: "partition", lasts: SECOND }] } };`;
+    writeFileSync(at("own/tiny.mjs"), source);
+    const launcher = join(import.meta.dirname, "../../../cli/faultline.js");
+    const start = (folder: string, words: string): string =>
+      execFileSync(process.execPath, [launcher, ...words.split(" ")], { cwd: folder, encoding: "utf8" });
+    start(at("own"), "run ./tiny.mjs --seeds 1 --reporter json=out/report.json");
+    const why = start(at("."), "why single recovery --report own/out/report.json");
+    expect(why).toContain("npx faultline replay ./own/tiny.mjs --topology single --seed ");
+    expect(start(at("."), "replay ./own/tiny.mjs --seed 1")).toContain("faults: partition");
+  });
+});
+
+/** A valid scenario, except for the given fields. */
+function scenario(fault: string): string {
+  return `export default {
+    name: "own", summary: "a user's", claims: [], expectations: new Map([["single", { kind: "holds" }]]),
+    plan: () => ({}), ${fault} };`;
+}

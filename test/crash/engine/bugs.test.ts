@@ -1,0 +1,60 @@
+import { describe, expect, it } from "vitest";
+import { defaultEngineParts } from "../../../engine/index.ts";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { excludedBugs, plantedBugs } from "../../../scenarios/bugs/catalogue.ts";
+import { hunt } from "../../../scenarios/bugs/hunt.ts";
+import { replayCrash } from "../../../crash/engine/replay-crash.ts";
+import { crashWorkloads } from "../../../crash/engine/workloads.ts";
+import { ErrorExplorer } from "../../../crash/engine/explore-errors.ts";
+import { RotExplorer } from "../../../crash/engine/explore-rot.ts";
+import type { CrashWorkload } from "../../../crash/engine/workload.ts";
+
+describe("published bugs of storage engines", () => {
+  it("are all planted, or listed as impossible here", () => {
+    const ids = [...plantedBugs.keys(), ...excludedBugs.map(({ id }) => id)];
+    expect(new Set(ids)).toEqual(new Set(Array.from({ length: 22 }, (_, index) => `ST-${index + 1}`)));
+    expect(ids).toHaveLength(22);
+  });
+
+  // These take seconds each. The gate also runs `faultline bugs`, which searches for all.
+  const slow = new Set(["ST-6", "ST-7", "ST-9", "ST-11", "ST-13", "ST-19", "ST-20", "ST-21"]);
+
+  it.each([...plantedBugs.values()].filter(({ id }) => !slow.has(id)))(
+    "$id is found, and its case reproduces it: $title",
+    async (bug) => {
+      const { failure, tried } = await hunt(bug, new NodeDrain());
+      expect(failure, `${bug.id} was missed in ${tried} tries`).toBeDefined();
+      if (failure === undefined) return;
+      const { model, seed, deaths, fault, rot } = failure;
+      const workload = crashWorkloads.get(failure.workload) as CrashWorkload;
+      const common = { drain: new NodeDrain(), parts: bug.plant.parts, seed };
+      if (fault !== undefined) {
+        const again = await new ErrorExplorer(workload, { ...common, model, every: 1, bound: 8 }).strike(fault);
+        expect(again.failures).not.toEqual([]);
+      } else if (rot !== undefined) {
+        const again = await new RotExplorer(workload, { ...common, moments: 1, bits: 1 }).tryOne(
+          deaths[0]?.call ?? 0,
+          rot,
+        );
+        expect(again.failures[0]?.problem).toEqual(failure.problem);
+      } else if (deaths.length > 0) {
+        const again = await replayCrash(workload, { ...common, model, deaths });
+        expect(again.problem).toEqual(failure.problem);
+      }
+    },
+  );
+
+  const hunts = new Map(
+    [...plantedBugs.values()].flatMap((bug) => bug.hunts).map((each) => [JSON.stringify(each), each]),
+  );
+
+  // `faultline crash` explores all workloads to their end.
+  const enough = (tried: number): boolean => tried >= 120;
+
+  it.each([...hunts.values()])("finds nothing in the engine without the bug: $kind of $workload", async (each) => {
+    const sound = { plant: { parts: defaultEngineParts }, hunts: [each] };
+    const { failure, tried } = await hunt(sound, new NodeDrain(), enough);
+    expect(failure).toBeUndefined();
+    expect(tried).toBeGreaterThan(50);
+  });
+});

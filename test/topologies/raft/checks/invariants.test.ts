@@ -1,0 +1,193 @@
+import { describe, expect, test } from "vitest";
+import type { TraceEvent } from "../../../../host/trace.ts";
+import { raftInvariants } from "../../../../topologies/raft/checks/invariants.ts";
+import { Codec } from "../../../../host/codec.ts";
+import { raftLeftovers } from "../../../../topologies/raft/checks/leftovers.ts";
+import { PendingRequests } from "../../../../topologies/raft/group/pending-requests.ts";
+import { Sessions } from "../../../../topologies/raft/group/sessions.ts";
+import type { NodeState } from "../../../../topologies/topology.ts";
+
+/** Checks an invariant after each of these states of a node or cluster, and returns what is wrong after the last. */
+function checked(name: string, ...states: readonly Readonly<Record<string, object>>[]): TraceEvent | undefined {
+  const watch = raftInvariants.find((invariant) => invariant.name === name)?.watch();
+  if (watch === undefined) throw new Error(`there is no invariant ${name}`);
+  return states.map((nodes) => watch.check(new Map(Object.entries(nodes)) as Map<string, NodeState>)).at(-1);
+}
+
+test("a leader that steps down must not leave its clients waiting", () => {
+  const node = (role: string, openProposals: number) => ({ a: { core: { role, term: 2 }, driver: { openProposals } } });
+  expect(checked("former-leaders-answer", node("leader", 3), node("follower", 0))).toBeUndefined();
+  expect(checked("former-leaders-answer", node("leader", 3), node("follower", 3))).toMatchObject({ open: 3 });
+});
+
+/** A leader of term 2 whose log begins after entry 9, and what it sends to member b. */
+function sending(state: string, match: number, ...indexes: readonly (number | undefined)[]) {
+  const peers = [{ id: "b", state, match, heardAt: 5 }];
+  const core = { role: "leader", term: 2, now: 6, longestSilence: 10, lastIndex: 20, firstIndex: 10, peers };
+  const copies = indexes.map((index) => ({ need: { to: "b", term: 2 }, index }));
+  const snapshots = { copies, copiesKeptFor: copies.length, logKeptAfter: Infinity };
+  const driver = { snapshots, replacing: false, compacting: false };
+  return { a: { core, driver, storage: { log: { base: { lsn: 9 }, first: 10 } } } };
+}
+
+test("a member that needs a snapshot is sent one, and the log after it stays until then", () => {
+  const name = "snapshots-can-be-continued";
+  expect(
+    checked(name, sending("probe", 9), sending("snapshot", 3, undefined), sending("snapshot", 3, 9)),
+  ).toBeUndefined();
+  expect(checked(name, sending("snapshot", 3, 8))).toMatchObject({ first: 10, needed: 9 });
+  expect(checked(name, sending("snapshot", 3))).toMatchObject({ kind: "invariant-snapshot-not-sent", peer: "b" });
+  expect(checked(name, sending("snapshot", 3, 9, undefined))).toMatchObject({
+    kind: "invariant-copies-compete",
+    peer: "b",
+  });
+  const { core, driver, storage } = sending("probe", 9).a;
+  const held = (more: object) =>
+    checked(name, { a: { core, storage, driver: { ...driver, snapshots: { ...driver.snapshots, ...more } } } });
+  expect(held({ logKeptAfter: 8 })).toMatchObject({ first: 10, needed: 9 });
+  expect(held({ copiesKeptFor: 1, logKeptAfter: 12 })).toMatchObject({ kind: "invariant-log-held", first: 13 });
+  // Found by seed 105 of shard-chaos on sharded:lease: a former leader still sent a copy when it had received one itself.
+  expect(held({ copies: [{ need: { to: "b", term: 1 }, index: 3 }] })).toBeUndefined();
+});
+
+test("a member that has received a snapshot must not need another one at once", () => {
+  const name = "copies-are-followed-up";
+  expect(
+    checked(name, sending("snapshot", 3, 12), sending("replicate", 12), sending("snapshot", 3, 19)),
+  ).toBeUndefined();
+  const again = sending("snapshot", 12, undefined);
+  expect(checked(name, sending("snapshot", 3, 12), again)).toMatchObject({ peer: "b", index: 12 });
+  // It has had all entries since, and then fell behind again.
+  expect(checked(name, sending("snapshot", 3, 12), sending("replicate", 20), again)).toBeUndefined();
+});
+
+test("the log must be trimmed in memory too", () => {
+  const { core, driver, storage } = sending("probe", 9).a;
+  const node = (firstIndex: number, compacting = false) => ({
+    a: { core: { ...core, firstIndex }, driver: { ...driver, compacting }, storage },
+  });
+  expect(checked("logs-begin-together", node(10), node(1, true))).toBeUndefined();
+  expect(checked("logs-begin-together", node(1))).toMatchObject({ first: 1, stored: 10 });
+});
+
+test("requests are answered once their entries are applied, and refused only if they can no longer be carried out", () => {
+  const pending = (begin: (requests: PendingRequests) => void) => {
+    const requests = new PendingRequests(() => 0, 1);
+    begin(requests);
+    const core = { applied: 7, log: { termAt: (index: number) => (index < 6 ? 1 : 2) } };
+    return {
+      a: { core, driver: { overdueAnswers: requests.overdue(core.applied), lastRefused: requests.lastRefused } },
+    };
+  };
+  const waiting = (index: number) => pending((requests) => void requests.proposal(index, 2));
+  expect(checked("answers-are-not-delayed", waiting(8))).toBeUndefined();
+  expect(checked("answers-are-not-delayed", waiting(7))).toMatchObject({ open: 1, applied: 7 });
+  const refused = (term: number) =>
+    pending((requests) => {
+      void requests.proposal(6, term);
+      requests.entryApplied(6, 3 - term, undefined);
+    });
+  expect(checked("refusals-are-final", refused(1))).toBeUndefined();
+  expect(checked("refusals-are-final", refused(2))).toMatchObject({ kind: "invariant-refusal-not-final", index: 6 });
+});
+
+test("a voter on whose answer a lease is based must not vote for another leader, even after a restart", () => {
+  const configuration = { configuration: { voters: ["a", "b", "c"] } };
+  const cluster = (free: string, askedForSuccessor = false, boundFor = 0) => {
+    // Only b has answered the round on which the lease is based.
+    const peers = [
+      { id: "b", round: 7 },
+      { id: "c", round: 5 },
+    ];
+    const leader = {
+      id: "a",
+      incarnation: 1,
+      term: 2,
+      leaseReads: 1,
+      leaseRound: 7,
+      leaseEnd: 18,
+      leaseDriftPpm: 200_000,
+      now: 10,
+      askedForSuccessor,
+      peers,
+      configuration,
+    };
+    const follower = (id: string) => ({ core: { id, leaseReads: 0, boundFor: free === id ? boundFor : 20 } });
+    return { a: { core: leader }, b: follower("b"), c: follower("c") };
+  };
+  expect(checked("lease-binds-voters", cluster("c"))).toBeUndefined();
+  expect(checked("lease-binds-voters", cluster("b"))).toMatchObject({ kind: "invariant-lease-unguarded", other: "b" });
+  // The lease lasts 8 ticks of the leader's clock. A clock that is a fifth faster ticks 10 times meanwhile.
+  expect(checked("lease-binds-voters", cluster("b", false, 10))).toBeUndefined();
+  expect(checked("lease-binds-voters", cluster("b", false, 9))).toMatchObject({ kind: "invariant-lease-unguarded" });
+  // Voters elect a successor that the leader has asked for, whether they hear the leader or not.
+  expect(checked("lease-binds-voters", cluster("", true))).toMatchObject({ kind: "invariant-lease-given-away" });
+});
+
+describe("a client repeats a command", () => {
+  const codec = new Codec();
+  /** A node with this data after an entry. */
+  const node = (lsn: number, sessions: Sessions) => {
+    const machine = {
+      applying: false,
+      store: { applied: { epoch: 1, lsn } },
+      memory: () => sessions.content(),
+      answeredCommands: () => sessions.commands(),
+      countsAsNew: (command: Parameters<Sessions["find"]>[0]) => sessions.find(command) === "new",
+      neglectedSession: sessions.neglected,
+    };
+    return { a: { storage: { machine } } };
+  };
+  /** The sessions of two clients, of which the first has the result of one command. */
+  const used = (sequence: number, received: number): Sessions => {
+    const sessions = new Sessions(codec, 2);
+    sessions.open(1);
+    sessions.open(2);
+    sessions.add({ session: 1, sequence, received }, { index: 3, term: 1, outcome: { ok: true, value: null } });
+    return sessions;
+  };
+
+  test("which must not be carried out twice", () => {
+    // The client has received the first result, and its next command is under way.
+    expect(checked("commands-are-carried-out-once", node(3, used(1, 1)), node(4, used(2, 2)))).toBeUndefined();
+    const forgotten = checked("commands-are-carried-out-once", node(3, used(1, 1)), node(4, used(2, 1)));
+    expect(forgotten).toMatchObject({ kind: "invariant-command-repeatable", command: "1.1" });
+  });
+
+  test("and must not be forgotten before clients that are idle", () => {
+    const countedAsUsed = (entry: number): Sessions => {
+      const sessions = new Sessions(codec, 2);
+      const outcomes = [1, 3, 1, { ok: true, value: null }];
+      sessions.load([[new Uint8Array(), codec.encode([1, entry, 1, outcomes])]]);
+      return sessions;
+    };
+    expect(checked("commands-are-carried-out-once", node(3, countedAsUsed(3)))).toBeUndefined();
+    expect(checked("commands-are-carried-out-once", node(3, countedAsUsed(1)))).toMatchObject({ session: 1 });
+  });
+
+  test("and all nodes must still agree about it much later", () => {
+    const both = (lsn: number, own: Sessions, other: Sessions) => ({ ...node(lsn, own), b: node(lsn, other).a });
+    const before = both(3, used(1, 1), used(1, 1));
+    expect(checked("memories-agree", before, both(90, used(2, 2), used(2, 2)))).toBeUndefined();
+    expect(checked("memories-agree", before, both(90, used(2, 2), used(2, 1)))).toMatchObject({ index: 90 });
+  });
+});
+
+test("a log is left over if it is kept for a copy that nobody receives, or was never compacted; and damaged data if a voter keeps it", () => {
+  const left = (bytes: number, logKeptAfter: number, keepsDamaged = false): readonly TraceEvent[] => {
+    const settings = { keptBytes: 512, segmentBytes: 256 };
+    const log = { bytes, startOfLast: () => 9, canDropBefore: (lsn: number) => lsn >= 6 };
+    const committedConfiguration = { index: 1, configuration: { voters: ["a"], learners: [], removed: [] } };
+    const state = {
+      core: { id: "a", committedConfiguration },
+      driver: { context: { settings }, snapshots: { logKeptAfter } },
+      storage: { log, kept: { generation: 1, damaged: 0 }, damagedBefore: 0, keepsDamaged },
+      fields: {},
+    };
+    return raftLeftovers(new Map([["a", state as unknown as NodeState]]), () => []);
+  };
+  expect(left(60_000, Infinity)).toEqual([]);
+  expect(left(90_000, Infinity)).toEqual([{ kind: "leftover-log", host: "a", bytes: 90_000 }]);
+  expect(left(60_000, 7)).toEqual([{ kind: "leftover-hold", host: "a" }]);
+  expect(left(60_000, Infinity, true)).toEqual([{ kind: "leftover-damage", host: "a" }]);
+});

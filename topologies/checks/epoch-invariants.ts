@@ -1,0 +1,82 @@
+import type { TraceEvent } from "../../host/trace.ts";
+import { type EpochOrigin, lastKept } from "./epoch-origin.ts";
+import type { NodeState, StepInvariant } from "../topology.ts";
+
+/** No epoch of a cluster, or of a group with its own epochs, has two primaries. */
+export const onePrimaryAnEpoch: StepInvariant = {
+  name: "one-primary-an-epoch",
+  watch() {
+    const primaries = new Map<string, string>();
+    return {
+      check(nodes): TraceEvent | undefined {
+        for (const [host, { role, fields }] of nodes) {
+          const { cluster = "", group = "", epoch } = fields;
+          if (role !== "primary" || typeof epoch !== "number") continue;
+          const key = `${String(cluster)}/${String(group)}/${epoch}`;
+          const other = primaries.get(key);
+          if (other === undefined) primaries.set(key, host);
+          else if (other !== host) return { kind: "invariant-two-primaries", host, other, epoch };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** An epoch as its primary reports it. */
+interface Epoch extends EpochOrigin {
+  /** The last entry that the primary has acknowledged. */
+  readonly acknowledged: number;
+}
+
+/**
+ * A failover keeps what was acknowledged: each epoch starts with all such entries of earlier ones. A former primary that
+ * does not know of its successor acknowledges nothing more. Unlike reads at the end of a run, this also finds lost writes
+ * that later ones have replaced.
+ */
+export const acknowledgedIsKept: StepInvariant = {
+  name: "acknowledged-is-kept",
+  watch() {
+    const groups = new Map<unknown, Map<number, Epoch>>();
+    return {
+      check(nodes): TraceEvent | undefined {
+        for (const [host, { role, fields }] of nodes) {
+          // On a shared disk, every visible write is acknowledged.
+          const { epoch, start, follows, sequence, acknowledged = sequence, group } = fields;
+          if (role !== "primary" || typeof epoch !== "number") continue;
+          if (typeof start !== "number" || typeof acknowledged !== "number") continue;
+          let epochs = groups.get(group);
+          if (epochs === undefined) groups.set(group, (epochs = new Map<number, Epoch>()));
+          const known = epochs.get(epoch);
+          // The number of an epoch is used again if only its primary knew of it and has lost its disk. Nothing can have been
+          // acknowledged in such an epoch.
+          const isAnother = known !== undefined && start !== known.start && known.acknowledged <= known.start;
+          if (known !== undefined && acknowledged <= known.acknowledged && !isAnother) continue;
+          epochs.set(epoch, { start, follows: typeof follows === "number" ? follows : undefined, acknowledged });
+          for (const other of [...epochs.keys()]) {
+            if (other === epoch) continue;
+            const [earlier, later] = other < epoch ? [other, epoch] : [epoch, other];
+            if (later === other && hasVanished(later, epochs.get(later) as Epoch, nodes)) {
+              epochs.delete(later);
+              continue;
+            }
+            const place = (epochs.get(earlier) as Epoch).acknowledged;
+            const kept = lastKept(epochs, earlier, later);
+            if (place > kept) {
+              return { kind: "invariant-acknowledged-dropped", host, epoch: earlier, place, later, kept };
+            }
+          }
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/**
+ * Whether nobody shows that an epoch has begun, and nothing was acknowledged in it. If only its primary knew of it and has lost its
+ * disk, the former primary rightly goes on. If that one returns, the epoch is compared again.
+ */
+function hasVanished(epoch: number, { start, acknowledged }: Epoch, nodes: ReadonlyMap<string, NodeState>): boolean {
+  return acknowledged <= start && ![...nodes.values()].some(({ fields }) => fields["epoch"] === epoch);
+}

@@ -1,0 +1,115 @@
+import type { Complexity } from "../../topology.ts";
+import type { ControlRequest } from "../group/control-protocol.ts";
+import type { ProgressState } from "../core/progress.ts";
+import type { MessageKind } from "../core/messages.ts";
+import type { RaftRole } from "../core/ready.ts";
+import type { NodeLife } from "../node.ts";
+import type { RaftStep } from "../operator.ts";
+import type { RaftSettings } from "../group/settings.ts";
+import type { SnapshotPart } from "../group/snapshot-protocol.ts";
+import type { Phase } from "../group/state-file.ts";
+
+/**
+ * Whether an element is part of the document's diagram and code ("drawn"), or only needed to survive failures
+ * ("beyond").
+ */
+type Origin = "drawn" | "beyond";
+
+/** The messages between clients and nodes. */
+const CLIENT_MESSAGES: Readonly<Record<"request" | "reply", Origin>> = { request: "drawn", reply: "drawn" };
+
+/** The diagram shows only that a leader is elected and a log replicated. */
+const MESSAGES: Readonly<Record<MessageKind, Origin>> = {
+  "pre-vote-request": "beyond",
+  "pre-vote-response": "beyond",
+  "vote-request": "drawn",
+  "vote-response": "drawn",
+  "append-request": "drawn",
+  "append-response": "drawn",
+  heartbeat: "beyond",
+  "heartbeat-response": "beyond",
+  snapshot: "beyond",
+  "timeout-now": "beyond",
+  "read-request": "beyond",
+  "read-response": "beyond",
+};
+
+const SNAPSHOT_PARTS: Readonly<Record<SnapshotPart["kind"], Origin>> = {
+  begin: "beyond",
+  piece: "beyond",
+  end: "beyond",
+  received: "beyond",
+};
+
+const CONTROL_MESSAGES: Readonly<Record<ControlRequest["ask"], Origin>> = {
+  status: "beyond",
+  join: "beyond",
+  add: "beyond",
+  remove: "beyond",
+  transfer: "beyond",
+  survey: "beyond",
+};
+
+const LIVES: Readonly<Record<NodeLife, Origin>> = {
+  starting: "beyond",
+  running: "beyond",
+  full: "beyond",
+  renewing: "beyond",
+  failed: "beyond",
+  stopping: "beyond",
+};
+
+/** The diagram has an elected leader and followers. */
+const ROLES: Readonly<Record<RaftRole, Origin>> = {
+  follower: "drawn",
+  "pre-candidate": "beyond",
+  candidate: "drawn",
+  leader: "drawn",
+};
+
+const PROGRESS: Readonly<Record<ProgressState, Origin>> = { probe: "beyond", replicate: "drawn", snapshot: "beyond" };
+
+const PHASES: Readonly<Record<Phase, Origin>> = { founding: "beyond", formed: "beyond", joining: "beyond" };
+
+/** The diagram leaves the election timeout open, but somebody has to choose it. */
+const SETTINGS: Readonly<Record<keyof RaftSettings, Origin>> = {
+  reads: "beyond",
+  founders: "beyond",
+  answerAfterPropose: "beyond",
+  tick: "beyond",
+  electionTicks: "beyond",
+  heartbeatTicks: "beyond",
+  leaseDriftPpm: "beyond",
+  patience: "beyond",
+  silence: "beyond",
+  diskPatience: "beyond",
+  keptBytes: "beyond",
+  segmentBytes: "beyond",
+  chunkBytes: "beyond",
+  sessions: "beyond",
+};
+
+const OPERATOR_STEPS: Readonly<Record<RaftStep, Origin>> = {
+  "transfer-leader": "beyond",
+  "add-node": "beyond",
+  "remove-node": "beyond",
+  "replace-node": "beyond",
+};
+
+/**
+ * Counts the messages, states, settings and operator steps of the design. The compiler checks that the tables are
+ * complete and contain nothing that no longer exists.
+ *
+ * @param asDrawn counts only what the document's diagram contains. The as-written mode runs on the complete
+ *   implementation, to make it comparable, but an implementation of the diagram alone would have no more than this.
+ */
+export function complexityOf(asDrawn: boolean): Complexity {
+  const count = (...tables: readonly Readonly<Record<string, Origin>>[]): number =>
+    tables.flatMap((table) => Object.values(table)).filter((origin) => !asDrawn || origin === "drawn").length;
+  return {
+    messages: count(CLIENT_MESSAGES, MESSAGES, SNAPSHOT_PARTS, CONTROL_MESSAGES),
+    states: count(LIVES, ROLES, PROGRESS, PHASES),
+    settings: count(SETTINGS),
+    steps: count(OPERATOR_STEPS),
+  };
+}

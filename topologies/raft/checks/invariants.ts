@@ -1,0 +1,313 @@
+import type { NodeState, StepInvariant } from "../../topology.ts";
+import { samePosition } from "../../replication/position.ts";
+import type { CommandId } from "../group/command.ts";
+import { isVoter } from "../core/configuration.ts";
+import type { CoreInvariant } from "./core-invariant.ts";
+import type { LogPosition } from "../core/entry.ts";
+import type { CoreInspection } from "../core/inspection.ts";
+import { coreInvariants } from "./core-invariants.ts";
+import { membershipInvariants } from "./membership-invariants.ts";
+import type { RaftNodeState } from "../node.ts";
+import type { StateMachine } from "../group/state-machine.ts";
+
+/** The cores of all running nodes. A node that returns after losing its disk has a new id. */
+function coresOf(nodes: ReadonlyMap<string, NodeState>): CoreInspection[] {
+  const cores: CoreInspection[] = [];
+  for (const state of nodes.values()) {
+    const { core } = state as RaftNodeState;
+    if (core !== undefined) cores.push(core);
+  }
+  return cores;
+}
+
+function ofNodes(invariant: CoreInvariant): StepInvariant {
+  return {
+    name: invariant.name,
+    watch() {
+      const watching = invariant.watch();
+      return { check: (nodes) => watching.check(coresOf(nodes)) };
+    },
+  };
+}
+
+/** What a core takes for durable is on its disk, and so is the log up to the last entry that is applied. */
+const durableIsStored: StepInvariant = {
+  name: "durable-is-stored",
+  watch: () => ({
+    check(nodes) {
+      for (const [host, state] of nodes) {
+        const { core, storage } = state as RaftNodeState;
+        if (core === undefined || storage === undefined) continue;
+        const { term, vote, index } = core.durable;
+        const { kept, log, store } = storage;
+        const isKept = term < kept.term || (term === kept.term && (vote === undefined || vote === kept.vote));
+        const needed = Math.max(index, store.applied.lsn);
+        if (!isKept || needed > log.synced) {
+          return { kind: "invariant-not-stored", host, term, vote: vote ?? "nobody", needed, stored: log.synced };
+        }
+      }
+      return undefined;
+    },
+  }),
+};
+
+/** A leader that steps down tells its clients at once that it does not know the results of their changes. */
+const formerLeadersAnswer: StepInvariant = {
+  name: "former-leaders-answer",
+  watch: () => ({
+    check(nodes) {
+      for (const [host, state] of nodes) {
+        const { core, driver } = state as RaftNodeState;
+        if (core === undefined || core.role === "leader") continue;
+        const { openProposals: open = 0 } = driver ?? {};
+        if (open > 0) return { kind: "invariant-clients-forgotten", host, term: core.term, open };
+      }
+      return undefined;
+    },
+  }),
+};
+
+/** A node answers a request as soon as it has applied everything that the request needs. */
+const answersAreNotDelayed: StepInvariant = {
+  name: "answers-are-not-delayed",
+  watch: () => ({
+    check(nodes) {
+      for (const [host, state] of nodes) {
+        const { core, driver } = state as RaftNodeState;
+        if (core === undefined || driver === undefined) continue;
+        const { overdueAnswers: open } = driver;
+        if (open > 0) return { kind: "invariant-answers-delayed", host, open, applied: core.applied };
+      }
+      return undefined;
+    },
+  }),
+};
+
+/** A client is told that a command was refused only if the command cannot be carried out any more. */
+const refusalsAreFinal: StepInvariant = {
+  name: "refusals-are-final",
+  watch() {
+    const seen = new Map<string, LogPosition>();
+    return {
+      check(nodes) {
+        for (const [host, state] of nodes) {
+          const { core, driver } = state as RaftNodeState;
+          const refused = driver?.lastRefused;
+          if (core === undefined || refused === undefined || seen.get(host) === refused) continue;
+          seen.set(host, refused);
+          const { index, term } = refused;
+          if (core.log.termAt(index) === term) return { kind: "invariant-refusal-not-final", host, index, term };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/**
+ * While a node sends a snapshot, it keeps the log after it. Otherwise, the receiver would need another snapshot at once. A member that
+ * waits for a snapshot is being sent one, and not two, of which the second would break off the first. Without one to send, a node keeps
+ * no log for it.
+ */
+const snapshotsCanBeContinued: StepInvariant = {
+  name: "snapshots-can-be-continued",
+  watch: () => ({
+    check(nodes) {
+      for (const [host, state] of nodes) {
+        const { core, driver, storage } = state as RaftNodeState;
+        if (core === undefined || driver === undefined || storage === undefined) continue;
+        const { copiesKeptFor, logKeptAfter } = driver.snapshots;
+        const copies = [...driver.snapshots.copies];
+        const { lsn } = storage.log.base;
+        // Nobody continues from the copy of a former leader, whose own data another copy may have replaced meanwhile.
+        const indices = copies.flatMap(({ need, index }) => (need.term === core.term ? (index ?? []) : []));
+        const needed = Math.min(...indices, logKeptAfter) + 1;
+        if (lsn >= needed && !driver.replacing)
+          return { kind: "invariant-snapshot-cut-off", host, first: lsn + 1, needed };
+        if (copiesKeptFor > copies.length) return { kind: "invariant-log-held", host, first: logKeptAfter + 1 };
+        const peer = core.peers.find(
+          ({ id, state: how }) =>
+            how === "snapshot" && !copies.some(({ need }) => need.to === id && need.term === core.term),
+        );
+        if (peer !== undefined) return { kind: "invariant-snapshot-not-sent", host, peer: peer.id, term: core.term };
+        const receivers = copies.flatMap(({ need }) => (need.term === core.term ? need.to : []));
+        const twice = receivers.find((receiver, at) => receivers.indexOf(receiver) < at);
+        if (twice !== undefined) return { kind: "invariant-copies-compete", host, peer: twice, term: core.term };
+      }
+      return undefined;
+    },
+  }),
+};
+
+/** The number of ticks within which a copied member must get the entries that were written during the transfer. */
+const FOLLOW_UP = 250;
+
+/** A snapshot that a member has been sent lately. */
+interface FollowedCopy {
+  readonly term: number;
+  readonly index: number;
+  /** When it was sent, in the leader's ticks, and the last entry that the leader had then. */
+  readonly at: number;
+  readonly last: number;
+}
+
+/**
+ * A member that has received a snapshot gets the entries that follow it. Otherwise, it would be sent one snapshot after the other as long
+ * as clients write.
+ */
+const copiesAreFollowedUp: StepInvariant = {
+  name: "copies-are-followed-up",
+  watch() {
+    const followed = new Map<string, FollowedCopy>();
+    return {
+      check(nodes) {
+        for (const [host, state] of nodes) {
+          const { core, driver } = state as RaftNodeState;
+          if (core?.role !== "leader" || driver === undefined) continue;
+          const { term, now, lastIndex: last, longestSilence } = core;
+          for (const { id: peer, match, heardAt, state: how } of core.peers) {
+            const copy = followed.get(peer);
+            const isOpen = copy?.term === term && now - heardAt < longestSilence && now - copy.at < FOLLOW_UP;
+            if (how === "snapshot" && isOpen && match >= copy.index)
+              return { kind: "invariant-copy-in-vain", host, peer, index: match };
+            if (copy !== undefined && (!isOpen || match >= copy.last)) followed.delete(peer);
+            // If another copy has begun, the last one may still turn out to have arrived.
+            for (const { need, index } of how === "snapshot" && !followed.has(peer) ? driver.snapshots.copies : [])
+              if (need.to === peer && need.term === term && index !== undefined)
+                followed.set(peer, { term, index, at: now, last });
+          }
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** The log in memory begins where the one on the disk does. Otherwise, one of them would keep growing. */
+const logsBeginTogether: StepInvariant = {
+  name: "logs-begin-together",
+  watch: () => ({
+    check(nodes) {
+      for (const [host, state] of nodes) {
+        const { core, driver, storage } = state as RaftNodeState;
+        if (core === undefined || storage === undefined || driver?.compacting !== false || driver.replacing) continue;
+        const { first: stored } = storage.log;
+        if (core.firstIndex !== stored)
+          return { kind: "invariant-log-not-trimmed", host, first: core.firstIndex, stored };
+      }
+      return undefined;
+    },
+  }),
+};
+
+/** A node keeps the damaged data that it gave up until it has a vote again: the other nodes may lack part of it. */
+const damagedDataIsKept: StepInvariant = {
+  name: "damaged-data-is-kept",
+  watch() {
+    /** The members with damaged data, and those that have had a vote, by host. */
+    const damaged = new Map<string, string>();
+    const voters = new Map<string, string>();
+    return {
+      check(nodes) {
+        for (const [host, state] of nodes) {
+          const { core, storage } = state as RaftNodeState;
+          if (core === undefined || storage === undefined) continue;
+          const { id } = core;
+          if (isVoter(core.configuration.configuration, id)) voters.set(host, id);
+          if (storage.kept.damaged !== 0) damaged.set(host, id);
+          else if (damaged.get(host) === id && voters.get(host) !== id)
+            return { kind: "invariant-damage-deleted", host };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** The number of entries after which memories are compared again. */
+const BETWEEN_COMPARISONS = 64;
+
+/** Nodes that have applied the same entries remember the same, whether they have kept it in memory or loaded it from disk. */
+const memoriesAgree: StepInvariant = {
+  name: "memories-agree",
+  watch() {
+    /** The entry after which each state machine is compared next. A restart or a snapshot creates a new one. */
+    const next = new WeakMap<StateMachine, number>();
+    return {
+      check(nodes) {
+        for (const [host, machine] of machinesIn(nodes)) {
+          const { applied } = machine.store;
+          if (applied.lsn < (next.get(machine) ?? 0)) continue;
+          for (const [other, peer] of machinesIn(nodes)) {
+            if (peer === machine || !samePosition(peer.store.applied, applied)) continue;
+            next.set(machine, applied.lsn + BETWEEN_COMPARISONS);
+            if (textOf(machine.memory()) === textOf(peer.memory())) break;
+            return { kind: "invariant-memories-differ", host, other, index: applied.lsn };
+          }
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/**
+ * A command that was carried out never counts as new again, since its client may repeat it at any time. If there are too many client
+ * sessions, those that have been idle for the longest time are forgotten first.
+ */
+const commandsAreCarriedOutOnce: StepInvariant = {
+  name: "commands-are-carried-out-once",
+  watch() {
+    let last = 0;
+    let answered: readonly CommandId[] = [];
+    return {
+      check(nodes) {
+        for (const [host, machine] of machinesIn(nodes)) {
+          const { lsn } = machine.store.applied;
+          // All nodes remember the same after the same entry.
+          if (lsn <= last) continue;
+          last = lsn;
+          const again = answered.find((command) => machine.countsAsNew(command));
+          if (again !== undefined)
+            return { kind: "invariant-command-repeatable", host, command: `${again.session}.${again.sequence}` };
+          const { neglectedSession: session } = machine;
+          if (session !== undefined) return { kind: "invariant-session-neglected", host, session };
+          answered = machine.answeredCommands();
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** The state machines whose memory matches their data now, by host. */
+function* machinesIn(nodes: ReadonlyMap<string, NodeState>): Generator<readonly [string, StateMachine]> {
+  for (const [host, state] of nodes) {
+    const machine = (state as RaftNodeState).storage?.machine;
+    if (machine?.applying === false) yield [host, machine];
+  }
+}
+
+/** Plain data as text, whatever the order of its fields. */
+function textOf(data: unknown): string {
+  return JSON.stringify(data, (_, value: unknown) =>
+    typeof value === "object" && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );
+}
+
+/** The invariants of the Raft core and its disk, checked after each step of a run. */
+export const raftInvariants: readonly StepInvariant[] = [
+  ...[...coreInvariants, ...membershipInvariants].map(ofNodes),
+  durableIsStored,
+  formerLeadersAnswer,
+  answersAreNotDelayed,
+  refusalsAreFinal,
+  snapshotsCanBeContinued,
+  copiesAreFollowedUp,
+  logsBeginTogether,
+  damagedDataIsKept,
+  memoriesAgree,
+  commandsAreCarriedOutOnce,
+];

@@ -1,0 +1,73 @@
+import type { TraceEvent } from "../../../host/trace.ts";
+import type { NamesIn, NodeState } from "../../topology.ts";
+import { type Configuration, isMember } from "../core/configuration.ts";
+import { hostOf } from "../group/members.ts";
+import type { RaftNodeState } from "../node.ts";
+import { DATA } from "../group/storage.ts";
+
+/** The size of the entries that may arrive while a log is compacted for the last time. */
+const LATE_BYTES = 64 << 10;
+
+/** Returns the latest committed members that any of the nodes knows. */
+export function latestMembers(nodes: ReadonlyMap<string, NodeState>): Configuration | undefined {
+  let latest: Configuration | undefined;
+  let index = -1;
+  for (const state of nodes.values()) {
+    const placed = (state as RaftNodeState).core?.committedConfiguration;
+    // A node that joins knows nobody yet.
+    if (placed === undefined || placed.index <= index || placed.configuration.voters.length === 0) continue;
+    ({ index, configuration: latest } = placed);
+  }
+  return latest;
+}
+
+/**
+ * Finds what the nodes of a group have not cleaned up: members that do not notice their removal, learners without a vote, copies of
+ * the data that are not in use, damaged data that voters gave up, and logs that were not compacted or are kept for copies that nobody receives.
+ *
+ * @param directory of the group's data
+ */
+export function raftLeftovers(
+  nodes: ReadonlyMap<string, NodeState>,
+  namesIn: NamesIn,
+  directory = DATA.path,
+): TraceEvent[] {
+  const left: TraceEvent[] = [];
+  const members = latestMembers(nodes);
+  for (const [host, state] of nodes) {
+    const { core, driver, storage, fields } = state as RaftNodeState;
+    if (core === undefined || driver === undefined || storage === undefined) continue;
+    const { id: member } = core;
+    if (members !== undefined && fields["spare"] !== true && !isMember(members, member)) {
+      left.push({ kind: "leftover-member", host, member });
+    }
+    if (driver.snapshots.logKeptAfter !== Infinity) left.push({ kind: "leftover-hold", host });
+    const { bytes } = storage.log;
+    if (isLogTooLong(driver, storage)) left.push({ kind: "leftover-log", host, bytes });
+    if (storage.keepsDamaged && members?.voters.includes(member) === true) left.push({ kind: "leftover-damage", host });
+    const { generation, damaged } = storage.kept;
+    const used = [generation, damaged, storage.damagedBefore].flatMap((each) => [DATA.log(each), DATA.store(each)]);
+    for (const path of copiesIn(host, directory, namesIn)) {
+      if (!used.some((each) => path.endsWith(each))) left.push({ kind: "leftover-copy", host, path });
+    }
+  }
+  for (const member of members?.learners ?? []) {
+    if (nodes.has(hostOf(member))) left.push({ kind: "leftover-learner", host: hostOf(member), member });
+  }
+  return left;
+}
+
+/** Reports whether a log has whole segments that are far older than its settings ask for. */
+function isLogTooLong(
+  { context }: NonNullable<RaftNodeState["driver"]>,
+  { log }: NonNullable<RaftNodeState["storage"]>,
+): boolean {
+  const { keptBytes, segmentBytes } = context.settings;
+  const most = 2 * (keptBytes + segmentBytes) + LATE_BYTES;
+  return log.bytes > most && log.canDropBefore(log.startOfLast(most));
+}
+
+/** Returns the paths of all copies of a group's data, complete or not: everything except the state file. */
+export function copiesIn(host: string, directory: string, namesIn: NamesIn): string[] {
+  return namesIn(host, directory).flatMap((name) => (name.startsWith("STATE") ? [] : [`${directory}/${name}`]));
+}

@@ -1,0 +1,47 @@
+import type { ClusterConfig, MemberChange, NodeState, OperatorAction } from "../../topology.ts";
+import { latestMembers } from "./leftovers.ts";
+import { hostOf, hostsOf } from "../group/members.ts";
+import type { RaftNodeState } from "../node.ts";
+
+/** Returns how nodes show that an operator has changed the members; see {@link OperatorAction.effect}. */
+export function membersChange(members: MemberChange): NonNullable<OperatorAction["effect"]> {
+  return (subject) => {
+    const isReplaced = members === "is-replaced" ? newcomerShows() : () => true;
+    return (nodes) => {
+      const isNew = isReplaced(nodes);
+      return (
+        isNew && [...nodes.values()].some((state) => hasChanged(state as RaftNodeState, subject, members === "joins"))
+      );
+    };
+  };
+}
+
+/**
+ * Returns how a node shows that it has taken over; see {@link OperatorAction.completedBy}. With another election timeout, an election may
+ * take longer than a second, or be given up before its votes arrive.
+ */
+export function handOverShows({ settings = {} }: ClusterConfig): string | undefined {
+  return "tick" in settings || "electionTicks" in settings ? undefined : "became-leader";
+}
+
+/** Reports whether a node knows a committed configuration in which a host has, or has not, a vote. */
+function hasChanged({ core }: RaftNodeState, host: string, joins: boolean): boolean {
+  const configuration = core?.committedConfiguration.configuration;
+  // A node that joins knows nobody yet.
+  if (configuration === undefined || configuration.voters.length === 0) return false;
+  return joins ? configuration.voters.some((voter) => hostOf(voter) === host) : !hostsOf(configuration).includes(host);
+}
+
+/** Watches whether a host gets a vote that was no member when the watch began. */
+function newcomerShows(): (nodes: ReadonlyMap<string, NodeState>) => boolean {
+  let before: readonly string[] | undefined;
+  let shown = false;
+  return (nodes) => {
+    // A node that lags behind may still count a host that has left, and that returns now.
+    const latest = latestMembers(nodes);
+    if (latest === undefined) return shown;
+    const former = (before ??= hostsOf(latest));
+    shown ||= latest.voters.some((voter) => !former.includes(hostOf(voter)));
+    return shown;
+  };
+}

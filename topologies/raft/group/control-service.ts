@@ -1,0 +1,84 @@
+import type { Service } from "../../../host/network.ts";
+import type { SurveyAnswer } from "../../replication/local-disks.ts";
+import { type ControlAnswer, CONTROL_PORT, ControlProtocol, type NodeStatus } from "./control-protocol.ts";
+import { isDamage, isDiskError } from "./disk-error.ts";
+import type { DriverContext, RaftDriver } from "./driver.ts";
+import { clusterOf, hostsOf } from "./members.ts";
+import { add, admit, handOver, remove } from "./membership.ts";
+import type { StateFile } from "./state-file.ts";
+
+/** What the control service needs from a node. */
+export interface ControlledNode {
+  readonly context: DriverContext;
+  /** Undefined while the node does not take part in the cluster. */
+  readonly driver: RaftDriver | undefined;
+  /** The file with the node's identity. */
+  readonly state: Pick<StateFile, "current" | "isKnown">;
+  /** Whether the node belongs to no cluster and waits to be added. */
+  readonly spare: boolean;
+  fail(error: unknown): void;
+}
+
+/** Answers control requests from other nodes and operators until it is closed. */
+export function serveControl(node: ControlledNode): Service {
+  const { host, config } = node.context;
+  const protocol = new ControlProtocol(clusterOf(config));
+  return host.net.serve(CONTROL_PORT, async (bytes) => {
+    const request = protocol.decodeRequest(bytes);
+    if (typeof request === "string") {
+      host.trace({ kind: "control-refused", reason: request });
+      return protocol.encode({ done: false, code: "bad-request" });
+    }
+    const { driver } = node;
+    switch (request.ask) {
+      case "status":
+        return protocol.encode(statusOf(node));
+      case "survey":
+        return protocol.encode(await survey(node));
+      case "join":
+        return protocol.encode(driver === undefined ? NOT_READY : admit(driver, request.member));
+      case "add":
+        return protocol.encode(driver === undefined ? NOT_READY : add(driver, request.member));
+      case "remove":
+        return protocol.encode(driver === undefined ? NOT_READY : remove(driver, request.host, request.least));
+      case "transfer":
+        return protocol.encode(driver === undefined ? NOT_READY : handOver(driver, request.to));
+    }
+  });
+}
+
+/**
+ * After a restart, returns no status until the node has read its identity. If it said that it had none, a node that has lost its disk
+ * could take the cluster for a new one, and vote again in terms in which it has voted.
+ */
+function statusOf({ context, driver, state, spare }: ControlledNode): NodeStatus | ControlAnswer {
+  if (!state.isKnown(context.host)) return NOT_READY;
+  const { current: identity } = state;
+  return {
+    cluster: clusterOf(context.config),
+    phase: identity === undefined ? "empty" : identity.phase === "founding" ? "founding" : "formed",
+    member: identity?.member ?? "",
+    leads: driver?.leads === true,
+    leader: driver?.leaderHost ?? "",
+    spare,
+    members: driver === undefined ? [] : hostsOf(driver.core.configuration),
+  };
+}
+
+async function survey(node: ControlledNode): Promise<SurveyAnswer> {
+  const { driver, spare } = node;
+  const nothing = { position: 0, digest: "" };
+  if (spare) return { busy: false, outside: true, ...nothing };
+  const busy: SurveyAnswer = { busy: true, outside: false, ...nothing };
+  if (driver?.serves !== true) return busy;
+  try {
+    const { applied, digest } = await driver.storage.machine.checkedContent();
+    return { busy: false, outside: false, position: applied.lsn, digest };
+  } catch (error) {
+    if (!isDiskError(error)) throw error;
+    if (isDamage(error) && !driver.ended) node.fail(error);
+    return busy;
+  }
+}
+
+const NOT_READY = { done: false, code: "not-ready" };

@@ -1,0 +1,57 @@
+import type { Host } from "../../../host/host.ts";
+import { nodeNames } from "../../replication/local-disks.ts";
+import type { ClusterConfig } from "../../topology.ts";
+import type { Configuration } from "../core/configuration.ts";
+import { MOST_INCARNATIONS } from "../core/core-settings.ts";
+import type { RaftSettings } from "./settings.ts";
+
+/**
+ * Maps members to hosts. The first member on a host has the host's name. A member that replaces it after a lost disk
+ * gets a suffix after '#', because it does not know what its predecessor promised.
+ */
+
+const MARK = "#";
+
+/** Returns the host that a member runs on. */
+export function hostOf(member: string): string {
+  const at = member.indexOf(MARK);
+  return at < 0 ? member : member.slice(0, at);
+}
+
+/** Returns the id of a later member on a host. @param identity distinguishes it from all other members on that host */
+export function furtherMember(host: string, identity: string): string {
+  return `${host}${MARK}${identity}`;
+}
+
+/** How often a member can start within one incarnation of its host, to join again or after its disk was full. */
+const MOST_STARTS = 64;
+
+/**
+ * Returns the incarnation of a member's core.
+ *
+ * @param starts how often the member has started before in this incarnation of its host
+ */
+export function coreIncarnation({ incarnation }: Pick<Host, "incarnation">, starts: number): number {
+  return (incarnation * MOST_STARTS + (starts % MOST_STARTS)) % MOST_INCARNATIONS;
+}
+
+/** Returns the members of a configuration on one host. There are several while one replaces another. */
+export function membersOn({ voters, learners }: Configuration, host: string): string[] {
+  return [...voters, ...learners].filter((member) => hostOf(member) === host);
+}
+
+/** Returns the hosts of all members of a configuration, without duplicates. */
+export function hostsOf({ voters, learners }: Configuration): string[] {
+  return [...new Set([...voters, ...learners].map(hostOf))];
+}
+
+/** Returns the hosts that found the cluster. */
+export function foundersOf(config: ClusterConfig, { founders }: RaftSettings): string[] {
+  const nodes = nodeNames(config);
+  return founders === 0 ? nodes : nodes.slice(0, founders);
+}
+
+/** Returns the name that distinguishes this cluster's messages from those of others. */
+export function clusterOf(config: ClusterConfig): string {
+  return `raft/${nodeNames(config).join(",")}`;
+}

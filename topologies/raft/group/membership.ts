@@ -1,0 +1,96 @@
+import { isMember, isVoter } from "../core/configuration.ts";
+import type { ControlAnswer } from "./control-protocol.ts";
+import type { CoreInspection } from "../core/inspection.ts";
+import type { RaftDriver } from "./driver.ts";
+import { hostOf, hostsOf, membersOn } from "./members.ts";
+import type { RaftSettings } from "./settings.ts";
+
+/** A learner that lacks at most this many entries is promoted. From then on, commits may have to wait for it. */
+export const MOST_LAG = 64;
+/**
+ * Under constant load, a learner never has the latest entries. It is also promoted if it lacks only those of the last few election
+ * timeouts: commits then wait no longer than after the loss of a leader.
+ */
+const MOST_TIMEOUTS = 2;
+
+/**
+ * Advances a member towards becoming a voter. The member was either added or replaces former members on its host, whose
+ * disk was lost. It first becomes a learner. Once it has caught up, the former members are removed and it is promoted.
+ * Each step is a separate configuration change in the log, so a new leader can continue where the old one stopped.
+ */
+export function admit(driver: RaftDriver, member: string): ControlAnswer {
+  const core = driver.inspect();
+  const { configuration: placed, committedConfiguration } = core;
+  // Check this first: any node knows it, and the member that asks may not know a leader.
+  if (committedConfiguration.configuration.removed.includes(member)) return refused("removed");
+  if (!driver.leads) return refused("not-leader");
+  const { configuration } = placed;
+  if (isVoter(configuration, member)) return DONE;
+  const former = membersOn(configuration, hostOf(member)).find((other) => other !== member);
+  if (!isMember(configuration, member)) {
+    return former === undefined ? refused("no-member") : begin(driver, { type: "add-learner", member });
+  }
+  if (!hasCaughtUp(core, member, driver.context.settings)) return refused("catching-up");
+  return begin(driver, former === undefined ? { type: "add-voter", member } : { type: "remove", member: former });
+}
+
+function hasCaughtUp(
+  { peers, commit, now, configuration }: CoreInspection,
+  member: string,
+  { electionTicks }: RaftSettings,
+): boolean {
+  const learner = peers.find(({ id }) => id === member);
+  if (learner === undefined) return false;
+  const { match, freshAt } = learner;
+  return match + MOST_LAG >= commit || (match >= configuration.index && now - freshAt <= MOST_TIMEOUTS * electionTicks);
+}
+
+/** Adds a member on a host that has none. The member then asks for its own promotion; see {@link admit}. */
+export function add(driver: RaftDriver, member: string): ControlAnswer {
+  if (!driver.leads) return refused("not-leader");
+  const { configuration: placed, committedConfiguration } = driver.inspect();
+  const { configuration } = placed;
+  if (isVoter(committedConfiguration.configuration, member)) return DONE;
+  if (isMember(configuration, member)) return refused("under-way");
+  if (membersOn(configuration, hostOf(member)).length > 0) return refused("already-member");
+  // Add one member at a time: promoting several at once could make commits wait for all of them.
+  if (configuration.learners.length > 0) return refused("change-pending");
+  return begin(driver, { type: "add-learner", member });
+}
+
+/**
+ * Removes the members on a host one at a time, whether they are up or lost.
+ *
+ * @param least how many hosts must still have a member afterwards
+ */
+export function remove(driver: RaftDriver, host: string, least = 0): ControlAnswer {
+  if (!driver.leads) return refused("not-leader");
+  const { configuration, committedConfiguration } = driver.inspect();
+  // Remove the newest member first: a replacement is useless once its host is to be removed.
+  const member = membersOn(configuration.configuration, host).at(-1);
+  if (member !== undefined) {
+    const isEnough = hostsOf(configuration.configuration).length > least;
+    return isEnough ? begin(driver, { type: "remove", member }) : refused("would-shrink");
+  }
+  return membersOn(committedConfiguration.configuration, host).length > 0 ? refused("under-way") : refused("no-member");
+}
+
+/** Transfers the leadership to the member on a host. */
+export function handOver(driver: RaftDriver, host: string): ControlAnswer {
+  if (!driver.leads) return refused("not-leader");
+  const { voters } = driver.core.configuration;
+  const target = voters.find((voter) => hostOf(voter) === host);
+  if (target === undefined) return refused("no-voter");
+  if (target === driver.core.id) return refused("leads-already");
+  return driver.transferLeadership(target) ? DONE : refused("not-possible");
+}
+
+function begin(driver: RaftDriver, change: Parameters<RaftDriver["requestChange"]>[0]): ControlAnswer {
+  return refused(driver.requestChange(change) ?? "under-way");
+}
+
+function refused(code: string): ControlAnswer {
+  return { done: false, code };
+}
+
+const DONE: ControlAnswer = { done: true, code: "" };

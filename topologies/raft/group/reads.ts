@@ -1,0 +1,53 @@
+import type { ClientOperation } from "../../operation.ts";
+import type { ClientReply } from "../../protocol.ts";
+import { readOperation } from "../../read-operation.ts";
+import { failed } from "../../refusal.ts";
+import { NOT_PRIMARY } from "../../routed-client.ts";
+import type { RaftDriver } from "./driver.ts";
+
+/** Answers reads after the check that the mode requires. */
+export class Reads {
+  protected readonly driver: RaftDriver;
+
+  constructor(driver: RaftDriver) {
+    this.driver = driver;
+  }
+
+  /** @throws any error of the engine's reads */
+  async answer(operation: ClientOperation): Promise<ClientReply> {
+    const { driver } = this;
+    const refused = await this.admit();
+    if (refused !== undefined) return refused;
+    if (driver.ended) return failed("stopping", "the node is stopping");
+    // Take the position and start the read without an await in between, so that both refer to the same state.
+    const position = driver.visiblePosition;
+    return { ok: true, value: await readOperation(driver.storage.store.database, operation), position };
+  }
+
+  /** Waits until this node may serve the read. @returns a refusal if it may not, or not in time */
+  protected admit(): Promise<ClientReply | undefined> | undefined {
+    const { driver } = this;
+    switch (driver.context.settings.reads) {
+      case "local":
+        return undefined;
+      case "leader":
+        return driver.leads ? undefined : Promise.resolve(this.notLeader());
+      case "lease":
+        return driver.leaseRead() ? undefined : this.confirmed();
+      case "read-index":
+        return this.confirmed();
+    }
+  }
+
+  private async confirmed(): Promise<ClientReply | undefined> {
+    return (await this.driver.readIndex())
+      ? undefined
+      : failed("unconfirmed", "no leader was confirmed in time, so the data may be old; try again");
+  }
+
+  private notLeader(): ClientReply {
+    const { leaderHost: primary, context } = this.driver;
+    const message = `${context.host.name} is not the leader`;
+    return { ok: false, outcome: "failed", code: NOT_PRIMARY, message, ...(primary === undefined ? {} : { primary }) };
+  }
+}

@@ -1,0 +1,69 @@
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { resolveSettings, SettingError } from "../../settings.ts";
+import type { ClusterConfig } from "../../topology.ts";
+
+/**
+ * How reads are answered. "read-index": by any node, after a majority has confirmed the leader (dissertation 6.4).
+ * "lease": by the leader at once while it holds a lease (6.4.1), otherwise like "read-index". "leader": by any node
+ * that believes it is the leader, without confirmation. "local": by any node from its own data.
+ */
+export type ReadMode = "read-index" | "lease" | "leader" | "local";
+
+/** The default settings. Durations are in nanoseconds. */
+const DEFAULTS = {
+  reads: "read-index",
+  /**
+   * The number of nodes that found the cluster, counted from the first. The others wait to be added. 0 means all nodes.
+   */
+  founders: 0,
+  /** Whether a write is answered once the leader has proposed it, like the document's `put`. */
+  answerAfterPropose: false,
+  /** The length of a tick of the core. */
+  tick: 20 * MILLISECOND,
+  electionTicks: 20,
+  heartbeatTicks: 5,
+  /**
+   * How much faster a follower's clock may run than the leader's, in parts per million, for leases to be safe. A clock
+   * that is 10 % fast runs about 22 % faster than one that is 10 % slow.
+   */
+  leaseDriftPpm: 230_000,
+  /** How long a node tries to answer a request. */
+  patience: 2 * SECOND,
+  /** How long frames may remain unanswered before the connection is replaced. */
+  silence: SECOND,
+  /** How long the disk may take for one batch before the node stops sending messages, so that another node can lead. */
+  diskPatience: SECOND,
+  /** The maximum size of the log that is kept for slow followers. */
+  keptBytes: 256 << 10,
+  segmentBytes: 64 << 10,
+  chunkBytes: 32 << 10,
+  /** The maximum number of client sessions. Beyond it, the least recently used one is removed. */
+  sessions: 1_024,
+};
+
+export type RaftSettings = Readonly<Omit<typeof DEFAULTS, "reads"> & { reads: ReadMode }>;
+
+/** The settings that a mode overrides. */
+export type ModeSettings = Partial<RaftSettings>;
+
+/**
+ * Returns a mode's settings with the overrides of the configuration.
+ *
+ * @throws SettingError
+ */
+export function settingsOf(config: ClusterConfig, mode: ModeSettings): RaftSettings {
+  const { reads, ...rest } = resolveSettings(config, { ...DEFAULTS, ...mode });
+  if (reads !== "read-index" && reads !== "lease" && reads !== "leader" && reads !== "local") {
+    throw new SettingError("reads", reads, "read-index, lease, leader or local");
+  }
+  return { ...rest, reads };
+}
+
+/**
+ * Returns the packets per second that an idle leader sends to each follower. Undefined if connections count as silent between two
+ * heartbeats, and are replaced all the time.
+ */
+export function idleRate({ tick, heartbeatTicks, silence }: RaftSettings): number | undefined {
+  const period = tick * heartbeatTicks;
+  return silence > 2 * period ? SECOND / period : undefined;
+}

@@ -1,0 +1,149 @@
+import { SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
+import type { PeerInspection } from "../core/inspection.ts";
+import type { SnapshotNeed } from "../core/ready.ts";
+import type { RaftDriver } from "./driver.ts";
+import type { SnapshotSender } from "./snapshot-sender.ts";
+
+/** How long a member may take to catch up after it has received a snapshot, unless that took longer. */
+const CATCH_UP: Duration = 10 * SECOND;
+/** How long the log is kept for a member that does not answer. While it installs a snapshot, its disk may be too busy for answers. */
+const SILENCE: Duration = 10 * SECOND;
+
+/** A snapshot that a member has received, or may have. */
+interface ReceivedCopy {
+  /** The term of the leader that sent it. */
+  readonly term: number;
+  readonly index: number;
+  /** How long the log is kept for the member. */
+  readonly until: MonotonicTime;
+}
+
+/**
+ * Sends snapshots to members that need entries from before the beginning of the log. Keeps the log that follows a snapshot until the
+ * member has caught up.
+ */
+export class SnapshotTransfers {
+  private readonly driver: RaftDriver;
+  private readonly senders = new Set<SnapshotSender>();
+  /** The indexes after which transfers in progress need the log, by transfer. */
+  private readonly kept = new Map<string, number>();
+  /** The latest snapshot of each member that may not have caught up since. */
+  private readonly received = new Map<string, ReceivedCopy>();
+
+  constructor(driver: RaftDriver) {
+    this.driver = driver;
+  }
+
+  /** The snapshots that this node is sending. */
+  get copies(): Iterable<Pick<SnapshotSender, "need" | "index">> {
+    return this.senders;
+  }
+
+  /** For how many snapshots the log is kept while they are being sent. */
+  get copiesKeptFor(): number {
+    return this.kept.size;
+  }
+
+  /** The index after which transfers, and members that continue from a snapshot, need the log; Infinity if there are none. */
+  get logKeptAfter(): number {
+    let index = Math.min(...this.kept.values());
+    for (const [member, copy] of this.received) index = Math.min(index, this.neededAfter(member, copy));
+    return index;
+  }
+
+  /** Sends a snapshot, and reports the result to the core. */
+  send(need: SnapshotNeed): void {
+    const { driver } = this;
+    const { host, parts } = driver.context;
+    const { store } = driver.storage;
+    const began = driver.now();
+    const sender = new parts.SnapshotSender(driver, need);
+    this.senders.add(sender);
+    host.spawn(`snapshot to ${need.to}`, async () => {
+      let index: number | undefined;
+      try {
+        index = await sender.run();
+      } catch (error) {
+        if (driver.storage.store === store && !driver.replacing) driver.failed(error);
+      }
+      const isLatest = this.latestTo(need.to) === sender;
+      this.senders.delete(sender);
+      // A member may need the log after a snapshot that it is not known to have taken: only its answer was lost, or late entries have
+      // brought it as far already. It may also still be installing an earlier one.
+      const earlier = index === undefined ? this.keptFor(need.to) : Infinity;
+      if (sender.index !== undefined) this.keepForCopy(need, Math.min(sender.index, earlier), began);
+      // Without an answer, the core's next probe shows whether the member has installed it.
+      if (!sender.answered) index = sender.index;
+      // The end of an older transfer says nothing about the latest one. If the core took it for that one's, it would ask for yet another
+      // snapshot, whose transfer would break off the latest one, and so on for ever.
+      if (isLatest) driver.snapshotSent(need.to, index);
+    });
+  }
+
+  /** Reports whether this node still leads the term of a transfer, and has heard the receiver within a time. */
+  hears(need: SnapshotNeed, within: Duration): boolean {
+    const peer = this.peerIn(need.term, need.to);
+    return peer !== undefined && this.isHeard(peer, within);
+  }
+
+  /** Keeps the log after `index` for a transfer, or releases it if `index` is undefined. */
+  keepLog(holder: string, index: number | undefined): void {
+    if (index === undefined) this.kept.delete(holder);
+    else this.kept.set(holder, Math.max(index, this.driver.core.log.base.index));
+  }
+
+  /** Releases the log for members that have caught up. Call it about once per tick. @returns whether there was any */
+  releaseCaughtUp(): boolean {
+    let released = false;
+    for (const [member, copy] of this.received) {
+      if (this.neededAfter(member, copy) === Infinity) released = this.received.delete(member);
+    }
+    return released;
+  }
+
+  /** Releases the log. The snapshots that it was kept for are useless once another snapshot replaces the log. */
+  releaseAll(): void {
+    this.kept.clear();
+    this.received.clear();
+  }
+
+  /**
+   * Keeps the log for a member that has received a snapshot, until the member has caught up. Otherwise, while clients write much, the
+   * entries that it needs next would be deleted before it asks for them, and it would be sent one snapshot after the other.
+   *
+   * @param began when the transfer began
+   */
+  private keepForCopy({ to, term }: SnapshotNeed, index: number, began: MonotonicTime): void {
+    const now = this.driver.now();
+    this.received.set(to, { term, index, until: now + Math.max(CATCH_UP, now - began) });
+  }
+
+  /** Returns the index after which the log is kept for a member's last snapshot; Infinity if it is not. */
+  private keptFor(member: string): number {
+    const copy = this.received.get(member);
+    return copy === undefined ? Infinity : this.neededAfter(member, copy);
+  }
+
+  /** Returns the last entry that a member has; Infinity if it has caught up, does not answer, or is too slow. */
+  private neededAfter(member: string, { term, index, until }: ReceivedCopy): number {
+    const { driver } = this;
+    const peer = this.peerIn(term, member);
+    if (peer === undefined || peer.match >= driver.core.commit || driver.now() > until) return Infinity;
+    return this.isHeard(peer, SILENCE) ? Math.max(peer.match, index) : Infinity;
+  }
+
+  private isHeard({ heardAt }: PeerInspection, within: Duration): boolean {
+    const { driver } = this;
+    return (driver.inspect().now - heardAt) * driver.context.settings.tick < within;
+  }
+
+  private latestTo(member: string): SnapshotSender | undefined {
+    return [...this.senders].findLast(({ need }) => need.to === member);
+  }
+
+  /** Returns the progress of a member; undefined unless this node leads the given term. */
+  private peerIn(term: number, member: string): PeerInspection | undefined {
+    const core = this.driver.inspect();
+    return core.term === term ? core.peers.find(({ id }) => id === member) : undefined;
+  }
+}

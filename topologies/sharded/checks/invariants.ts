@@ -1,0 +1,397 @@
+import type { RaftNodeState } from "../../raft/node.ts";
+import type { Position } from "../../replication/position.ts";
+import type { NodeState, StepInvariant, StepWatch } from "../../topology.ts";
+import { type Holding, type IncomingRange, type OutgoingRange, serves } from "../shard/ownership.ts";
+import { tracedGroups } from "./group-views.ts";
+import { newerMap, type ShardedNodeState } from "../inspection.ts";
+import { encodeRoutes, FIRST_TOKEN, overlaps } from "../route-table.ts";
+import { ShardMachine } from "../shard/shard-machine.ts";
+import { type ShardMap, tableOf } from "../coordinator/shard-map.ts";
+
+/**
+ * Checks an invariant in each group separately, as if the group were a cluster of its own. Groups in which nobody has traced
+ * anything since the last check are skipped.
+ */
+export function inEachGroup(invariant: StepInvariant): StepInvariant {
+  return {
+    name: invariant.name,
+    watch() {
+      const watches = new Map<number, StepWatch>();
+      return {
+        check(nodes, before) {
+          for (const [group, { states }] of tracedGroups(nodes, before)) {
+            let watch = watches.get(group);
+            if (watch === undefined) watches.set(group, (watch = invariant.watch()));
+            const event = watch.check(states);
+            if (event !== undefined) return { ...event, group };
+          }
+          return undefined;
+        },
+      };
+    },
+  };
+}
+
+/** Tracks the latest knowledge of each group, and ignores replicas that lag behind. */
+class LatestHoldings {
+  readonly latest = new Map<number, Holding>();
+  private readonly seen = new Map<string, ReadonlyMap<number, Holding>>();
+
+  /** @returns the groups whose knowledge changed, with what they knew before */
+  look(nodes: ReadonlyMap<string, NodeState>): Map<number, Holding | undefined> {
+    const before = new Map<number, Holding | undefined>();
+    for (const [host, state] of nodes) {
+      const { holdings } = state as ShardedNodeState;
+      if (this.seen.get(host) === holdings) continue;
+      this.seen.set(host, holdings);
+      for (const [group, holding] of holdings) {
+        const known = this.latest.get(group);
+        if (known !== undefined && holding.index <= known.index) continue;
+        this.latest.set(group, holding);
+        before.set(group, known);
+      }
+    }
+    return before;
+  }
+}
+
+/** No two groups serve the same key. A key may have no owner for a while: nobody serves a range while it moves. */
+const oneOwner: StepInvariant = {
+  name: "one-owner",
+  watch() {
+    const holdings = new LatestHoldings();
+    return {
+      check(nodes) {
+        if (holdings.look(nodes).size === 0) return undefined;
+        const served = [...holdings.latest].flatMap(([group, holding]) =>
+          holding.table.of(group).filter(({ from }) => serves(holding, group, from)),
+        );
+        for (const [at, route] of served.entries()) {
+          const other = served.slice(at + 1).find((each) => each.group !== route.group && overlaps(each, route));
+          if (other !== undefined) {
+            return { kind: "invariant-two-owners", token: route.from, group: route.group, other: other.group };
+          }
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** Each group's routes cover every token exactly once, and no token's epoch ever falls. */
+const epochsRise: StepInvariant = {
+  name: "epochs-rise",
+  watch() {
+    const holdings = new LatestHoldings();
+    return {
+      check(nodes) {
+        for (const [group, before] of holdings.look(nodes)) {
+          const { table } = holdings.latest.get(group) as Holding;
+          const { routes } = table;
+          const gap = routes.find(({ to }, at) => to !== routes[at + 1]?.from);
+          if (gap !== undefined || routes[0]?.from !== FIRST_TOKEN) {
+            return { kind: "invariant-routes-part", group, token: gap?.to ?? FIRST_TOKEN };
+          }
+          for (const { from: token, epoch } of [...routes, ...(before?.table.routes ?? [])]) {
+            const was = before?.table.at(token).epoch ?? 0;
+            const now = table.at(token).epoch;
+            if (now < was) return { kind: "invariant-epoch-fell", group, token, before: was, now, epoch };
+          }
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/**
+ * The generation of the shard map never falls. While no procedure is open, every group owns exactly the ranges that the map gives
+ * it, and expects no further step. Otherwise the next procedure would start from a wrong map, or a group would wait for ever.
+ */
+const mapAgrees: StepInvariant = {
+  name: "map-agrees",
+  watch() {
+    const holdings = new LatestHoldings();
+    let known = 0;
+    let map: ShardMap | undefined;
+    return {
+      check(nodes) {
+        const haveChanged = holdings.look(nodes).size > 0;
+        const stored = newerMap(nodes, known);
+        if (stored !== undefined) {
+          known = stored.index;
+          const next = JSON.parse(stored.text) as ShardMap;
+          if (map !== undefined && next.generation < map.generation) {
+            return { kind: "invariant-generation-fell", before: map.generation, now: next.generation };
+          }
+          map = next;
+        }
+        if (!haveChanged && stored === undefined) return undefined;
+        if (map === undefined || map.procedures.length > 0) return undefined;
+        const table = tableOf(map);
+        for (const [group, holding] of holdings.latest) {
+          const [own, mapped] = [holding.table, table].map((each) => JSON.stringify(encodeRoutes(each.of(group))));
+          if (own !== mapped) return { kind: "invariant-map-differs", group, own, mapped };
+          const moving = holding.leaving ?? holding.arriving;
+          if (moving !== undefined) return { kind: "invariant-move-left-open", group, procedure: moving.procedure };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** Before a range gets its new owner, that group has the range's locks, and knows which commands were carried out. */
+const movesAreComplete: StepInvariant = {
+  name: "moves-are-complete",
+  watch() {
+    const compared = new Set<number>();
+    const moving = new MovingRanges();
+    /** What the former owners had finished when they stopped serving a range, by procedure. They go on with other ranges. */
+    const finished = new Map<number, ReturnType<ShardMachine["finishedCommands"]>>();
+    return {
+      check(nodes) {
+        for (const { holdings, groups } of nodes.values() as Iterable<ShardedNodeState>) {
+          const { frozen, copied } = moving.in(holdings);
+          for (const [group, { procedure }] of frozen) {
+            const machine = finished.has(procedure) ? undefined : groups.get(group)?.storage?.machine;
+            if (machine instanceof ShardMachine) finished.set(procedure, machine.finishedCommands());
+          }
+          for (const [group, arriving] of copied) {
+            if (compared.has(arriving.procedure)) continue;
+            const former = formerOwner(nodes, arriving.procedure);
+            const next = groups.get(group)?.storage?.machine;
+            if (former === undefined || !(next instanceof ShardMachine)) continue;
+            compared.add(arriving.procedure);
+            const lacking = former.lackingAt(next, arriving, finished.get(arriving.procedure) ?? []);
+            if (lacking === undefined) continue;
+            const kind = "key" in lacking ? "invariant-lock-left-behind" : "invariant-command-forgotten";
+            return { kind, group, ...lacking };
+          }
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/**
+ * The group that serves a range after a move, or after its cancellation, learns of that before the other one. Otherwise, nobody would
+ * serve the range as long as the other group does not answer.
+ */
+const serversKnowFirst: StepInvariant = {
+  name: "servers-know-first",
+  watch() {
+    const holdings = new LatestHoldings();
+    return {
+      check(nodes) {
+        for (const [group, before] of holdings.look(nodes)) {
+          const { over, table } = holdings.latest.get(group) as Holding;
+          const range = [before?.leaving, before?.arriving].find((each) => (each?.procedure ?? Infinity) <= over);
+          if (range === undefined || table.at(range.from).group === group) continue;
+          const { procedure } = range;
+          for (const [other, { leaving, arriving }] of holdings.latest) {
+            const waits = arriving?.procedure === procedure || (leaving?.procedure === procedure && leaving.frozen);
+            if (other !== group && waits) return { kind: "invariant-server-told-late", group, other, procedure };
+          }
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** Nobody takes or releases a lock in a range that is frozen: its next owner may have a copy of the locks already. */
+const frozenLocksStay: StepInvariant = {
+  name: "frozen-locks-stay",
+  watch() {
+    /** The locks of each range when it was frozen, by procedure. */
+    const frozen = new Map<number, string>();
+    return {
+      check(nodes) {
+        for (const [host, state] of nodes) {
+          const machine = (state as RaftNodeState).storage?.machine;
+          if (!(machine instanceof ShardMachine) || machine.applying) continue;
+          const { leaving } = machine.holding;
+          if (leaving?.frozen !== true) continue;
+          const { procedure } = leaving;
+          const [before, now] = [frozen.get(procedure), machine.locksIn(leaving)];
+          if (before === undefined) frozen.set(procedure, now);
+          else if (before !== now) return { kind: "invariant-frozen-lock-changed", host, procedure, before, now };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** The ranges on their way that nobody serves, by group. */
+interface Moving {
+  /** Those that their former owner has stopped serving. */
+  readonly frozen: readonly (readonly [group: number, range: OutgoingRange])[];
+  /** Those that were copied to their next owner as a whole. */
+  readonly copied: readonly (readonly [group: number, range: IncomingRange])[];
+}
+
+/** Finds the ranges that nobody serves. Looks at each node's holdings once. */
+class MovingRanges {
+  private readonly found = new WeakMap<ShardedNodeState["holdings"], Moving>();
+
+  in(holdings: ShardedNodeState["holdings"]): Moving {
+    let found = this.found.get(holdings);
+    if (found === undefined) {
+      const all = [...holdings];
+      found = {
+        frozen: all.flatMap(([group, { leaving }]) => (leaving?.frozen === true ? [[group, leaving] as const] : [])),
+        copied: all.flatMap(([group, { arriving }]) =>
+          arriving?.complete === true ? [[group, arriving] as const] : [],
+        ),
+      };
+      this.found.set(holdings, found);
+    }
+    return found;
+  }
+}
+
+/** The data of a replica that no longer serves the range that a procedure moves away; undefined if none is up. */
+function formerOwner(nodes: ReadonlyMap<string, NodeState>, procedure: number): ShardMachine | undefined {
+  for (const { holdings, groups } of nodes.values() as Iterable<ShardedNodeState>) {
+    for (const [group, { leaving }] of holdings) {
+      const machine = groups.get(group)?.storage?.machine;
+      if (leaving?.procedure === procedure && leaving.frozen && machine instanceof ShardMachine) return machine;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * A decision about a change of several groups is kept as long as the change holds a lock: whoever finds the lock learns the new
+ * value from the decision.
+ */
+const decisionsOutliveLocks: StepInvariant = {
+  name: "decisions-outlive-locks",
+  watch() {
+    /** The last entry that any replica of each group is known to have applied. */
+    const known = new Map<number, number>();
+    let decided = new Set<string>();
+    /** The last entry that each replica had applied when the changes were last compared. */
+    let compared = new Map<ShardMachine, Position>();
+    return {
+      check(nodes) {
+        if (decided.size === 0 && !haveDecided(nodes)) return undefined;
+        const latest = latestMachines(nodes);
+        for (const [group, { store }] of latest) known.set(group, Math.max(known.get(group) ?? 0, store.applied.lsn));
+        // If the replicas that know the latest state of a group are down, the others may still have its old locks. One that
+        // applies entries already remembers what they change.
+        for (const [group, applied] of known) {
+          const machine = latest.get(group);
+          if (machine === undefined || machine.applying || machine.store.applied.lsn < applied) return undefined;
+        }
+        const machines = [...latest.values()];
+        // Only entries change what a replica remembers.
+        if (machines.every((machine) => compared.get(machine) === machine.store.applied)) return undefined;
+        compared = new Map(machines.map((machine) => [machine, machine.store.applied]));
+        // The copy of a lock stays with a move's target until that learns that the move was called off.
+        const table = machines.map(({ holding }) => holding.table).reduce((some, { routes }) => some.joined(routes));
+        const leftOvers = [...latest].flatMap(([group, machine]) =>
+          machine
+            .leftOvers((token) => table.at(token).group === group)
+            .map((each) => ({ ...each, name: `${each.change.session}.${each.change.sequence}` })),
+        );
+        const before = decided;
+        decided = new Set(leftOvers.flatMap((each) => (each.decided ? [each.name] : [])));
+        const lock = leftOvers.find(({ name }) => before.has(name) && !decided.has(name));
+        return lock && { kind: "invariant-decision-dropped", change: lock.name, keys: lock.keys.join(" ") };
+      },
+    };
+  },
+};
+
+/**
+ * Changes that write a key exclude each other, and a group forgets locks, decisions and changed keys with the range or the copy that
+ * they belong to.
+ */
+const memoryIsInOrder: StepInvariant = {
+  name: "memory-is-in-order",
+  watch: () => ({
+    check(nodes) {
+      for (const [host, state] of nodes) {
+        const machine = (state as RaftNodeState).storage?.machine;
+        if (!(machine instanceof ShardMachine) || machine.applying) continue;
+        const key = machine.lockConflict();
+        if (key !== undefined) return { kind: "invariant-locks-collide", host, key };
+        const what = machine.outlived();
+        if (what !== undefined) return { kind: "invariant-memory-outlived", host, what };
+      }
+      return undefined;
+    },
+  }),
+};
+
+/** What a group knew about client sessions when they were last checked. */
+type SeenSessions = Pick<ShardMachine, "expiredBelow" | "holding" | "oldestSession">;
+
+/** None of a client session's commands counts as new once the session has expired: it may have been carried out before. */
+const sessionsExpireForGood: StepInvariant = {
+  name: "sessions-expire-for-good",
+  watch() {
+    const seen = new WeakMap<ShardMachine, SeenSessions>();
+    return {
+      check(nodes) {
+        for (const [host, state] of nodes) {
+          const machine = (state as RaftNodeState).storage?.machine;
+          if (!(machine instanceof ShardMachine) || machine.applying) continue;
+          const before = seen.get(machine);
+          const { expiredBelow, holding, oldestSession = before?.oldestSession } = machine;
+          seen.set(machine, { expiredBelow, holding, oldestSession });
+          const session = revivedSession(machine, before);
+          if (session !== undefined) return { kind: "invariant-session-revived", host, session };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+function revivedSession(machine: ShardMachine, before: SeenSessions | undefined): number | undefined {
+  if (before === undefined) return undefined;
+  if (machine.expiredBelow < before.expiredBelow) return before.expiredBelow - 1;
+  // Old sessions can only come back with a range.
+  const returned = machine.holding === before.holding ? undefined : machine.returnedSession;
+  if (returned !== undefined) return returned;
+  const { oldestSession: oldest = 0 } = before;
+  const hasExpired = oldest > 0 && oldest < (machine.oldestSession ?? 0);
+  return hasExpired && machine.countsAsNew({ session: oldest, sequence: 1 }) ? oldest : undefined;
+}
+
+function haveDecided(nodes: ReadonlyMap<string, NodeState>): boolean {
+  for (const { hasDecisions } of nodes.values() as Iterable<ShardedNodeState>) if (hasDecisions) return true;
+  return false;
+}
+
+/** The data of the most advanced replica of each group that is up; if possible, of one that applies nothing now. */
+export function latestMachines(nodes: ReadonlyMap<string, NodeState>): Map<number, ShardMachine> {
+  const latest = new Map<number, ShardMachine>();
+  for (const { groups } of nodes.values() as Iterable<ShardedNodeState>) {
+    for (const [group, { storage }] of groups) {
+      const machine = storage?.machine;
+      if (!(machine instanceof ShardMachine)) continue;
+      const other = latest.get(group);
+      const ahead = other === undefined ? 1 : machine.store.applied.lsn - other.store.applied.lsn;
+      if (ahead > 0 || (ahead === 0 && other?.applying === true)) latest.set(group, machine);
+    }
+  }
+  return latest;
+}
+
+export const shardInvariants: readonly StepInvariant[] = [oneOwner, epochsRise, mapAgrees];
+
+/** For groups that serve only their own ranges. Others change a range while it moves. */
+export const moveInvariants: readonly StepInvariant[] = [
+  movesAreComplete,
+  serversKnowFirst,
+  decisionsOutliveLocks,
+  inEachGroup(frozenLocksStay),
+  inEachGroup(memoryIsInOrder),
+  inEachGroup(sessionsExpireForGood),
+];

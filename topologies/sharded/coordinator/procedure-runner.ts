@@ -1,0 +1,339 @@
+import type { Host } from "../../../host/host.ts";
+import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
+import { type Advice, Balancer, type TokenLoads, type BalancerAdvice } from "./balancer.ts";
+import type { GroupAnswer } from "../client/group-caller.ts";
+import { COORDINATOR, groupsOf } from "../layout.ts";
+import type { MapKeeper, ReadMap } from "./shard-map-store.ts";
+import type { StoredRow } from "../procedure-command.ts";
+import type { RangeMetadata } from "../range-metadata.ts";
+import { encodeRoutes, type Route } from "../route-table.ts";
+import {
+  decided,
+  ended,
+  movedRoute,
+  type Procedure,
+  requested,
+  type ShardMap,
+  tableOf,
+  relocating,
+} from "./shard-map.ts";
+import type { ShardedSettings } from "../settings.ts";
+import type { ShardRequest } from "../shard-protocol.ts";
+
+/** How often the conductor checks whether the map may have changed. This needs no message. */
+const POLL_INTERVAL: Duration = 20 * MILLISECOND;
+/** How often to repeat a step that could not be done yet. */
+const LOOK: Duration = 100 * MILLISECOND;
+/** How long to repeat a copy that fails. After that, the move is called off. */
+const COPY_TIMEOUT: Duration = 10 * SECOND;
+/** How long a range may be frozen while its last changes are copied: clients cannot use its keys meanwhile. */
+const FREEZE_TIMEOUT: Duration = 2 * SECOND;
+/** How long a new member may take to copy a group's data and get its vote. After that, it is removed again. */
+const JOIN_TIMEOUT: Duration = 10 * SECOND;
+
+export type Move = Extract<Procedure, { readonly kind: "move" }>;
+
+/** Updates the map after a step is done. */
+export type Progress = (map: ShardMap) => ShardMap;
+
+/**
+ * Carries out the procedures in the shard map, on the node that leads the coordinator's group. The conductor has no state that
+ * must survive: a new leader finds every open procedure in the map and repeats its current step. Two conductors may be active for
+ * a moment, until the replaced leader notices. That is safe, because groups take each step only once, and whether a move is
+ * committed is decided in the map.
+ */
+export class Conductor {
+  protected readonly host: Host;
+  protected readonly keeper: MapKeeper;
+  private readonly leads: () => boolean;
+  private readonly latest: () => number;
+  private readonly settings: ShardedSettings;
+  private readonly balancer: Balancer;
+  private balancedAt: MonotonicTime = 0;
+  private advised_: BalancerAdvice | undefined;
+  /** When this conductor first saw each procedure. */
+  private readonly since = new Map<number, MonotonicTime>();
+  /** When ranges were frozen, by procedure. */
+  private readonly frozenAt = new Map<number, MonotonicTime>();
+  /** Every procedure that this conductor has taken up. */
+  private readonly seen = new Set<number>();
+  /** Procedures that are being advanced now. */
+  private readonly running = new Set<number>();
+
+  /**
+   * @param leads whether this node leads the coordinator's group
+   * @param latest the last log entry of that group that this node has applied: without a new one, the map is the same
+   */
+  constructor(host: Host, keeper: MapKeeper, leads: () => boolean, latest: () => number, settings: ShardedSettings) {
+    this.host = host;
+    this.keeper = keeper;
+    this.leads = leads;
+    this.latest = latest;
+    this.settings = settings;
+    this.balancer = new Balancer(settings.hotAbove);
+  }
+
+  /** The last change that the balancer has recommended. */
+  get advised(): BalancerAdvice | undefined {
+    return this.advised_;
+  }
+
+  /** Runs until the node is told to stop. */
+  async run(): Promise<void> {
+    const { host, keeper, settings } = this;
+    let seen: number | undefined;
+    let lookedAt = 0;
+    let isIdle = false;
+    for (; !host.stop.requested; await host.clock.sleep(POLL_INTERVAL)) {
+      const now = host.clock.monotonic();
+      const latest = this.latest();
+      if (!this.leads() || (latest === seen && (isIdle || now - lookedAt < LOOK))) continue;
+      const read = await keeper.read();
+      seen = read === undefined ? undefined : latest;
+      lookedAt = now;
+      for (const { id, kind } of read?.map.procedures ?? []) this.startProcedure(id, kind);
+      if (read?.map.procedures.length === 0) await this.balance(read);
+      isIdle = read?.map.procedures.length === 0 && settings.balanceEvery === 0;
+    }
+  }
+
+  /** Advances a procedure as far as possible, in a task of its own: a frozen range must not wait for a slow replica to join. */
+  private startProcedure(id: number, kind: Procedure["kind"]): void {
+    const { host, keeper, running } = this;
+    if (running.has(id)) return;
+    running.add(id);
+    this.noteBegun(id, kind);
+    host.spawn(`procedure ${id}`, async () => {
+      let advanced = true;
+      while (advanced && this.leads()) {
+        const procedure = (await keeper.read())?.map.procedures.find((each) => each.id === id);
+        advanced = procedure !== undefined && (await this.advance(procedure));
+      }
+      running.delete(id);
+    });
+  }
+
+  private noteBegun(id: number, kind: Procedure["kind"]): void {
+    if (!this.seen.has(id)) this.host.trace({ kind: "shard-change-began", procedure: id, what: kind });
+    this.seen.add(id);
+  }
+
+  /** Looks at the load if it is time to, and begins the change that the balancer recommends. */
+  private async balance(read: ReadMap): Promise<void> {
+    const { host, keeper, settings } = this;
+    const now = host.clock.monotonic();
+    if (settings.balanceEvery === 0 || now - this.balancedAt < settings.balanceEvery) return;
+    this.balancedAt = now;
+    const groups = groupsOf(settings).filter((group) => group !== COORDINATOR);
+    const answers = await Promise.all(groups.map((group) => keeper.ask(group, { load: true })));
+    // Loads can only be compared if every group has reported its own.
+    if (answers.some(({ reply }) => !reply.ok)) return;
+    const loads = answers.flatMap(({ reply }) => (reply.ok ? (reply.value as TokenLoads) : []));
+    const table = tableOf(read.map);
+    const advice = this.advise(table, groups, loads);
+    if (advice === undefined) return;
+    this.advised_ = { advice, table, loads, hotAbove: settings.hotAbove };
+    if (advice.change === "none") {
+      host.trace({ kind: "hot-key", token: advice.hotKey });
+      return;
+    }
+    const next = requested(read.map, advice, groups);
+    if (!("code" in next)) await keeper.replace(read, next);
+  }
+
+  /** Asks the balancer; see {@link Balancer.advise}. */
+  protected advise(...[table, groups, loads]: Parameters<Balancer["advise"]>): Advice | undefined {
+    return this.balancer.advise(table, groups, loads);
+  }
+
+  /** @returns whether the procedure advanced */
+  private async advance(procedure: Procedure): Promise<boolean> {
+    const progress = await this.step(procedure);
+    if (progress === undefined) return false;
+    for (let read = await this.keeper.read(); read !== undefined && isAsBefore(read, procedure);) {
+      const next = progress(read.map);
+      if (await this.keeper.replace(read, next)) {
+        const { id, kind } = procedure;
+        const stage = next.procedures.find((each) => each.id === id);
+        const phase = stage !== undefined && "phase" in stage ? stage.phase : "done";
+        this.host.trace({ kind: "shard-map-changed", generation: next.generation, procedure: id, what: kind, phase });
+        // A merge of ranges of two groups begins as a move, whose end adds the merge itself.
+        for (const each of next.procedures) if (each.id > read.map.lastProcedure) this.noteBegun(each.id, each.kind);
+        return true;
+      }
+      if (!this.leads()) return false;
+      read = await this.keeper.read();
+    }
+    return false;
+  }
+
+  /** Carries out the procedure's next step. @returns undefined if it could not be done yet */
+  private async step(procedure: Procedure): Promise<Progress | undefined> {
+    switch (procedure.kind) {
+      case "split": {
+        const { id, route, at } = procedure;
+        const [from, to, epoch, group] = route;
+        const done = await this.tell(group, { do: "divide", procedure: id, route, at });
+        const parts: Route[] = [
+          { from, to: at, epoch: epoch + 1, group },
+          { from: at, to: to ?? undefined, epoch: epoch + 1, group },
+        ];
+        return done === "done" ? (map) => ended(map, procedure, parts) : this.given(procedure, done);
+      }
+      case "merge": {
+        const { id, at, group } = procedure;
+        const done = await this.tell(group, { do: "unite", procedure: id, at });
+        return done === "done" ? (map) => ended(map, procedure, united(map, at)) : this.given(procedure, done);
+      }
+      case "move":
+        return this.move(procedure);
+      case "relocate":
+        return this.relocate(procedure);
+    }
+  }
+
+  /** Adds the new member before it removes the old one, so that the group tolerates as many failures as before at any time. */
+  private async relocate(procedure: Extract<Procedure, { kind: "relocate" }>): Promise<Progress | undefined> {
+    const { id, group, from, to, phase } = procedure;
+    const members = this.keeper.membersOf(group);
+    switch (phase) {
+      case "planned": {
+        const hosts = await members.hosts();
+        if (hosts === undefined) return undefined;
+        // The members may have changed since the request. Adding or removing only one of the two would change the group's size.
+        const makesSense = hosts.includes(from) && !hosts.includes(to);
+        return (map) => (makesSense ? relocating(map, procedure, "joining") : ended(map, procedure, []));
+      }
+      case "joining":
+        // The old member leaves only once the new one has its vote. From then on, the new one must stay, even if it is down for long.
+        if ((await members.hosts())?.includes(from) === false) {
+          return (await members.remove(from)) ? (map) => ended(map, procedure, []) : undefined;
+        }
+        await this.keeper.joinGroup(group, to);
+        if (!(await members.add(to))) {
+          return this.hasSeenFor(id, JOIN_TIMEOUT) ? (map) => relocating(map, procedure, "withdrawing") : undefined;
+        }
+        return (await members.remove(from)) ? (map) => ended(map, procedure, []) : undefined;
+      case "withdrawing":
+        return (await members.remove(to)) ? (map) => ended(map, procedure, []) : undefined;
+    }
+  }
+
+  protected async move(move: Move): Promise<Progress | undefined> {
+    const { id, route, target, phase } = move;
+    const source = route[3];
+    switch (phase) {
+      case "copying": {
+        const copied = await this.copy(move);
+        if (copied === "done") return (map) => decided(map, move, "committed");
+        const tooLong = this.hasSeenFor(id, COPY_TIMEOUT) || this.isFrozenTooLong(id);
+        return copied === "refused" || tooLong ? (map) => decided(map, move, "called-off") : undefined;
+      }
+      case "committed": {
+        const [moved] = encodeRoutes([movedRoute(move)]);
+        if (moved === undefined) return undefined;
+        // Tell the new owner first: it must serve the clients that the old owner redirects.
+        for (const group of [target, source]) {
+          if ((await this.tell(group, { do: "hand-over", procedure: id, route: moved })) !== "done") return undefined;
+        }
+        return (map) => ended(map, move, []);
+      }
+      case "called-off":
+        // Tell the old owner first: it can serve the range again, whatever state the target is in.
+        for (const group of [source, target]) {
+          if ((await this.tell(group, { do: "call-off", procedure: id })) !== "done") return undefined;
+        }
+        return (map) => ended(map, move, []);
+    }
+  }
+
+  /** Copies a range to its new owner while clients use it, then freezes it and copies what has changed since. */
+  protected async copy({ id: procedure, route, target }: Move): Promise<StepResult> {
+    const { host, keeper } = this;
+    const source = route[3];
+    const attempt = host.random("copies").below(2 ** 32);
+    const expected = await keeper.ask(target, { do: "expect", procedure, route, attempt });
+    // A conductor that has been replaced has finished the copy.
+    if (expected.reply.ok && expected.reply.value === true) return "done";
+    const tracked = await keeper.ask(source, { do: "track", procedure, route });
+    // That conductor may also have frozen the range, which counts even if the next owner does not answer.
+    if (tracked.reply.ok && tracked.reply.value === true) this.noteFrozen(procedure);
+    else if (tracked.reply.ok) this.frozenAt.delete(procedure);
+    for (const answer of [expected, tracked]) if (!answer.reply.ok) return stepResultOf(answer);
+    let part = 0;
+    const fill = (rows: readonly StoredRow[], luggage?: RangeMetadata): Promise<StepResult> => {
+      const more = luggage === undefined ? {} : { luggage };
+      return this.tell(target, { do: "fill", procedure, attempt, part: part++, rows, ...more });
+    };
+    for (let after: Uint8Array | undefined, more = true; more;) {
+      if (this.isFrozenTooLong(procedure)) return "unanswered";
+      const { reply } = await keeper.ask(source, { copy: { procedure, after } });
+      if (!reply.ok) return "unanswered";
+      const { rows = [], value } = reply;
+      const filled = rows.length === 0 ? "done" : await fill(rows);
+      if (filled !== "done") return filled;
+      after = rows.at(-1)?.[0];
+      more = value !== null;
+    }
+    this.noteFrozen(procedure);
+    const frozen = await this.tell(source, { do: "freeze", procedure, route });
+    if (frozen !== "done") return frozen;
+    for (let after = ""; ;) {
+      if (this.isFrozenTooLong(procedure)) return "unanswered";
+      const { reply } = await keeper.ask(source, { changes: { procedure, after } });
+      if (!reply.ok) return "unanswered";
+      const { rows = [], luggage, value } = reply;
+      const filled = await fill(rows, luggage);
+      if (filled !== "done" || luggage !== undefined) return filled;
+      after = value as string;
+    }
+  }
+
+  private noteFrozen(id: number): void {
+    if (!this.frozenAt.has(id)) this.frozenAt.set(id, this.host.clock.monotonic());
+  }
+
+  private isFrozenTooLong(id: number): boolean {
+    return this.host.clock.monotonic() - (this.frozenAt.get(id) ?? Infinity) > FREEZE_TIMEOUT;
+  }
+
+  protected async tell(group: number, ask: ShardRequest["ask"]): Promise<StepResult> {
+    return stepResultOf(await this.keeper.ask(group, ask));
+  }
+
+  /** Drops a split or merge that the group refuses: its range has changed since the request. */
+  private given(procedure: Procedure, told: StepResult): Progress | undefined {
+    return told === "refused" ? (map) => ended(map, procedure, []) : undefined;
+  }
+
+  private hasSeenFor(id: number, duration: Duration): boolean {
+    const now = this.host.clock.monotonic();
+    const since = this.since.get(id) ?? now;
+    this.since.set(id, since);
+    return now - since > duration;
+  }
+}
+
+/** A group's answer to a step. "unanswered": the group may still take the step, so it must be asked again. */
+export type StepResult = "done" | "refused" | "unanswered";
+
+function stepResultOf({ reply }: GroupAnswer): StepResult {
+  if (reply.ok) return "done";
+  return reply.agreed ? "refused" : "unanswered";
+}
+
+/** Whether a procedure is still in the phase in which its step began. */
+function isAsBefore({ map }: ReadMap, procedure: Procedure): boolean {
+  const now = map.procedures.find(({ id }) => id === procedure.id);
+  const phaseOf = (each: Procedure): string => ("phase" in each ? each.phase : "");
+  return now !== undefined && phaseOf(now) === phaseOf(procedure);
+}
+
+/** The range that results from merging the two neighbours that meet at a token. */
+function united(map: ShardMap, at: string): readonly Route[] {
+  const { routes } = tableOf(map);
+  const index = routes.findIndex(({ from }) => from === at);
+  const [left, right] = [routes[index - 1], routes[index]];
+  if (left === undefined || right === undefined) return [];
+  return [{ ...left, to: right.to, epoch: Math.max(left.epoch, right.epoch) + 1 }];
+}

@@ -1,0 +1,253 @@
+import { compareBytes } from "../../../engine/index.ts";
+import { Codec } from "../../../host/codec.ts";
+import { decodeUtf8 } from "../../../host/utf8.ts";
+import type { Change } from "../../effect.ts";
+import type { CommandId } from "../../raft/group/command.ts";
+import type { Sessions } from "../../raft/group/sessions.ts";
+import { type Overlay, StateMachine } from "../../raft/group/state-machine.ts";
+import type { ReplicatedStore, StoreContent } from "../../replication/replicated-store.ts";
+import type { StoredChange } from "../../replication/stored-changes.ts";
+import { nameOfStored, storedKey, type StoredKind } from "../../stored-values.ts";
+import { CHANGED_LETTER, ChangedKeys } from "./changed-keys.ts";
+import { DECISION_LETTER, DecisionTable } from "./decision-table.ts";
+import { decodeHolding, encodeHolding, type Holding } from "./ownership.ts";
+import { COORDINATOR, MAP_KEY } from "../layout.ts";
+import { type EncodedLock, LockTable } from "./lock-table.ts";
+import type { Placement } from "../placement.ts";
+import { contains, FIRST_TOKEN, type RouteTable, type TokenRange } from "../route-table.ts";
+import { SESSION_LETTER, SessionTable } from "./session-table.ts";
+import { allRows, HOLDING_KEY, LOCKS_KEY } from "./stored-rows.ts";
+
+/** What a group knows about itself, the same on all its nodes. */
+export interface ShardSeat {
+  readonly group: number;
+  readonly placement: Placement;
+  /** The routes when the cluster begins. */
+  readonly routes: RouteTable;
+  /** Whether the group serves every key that it is asked for, without looking at its ranges. */
+  readonly servesAll: boolean;
+  /** The number of client sessions to remember. */
+  readonly sessions: number;
+  /** The size in bytes of the parts in which a range moves to another group. */
+  readonly partBytes: number;
+}
+
+/** A group has data that it does not own: the data may be old, and would come back with its range. */
+export class StrayDataError extends Error {
+  override readonly name = "StrayDataError";
+
+  constructor(group: number, token: string) {
+    super(`group ${group} has data at token '${token}', which another group owns`);
+  }
+}
+
+/** The shard map as stored, and a log entry by which it had this state. */
+export interface StoredMap {
+  readonly text: string;
+  readonly index: number;
+}
+
+/**
+ * The data of one group, with the state that sharding needs: the known routes, the locks for changes that involve other groups,
+ * the decisions about such changes, and the results sent to clients. Only entries of the group's log change this state, in the
+ * same writes as the data, so that every node reaches the same state.
+ */
+export abstract class GroupState extends StateMachine {
+  protected readonly seat: ShardSeat;
+  protected readonly rows = new Codec();
+  protected readonly clients: SessionTable;
+  protected readonly decisions: DecisionTable;
+  /** Index of the entry that is being applied. */
+  protected index = 0;
+  protected readonly changed = new ChangedKeys();
+  private holding_: Holding;
+  private locks_ = new LockTable([]);
+  private map_: StoredMap | undefined;
+
+  constructor(store: ReplicatedStore, sessions: Sessions, codec: Codec, seat: ShardSeat) {
+    super(store, sessions, codec);
+    this.seat = seat;
+    this.clients = new SessionTable(this.rows, seat.group, seat.sessions);
+    this.decisions = new DecisionTable(this.rows);
+    this.holding_ = decodeHolding(this.rows, undefined, seat.routes);
+  }
+
+  /** The group's knowledge of the routes, as of the last applied entry. */
+  get holding(): Holding {
+    return this.holding_;
+  }
+
+  /** The shard map, if this is the coordinator's group; undefined before its first change. */
+  get map(): StoredMap | undefined {
+    return this.map_;
+  }
+
+  protected get locks(): LockTable {
+    return this.locks_;
+  }
+
+  override async load(): Promise<void> {
+    const { database } = this.store;
+    this.clients.load(await allRows(database, SESSION_LETTER));
+    this.decisions.load(await allRows(database, DECISION_LETTER));
+    this.changed.load(await allRows(database, CHANGED_LETTER));
+    this.holding_ = decodeHolding(this.rows, await database.get(HOLDING_KEY), this.seat.routes);
+    this.locks_ = decodeLocks(this.rows, await database.get(LOCKS_KEY));
+    if (this.seat.group === COORDINATOR) this.noteMap(await database.get(storedKey("register", MAP_KEY)));
+  }
+
+  override memory(): unknown {
+    const { clients, decisions, changed, locks, holding, map } = this;
+    return [clients.content(), decisions.content(), changed.names(), locks.locks, holding, map?.text];
+  }
+
+  /** @throws StrayDataError if the group has data outside its own ranges and the one that it is receiving */
+  override async checkedContent(): Promise<StoreContent> {
+    const { group, placement, routes, servesAll } = this.seat;
+    const tokens = new Set<string>();
+    let stored: Uint8Array | undefined;
+    const content = await this.store.checkedContent((key, value) => {
+      const named = nameOfStored(key);
+      if (named !== undefined) tokens.add(placement.tokenOf(named.key));
+      else if (compareBytes(key, HOLDING_KEY) === 0) stored = value;
+    });
+    const { table, arriving } = decodeHolding(this.rows, stored, routes);
+    for (const token of tokens) {
+      const isOwn = table.at(token).group === group || (arriving !== undefined && contains(arriving, token));
+      if (!isOwn && !servesAll) throw new StrayDataError(group, token);
+    }
+    return content;
+  }
+
+  protected override change(made: readonly Change[], changes: StoredChange[], overlay: Overlay): void {
+    super.change(made, changes, overlay);
+    if (this.seat.group === COORDINATOR) for (const { key, value } of made) if (key === MAP_KEY) this.noteMap(value);
+    const { leaving } = this.holding_;
+    if (leaving === undefined || leaving.frozen) return;
+    const { tokenOf } = this.seat.placement;
+    for (const { kind, key } of made) if (contains(leaving, tokenOf(key))) this.changed.add(kind, key, changes);
+  }
+
+  private noteMap(value: Uint8Array | undefined): void {
+    const index = Math.max(this.index, this.store.applied.lsn);
+    this.map_ = value === undefined ? undefined : { text: decodeUtf8(value), index };
+  }
+
+  protected hold(holding: Partial<Holding>, changes: StoredChange[]): void {
+    this.holding_ = { ...this.holding_, ...holding, index: this.index };
+    changes.push({ key: HOLDING_KEY, value: encodeHolding(this.rows, this.holding_) });
+  }
+
+  protected setLocks(locks: LockTable, changes: StoredChange[]): void {
+    this.locks_ = locks;
+    const { length } = locks.locks;
+    changes.push({ key: LOCKS_KEY, value: length === 0 ? undefined : this.rows.encode(locks.locks) });
+  }
+
+  /**
+   * Finds what the group should not remember any more: locks and decisions of ranges that another group owns, and changed keys while
+   * nothing is being copied.
+   *
+   * @returns undefined if there is nothing of the kind
+   */
+  outlived(): "lock" | "decision" | "changed-key" | undefined {
+    const { locks, decisions, changed, seat } = this;
+    const { table, leaving, arriving } = this.holding;
+    const isForeign = (token: string): boolean =>
+      table.at(token).group !== seat.group && !(arriving !== undefined && contains(arriving, token));
+    if (locks.locks.some(([, key]) => isForeign(seat.placement.tokenOf(key)))) return "lock";
+    if (decisions.size > 0 && decisions.tokens().some(isForeign)) return "decision";
+    return changed.size > 0 && leaving === undefined ? "changed-key" : undefined;
+  }
+
+  /** Returns a key that is locked by two changes of which one writes it. */
+  lockConflict(): string | undefined {
+    return this.locks.conflict();
+  }
+
+  /** All locks on keys in a range, as text. */
+  locksIn(range: TokenRange): string {
+    const { tokenOf } = this.seat.placement;
+    const locks = this.locks.locks.filter(([, key]) => contains(range, tokenOf(key)));
+    return locks.map(([kind, key, session, sequence]) => `${kind} ${key} ${session}.${sequence}`).join(", ");
+  }
+
+  /** The latest commands that this group will never carry out again, whoever asks for them. */
+  finishedCommands(): readonly CommandId[] {
+    return this.clients.finishedCommands();
+  }
+
+  /** The client session that expires next; undefined while there is room for more. */
+  get oldestSession(): number | undefined {
+    return this.clients.oldest;
+  }
+
+  /** All client sessions with lower ids have expired. */
+  get expiredBelow(): number {
+    return this.clients.expiredBelow;
+  }
+
+  /** A client session that has expired, but has come back with a range; undefined if there is none. */
+  get returnedSession(): number | undefined {
+    return this.clients.returned;
+  }
+
+  override answeredCommands(): readonly CommandId[] {
+    return this.clients.commandsIn(ALL_TOKENS);
+  }
+
+  override countsAsNew(command: CommandId): boolean {
+    return this.clients.find(command) === "new";
+  }
+
+  /**
+   * Compares what two groups know about a range besides its data.
+   *
+   * @param finished commands that this group had finished when it stopped serving the range
+   * @returns a lock of this group that the other lacks, or a command finished here that counts as new there; undefined if there is
+   *   neither
+   */
+  lackingAt(
+    other: GroupState,
+    range: TokenRange,
+    finished: readonly CommandId[],
+  ): { readonly key: string } | { readonly command: string } | undefined {
+    const { tokenOf } = this.seat.placement;
+    const lock = this.locks.locks.find(
+      ([kind, key, session, sequence, home]) =>
+        contains(range, tokenOf(key)) && !other.locks.isHeld(kind, key, { session, sequence, home }),
+    );
+    if (lock !== undefined) return { key: lock[1] };
+    const command = [...this.clients.commandsIn(range), ...finished].find((each) => other.countsAsNew(each));
+    return command === undefined ? undefined : { command: `${command.session}.${command.sequence}` };
+  }
+
+  /** Removes all data of a range, together with its locks and decisions. */
+  protected async clear(range: TokenRange, changes: StoredChange[], overlay: Overlay): Promise<void> {
+    const { tokenOf } = this.seat.placement;
+    const isWithin = (key: string): boolean => contains(range, tokenOf(key));
+    const found = new Map<string, { readonly kind: StoredKind; readonly key: string }>();
+    for await (const [stored] of this.store.database.iterator()) {
+      const named = nameOfStored(stored);
+      if (named !== undefined && isWithin(named.key)) found.set(`${named.kind} ${named.key}`, named);
+    }
+    // The database does not contain the writes of earlier entries in this batch yet.
+    for (const [name, value] of overlay) {
+      const blank = name.indexOf(" ");
+      const named = { kind: name.slice(0, blank) as StoredKind, key: name.slice(blank + 1) };
+      if (value === undefined) found.delete(name);
+      else if (isWithin(named.key)) found.set(name, named);
+    }
+    const removed = [...found.values()].map(({ kind, key }) => ({ kind, key, value: undefined }));
+    this.change(removed, changes, overlay);
+    this.setLocks(new LockTable(this.locks.locks.filter(([, key]) => !isWithin(key))), changes);
+    this.decisions.forgetRange(range, changes);
+  }
+}
+
+const ALL_TOKENS: TokenRange = { from: FIRST_TOKEN, to: undefined };
+
+/** Decodes the stored locks; without a row there are none. */
+export function decodeLocks(codec: Codec, row: Uint8Array | undefined): LockTable {
+  return new LockTable(row === undefined ? [] : (codec.decode(row) as readonly EncodedLock[]));
+}

@@ -1,0 +1,85 @@
+import type { Host } from "../../../host/host.ts";
+import { SECOND } from "../../../host/time.ts";
+import { holding } from "../../roles.ts";
+import { ScopedHost } from "../../scoped-host.ts";
+import { groupsIn } from "../checks/group-views.ts";
+import { inEachGroup } from "../checks/invariants.ts";
+import { reportsOf, type ReplicaSurvey } from "../survey.ts";
+import { supervisedComplexity, walStreamSupervised } from "../../wal-stream/supervised/supervised.ts";
+import type { ClusterConfig, Complexity, ReplicaReport, Topology } from "../../topology.ts";
+import { ControlCaller } from "../../wal-stream/control-protocol.ts";
+import { streamLeftovers } from "../../wal-stream/checks/leftovers.ts";
+import { ShardedStreamClient } from "./client.ts";
+import { ShardedStreamNode } from "./node.ts";
+import { STREAM_STEPS, streamActions } from "./operator.ts";
+import { Shards, type StreamGroup } from "./shards.ts";
+
+/**
+ * A sharded cluster whose groups use WAL streaming: the document's shards with a primary and replicas each.
+ *
+ * Every group is a cluster of `wal-stream:semi:supervised` with a part of the keys, and keeps its promises. The coordinator is the
+ * Raft group that stores the leases of all primaries. The shards are those with which the cluster began: unlike a Raft group, a
+ * group with WAL streaming cannot make sure that its former primary no longer serves keys that have moved away.
+ */
+
+/** Long enough to read all data of a node. */
+const SURVEY_DEADLINE = 5 * SECOND;
+
+/** Longer than for a single group: while one group makes progress, another may still wait for a lease to expire. */
+const CONVERGENCE = 90 * SECOND;
+
+/** The settings of the sharded cluster that apply here. */
+const SETTINGS = ["shards", "copies", "placement", "boundaries", "virtualNodes"] as const;
+
+function complexity(): Complexity {
+  const group = supervisedComplexity();
+  return { ...group, settings: group.settings + SETTINGS.length, steps: STREAM_STEPS.length };
+}
+
+async function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
+  const surveys = await Promise.all(new Shards(config).groups.map((group) => surveyOf(host, group)));
+  return surveys.includes(undefined)
+    ? []
+    : reportsOf(
+        config,
+        surveys.flatMap((each) => each ?? []),
+      );
+}
+
+/** Returns nothing while the group has no primary: its replicas may hold the same data, but nobody serves it. */
+async function surveyOf(host: Host, { number, hosts, scope }: StreamGroup): Promise<ReplicaSurvey[] | undefined> {
+  const caller = new ControlCaller(new ScopedHost(host, scope));
+  const statuses = await caller.statuses(hosts);
+  if (!statuses.some(({ role, serving }) => role === "primary" && serving)) return undefined;
+  return Promise.all(
+    hosts.map(async (node) => ({ group: number, node, answer: await caller.survey(node, SURVEY_DEADLINE) })),
+  );
+}
+
+export const shardedWalStream: Topology = {
+  ...walStreamSupervised,
+  id: "sharded:wal-stream",
+  summary: "groups of a primary and its replicas share the data out; no transactions across shards",
+  promises: walStreamSupervised.promises.map((promise) =>
+    promise.property === "converges" ? { ...promise, within: CONVERGENCE } : promise,
+  ),
+  roles: [
+    { role: "primary", holders: (nodes) => holding(nodes, "primary"), whenVacant: "nobody" },
+    { role: "leader", holders: (nodes) => holding(nodes, "primary"), whenVacant: "nobody" },
+    { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "primary" },
+    { role: "disk", holders: () => [], whenVacant: "primary" },
+  ],
+  invariants: walStreamSupervised.invariants.map(inEachGroup),
+  actions: streamActions,
+  complexity: complexity(),
+  copies: (config) => new Shards(config).groups[0]?.hosts.length ?? 0,
+  startNode: (host, config) => new ShardedStreamNode(host, config),
+  connect: (host, config, patience) => new ShardedStreamClient(host, config, patience),
+  survey,
+  leftovers: (config, nodes, namesIn) => {
+    const groups = groupsIn(nodes);
+    return new Shards(config).groups.flatMap(({ number, scope }) =>
+      streamLeftovers(groups.get(number)?.states ?? new Map(), namesIn, `/${scope.directory}`),
+    );
+  },
+};

@@ -1,0 +1,64 @@
+import { keysOf, type ClientOperation } from "../../operation.ts";
+import type { ClientReply } from "../../protocol.ts";
+import { failed } from "../../refusal.ts";
+import type { Scope } from "../../scoped-host.ts";
+import { SettingError } from "../../settings.ts";
+import { COORDINATOR, foundersOf, groupsOf } from "../layout.ts";
+import { initialRoutes, type Placement, placementOf } from "../placement.ts";
+import type { RouteTable } from "../route-table.ts";
+import { settingsOf } from "../settings.ts";
+import type { ClusterConfig } from "../../topology.ts";
+
+/** A primary and its replicas, which store one shard. */
+export interface StreamGroup {
+  readonly number: number;
+  /** The hosts of its nodes. The first one is the primary when the cluster begins. */
+  readonly hosts: readonly string[];
+  /** Its place on each of these machines. */
+  readonly scope: Scope;
+}
+
+/** Which group stores which keys. This never changes, so every node and client derives it from the configuration. */
+export class Shards {
+  readonly groups: readonly StreamGroup[];
+  /** The place of the coordinator on each machine: behind the groups, so that no ports collide. */
+  readonly coordinator: Scope;
+  private readonly placement: Placement;
+  private readonly routes: RouteTable;
+
+  /** @throws SettingError */
+  constructor(config: ClusterConfig) {
+    const settings = settingsOf(config, { reads: "read-index" });
+    const { copies, placement, shards } = settings;
+    if (copies < 2) throw new SettingError("copies", copies, "at least 2, because every write waits for a replica");
+    this.placement = placementOf(placement, shards);
+    this.routes = initialRoutes(settings);
+    this.groups = groupsOf(settings)
+      .filter((number) => number !== COORDINATOR)
+      .map((number) => ({
+        number,
+        hosts: foundersOf(config, settings, number),
+        scope: { directory: `group-${number}`, number: number - 1, label: { group: number } },
+      }));
+    this.coordinator = { directory: "coordinator", number: shards, label: { group: COORDINATOR } };
+  }
+
+  /** The number of the group that stores a key. */
+  groupOf(key: string): number {
+    return this.routes.at(this.placement.tokenOf(key)).group;
+  }
+
+  /** The refusal if a group does not store all keys of an operation. */
+  refusalBy(group: number, operation: ClientOperation): ClientReply | undefined {
+    const keys = keysOf(operation);
+    const [first] = keys;
+    const other = keys.find((key) => this.groupOf(key) !== group);
+    if (first === undefined || other === undefined) return undefined;
+    if (other === first)
+      return failed("not-owner", `${first} belongs to group ${this.groupOf(first)}, not to ${group}`);
+    return failed(
+      "cross-shard",
+      `${first} and ${other} are in different shards, and there are no transactions across shards that use WAL streaming`,
+    );
+  }
+}

@@ -1,8 +1,0 @@
-import { Failover } from "../wal-stream/failover.ts";
-
-/** A failover whose steps are traced as the supervisor's, because they need no person. */
-export class AutomaticFailover extends Failover {
-  protected override step(step: string, subject: string): void {
-    this.host.trace({ kind: "supervisor-step", step, subject });
-  }
-}

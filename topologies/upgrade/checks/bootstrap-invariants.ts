@@ -1,0 +1,66 @@
+import type { TraceEvent } from "../../../host/trace.ts";
+import { acknowledgedIsKept } from "../../checks/epoch-invariants.ts";
+import { LAST_EPOCH } from "../../position.ts";
+import type { NodeState, StepInvariant } from "../../topology.ts";
+
+/** All nodes that run Raft began with the same data. */
+const oneFoundation: StepInvariant = {
+  name: "one-foundation",
+  watch() {
+    let first: { readonly host: string; readonly foundation: unknown } | undefined;
+    return {
+      check(nodes): TraceEvent | undefined {
+        for (const [host, { fields }] of nodes) {
+          const { protocol, foundation } = fields;
+          if (protocol !== "raft") continue;
+          first ??= { host, foundation };
+          if (foundation === first.foundation) continue;
+          return { kind: "invariant-two-foundations", host, other: first.host, own: String(foundation) };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/** Once a node has committed to a foundation, its log gets no further entries: the others rely on its data being the same. */
+const sealedLogsStay: StepInvariant = {
+  name: "sealed-logs-stay",
+  watch: () => ({
+    check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
+      for (const [host, { fields }] of nodes) {
+        const { protocol, foundationEnd: end, flushed } = fields;
+        if (protocol === "raft" || typeof end !== "number" || typeof flushed !== "number" || flushed <= end) continue;
+        return { kind: "invariant-sealed-log-grew", host, end, flushed };
+      }
+      return undefined;
+    },
+  }),
+};
+
+/** Raft begins with everything that a primary of WAL streaming has acknowledged, as the next epoch would. */
+const acknowledgedIsConverted: StepInvariant = {
+  name: "acknowledged-is-converted",
+  watch() {
+    const watch = acknowledgedIsKept.watch();
+    return { check: (nodes) => watch.check([...nodes.values()].some(runsRaft) ? withRaftAsEpoch(nodes) : nodes) };
+  },
+};
+
+function runsRaft({ fields }: NodeState): boolean {
+  return fields["protocol"] === "raft";
+}
+
+function withRaftAsEpoch(nodes: ReadonlyMap<string, NodeState>): ReadonlyMap<string, NodeState> {
+  const states = [...nodes].map(([host, state]) => {
+    if (!runsRaft(state)) return [host, state] as const;
+    const { foundationEnd: start, foundationEpoch: follows } = state.fields;
+    return [
+      host,
+      { ...state, role: "primary", fields: { epoch: LAST_EPOCH, start, follows, acknowledged: start } },
+    ] as const;
+  });
+  return new Map(states);
+}
+
+export const foundationInvariants: readonly StepInvariant[] = [oneFoundation, sealedLogsStay, acknowledgedIsConverted];

@@ -1,0 +1,48 @@
+import { SECOND } from "../../../host/time.ts";
+import { askNode, ControlMessages } from "../../replication/control-messages.ts";
+import { nodeNames, onLocalDisks, surveyed } from "../../replication/local-disks.ts";
+import { holding } from "../../roles.ts";
+import { RoutedClient } from "../../routed-client.ts";
+import type { Topology } from "../../topology.ts";
+import { COMMON_AND_FOREIGN, tolerates } from "../../fault-model.ts";
+import { DrawnNode, SURVEY_PORT } from "./node.ts";
+
+const SURVEY_DEADLINE = 5 * SECOND;
+
+/**
+ * The document's own code for WAL streaming, and nothing else: no positions, no acknowledgements, no way to catch up
+ * and no failover. It is expected to keep what the document says about it.
+ */
+export const walStreamAsWritten: Topology = {
+  id: "wal-stream:async:as-written",
+  summary: "the primary writes locally, then sends the entry to all connected replicas (as written)",
+  promises: [
+    { property: "values-written" },
+    { property: "linearizable", of: "primary" },
+    { property: "durable" },
+    { property: "converges", within: 30 * SECOND },
+    { property: "progress", within: 30 * SECOND },
+  ],
+  // Nothing restarts the primary after a failed write, so a full disk would end all writes.
+  faultModel: tolerates(...COMMON_AND_FOREIGN),
+  roles: [
+    { role: "primary", holders: (nodes) => holding(nodes, "primary"), whenVacant: "nobody" },
+    { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "nobody" },
+    { role: "disk", holders: () => [], whenVacant: "primary" },
+  ],
+  invariants: [],
+  actions: [],
+  // Requests, replies and entries; primary and replica.
+  complexity: { messages: 3, states: 2, settings: 0, steps: 0 },
+  place: (config) => onLocalDisks(nodeNames(config)),
+  cores: (config) => [nodeNames(config)],
+  startNode: (host, config) => new DrawnNode(host, config),
+  connect: (host, config, patience) => new RoutedClient(host, nodeNames(config), patience),
+  survey: (host, config) => {
+    const messages = new ControlMessages();
+    return surveyed(nodeNames(config), async (node) => {
+      const bytes = await askNode(host, node, SURVEY_PORT, new Uint8Array(0), SURVEY_DEADLINE);
+      return bytes === undefined ? undefined : messages.decodeSurvey(bytes);
+    });
+  },
+};

@@ -1,0 +1,133 @@
+import type { TraceEvent } from "../../../host/trace.ts";
+import type { NodeState, StepInvariant } from "../../topology.ts";
+import type { EpochHistory } from "../epoch-history.ts";
+import { rolesOf } from "./invariants.ts";
+import type { Metadata } from "../metadata.ts";
+import type { NodeRoles } from "../node-roles.ts";
+
+/**
+ * A node that begins an epoch continues the epochs of its data, and no node forgets any by itself. Otherwise sessions would be refused
+ * because of positions that the data includes, and logs would seem to diverge where they do not.
+ */
+export const epochsAreRemembered: StepInvariant = {
+  name: "epochs-are-remembered",
+  watch() {
+    const known = new Map<string, Metadata>();
+    return {
+      check(nodes): TraceEvent | undefined {
+        for (const [host, state] of nodes) {
+          const metadata = rolesOf(state)?.data.metadata;
+          const before = known.get(host);
+          if (metadata === undefined || metadata === before) continue;
+          known.set(host, metadata);
+          if (before?.copy !== metadata.copy || before.history === metadata.history) continue;
+          const { history, role } = metadata;
+          const isNext = history.last !== before.history.last;
+          // A replica takes over the history of the primary that it follows.
+          if (isNext && role === "replica") continue;
+          const lost = before.history.starts.find(({ epoch, after }) => {
+            return (!isNext || after <= history.lastStart) && !includes(history, epoch, after);
+          });
+          if (lost !== undefined)
+            return { kind: "invariant-epoch-forgotten", host, epoch: history.last, lost: lost.epoch };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/**
+ * An operator begins no round twice, even if no node that knows of it answers. Otherwise changes of a lost primary would share their
+ * positions with others. Two operators may not know of each other.
+ */
+export const roundsAreNew: StepInvariant = {
+  name: "rounds-are-new",
+  watch() {
+    const known = new Map<string, Metadata>();
+    /** The failover of each operator's rounds. */
+    const begun = new Map<string, string>();
+    return {
+      check(nodes): TraceEvent | undefined {
+        for (const [host, state] of nodes) {
+          const metadata = rolesOf(state)?.data.metadata;
+          if (metadata === undefined || known.get(host) === metadata) continue;
+          known.set(host, metadata);
+          const { promised: epoch, promisedTo } = metadata;
+          if (promisedTo === "") continue;
+          const operator = promisedTo.slice(0, promisedTo.lastIndexOf("/"));
+          const round = `${operator}/${epoch}`;
+          const failover = begun.get(round);
+          if (failover === undefined) begun.set(round, promisedTo);
+          else if (failover !== promisedTo)
+            return { kind: "invariant-round-reused", host: operator, other: host, epoch };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+function includes({ starts }: EpochHistory, epoch: number, after: number): boolean {
+  return starts.some((start) => start.epoch === epoch && start.after === after);
+}
+
+/** A primary that restarts goes on, unless another node knows a later epoch. Otherwise it would take a failover each time. */
+export const restartedGoOn: StepInvariant = {
+  name: "restarted-go-on",
+  watch() {
+    /** What each node's metadata said when it last was the primary by them, and whether that incarnation has led. */
+    const terms = new Map<string, { readonly roles: NodeRoles; readonly metadata: Metadata; readonly led: boolean }>();
+    return {
+      check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
+        for (const [host, state] of nodes) {
+          const roles = rolesOf(state);
+          const metadata = roles?.data.metadata;
+          if (roles === undefined || metadata === undefined) continue;
+          const term = terms.get(host);
+          const led = state.role === "primary" || (term?.roles === roles && term.led);
+          if (metadata.role === "primary") {
+            if (term?.metadata !== metadata || term.led !== led) terms.set(host, { roles, metadata, led });
+            continue;
+          }
+          if (term === undefined) continue;
+          terms.delete(host);
+          const { copy, history, promised } = metadata;
+          const epoch = history.last;
+          const isSame = copy === term.metadata.copy && epoch === term.metadata.history.last;
+          // A primary may stop for other reasons while it runs, for example because it cannot renew its lease.
+          if (isSame && promised === epoch && !led) return { kind: "invariant-gave-up", host, epoch };
+        }
+        return undefined;
+      },
+    };
+  },
+};
+
+/**
+ * A replica that restarts has consistent data if its log has all that it takes: without a primary, only such a node can be promoted. A
+ * power loss can undo what it had applied since a rewind.
+ */
+export const restartsAreWhole: StepInvariant = {
+  name: "restarts-are-whole",
+  watch() {
+    const looked = new WeakSet<NodeRoles>();
+    return {
+      check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
+        for (const [host, state] of nodes) {
+          const roles = rolesOf(state);
+          // Later, the log may have entries that the primary has not published yet.
+          if (state.role !== "replica" || roles === undefined || looked.has(roles)) continue;
+          looked.add(roles);
+          const { copy, history, replica } = roles;
+          if (copy === undefined || copy.consistent || replica?.receiver !== undefined) continue;
+          const { epoch, lsn: needed } = copy.consistentFrom;
+          const { applied } = copy.store;
+          if (copy.log.last.lsn >= needed && history.contains(epoch, needed) === true)
+            return { kind: "invariant-not-completed", host, applied: applied.lsn, needed };
+        }
+        return undefined;
+      },
+    };
+  },
+};

@@ -1,0 +1,36 @@
+import { nodeNames } from "../../replication/local-disks.ts";
+import type { ClusterConfig, NodeState } from "../../topology.ts";
+import { leaderOf } from "../epoch-history.ts";
+import type { FailoverRequest } from "../failover.ts";
+
+/** Watches whether a node that a request allows becomes the primary of a later epoch than it knew before. */
+export function beginsToLead(
+  { subject, without }: FailoverRequest,
+  config: ClusterConfig,
+): (nodes: ReadonlyMap<string, NodeState>) => boolean {
+  const names = nodeNames(config);
+  let before: ReadonlyMap<string, number> | undefined;
+  return (nodes) => {
+    const known = new Map([...nodes].map(([host, { fields }]) => [host, Number(fields["epoch"] ?? 0)]));
+    // Others may lead a later epoch of which neither the node nor the operator can know.
+    const former = (before ??= known);
+    return [...known].some(
+      ([host, epoch]) =>
+        // Another operator may replace the primary before it has shown its role.
+        names[leaderOf(epoch, names.length)] === host &&
+        epoch > (former.get(host) ?? 0) &&
+        host !== without &&
+        (subject ?? host) === host,
+    );
+  };
+}
+
+/** Watches whether a node uses another copy of the data than at first. */
+export function getsCopy(subject: string): (nodes: ReadonlyMap<string, NodeState>) => boolean {
+  let former: { readonly copy: unknown } | undefined;
+  return (nodes) => {
+    const copy = nodes.get(subject)?.fields["copy"];
+    former ??= { copy };
+    return copy !== undefined && copy !== former.copy;
+  };
+}

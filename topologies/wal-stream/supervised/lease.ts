@@ -1,0 +1,127 @@
+import type { Host } from "../../../host/host.ts";
+import type { Duration, MonotonicTime } from "../../../host/time.ts";
+import { OperationError, type ClusterClient } from "../../topology.ts";
+
+/** The register's value after its holder has released the lease. */
+const FREE = "";
+const TARGET = { role: "primary", choice: 0 } as const;
+
+/** Who holds the lease, as far as this node knows. "unknown": the store does not answer. */
+export type LeaseHolder = "this-node" | "another-node" | "nobody" | "unknown";
+
+/**
+ * One node's view of a lease in a replicated store. The holder renews the lease by writing a new value. Other nodes may
+ * take it once they have seen the same value for the whole term on their own clocks, so clocks are never compared.
+ */
+export class Lease {
+  private readonly host: Host;
+  private readonly store: ClusterClient;
+  protected readonly term: Duration;
+  private readonly key: string;
+  private value: string | null = null;
+  private seenSince: MonotonicTime;
+  private renewed_: MonotonicTime | undefined;
+  private released_ = false;
+  private requested_: MonotonicTime = 0;
+  private writes = 0;
+
+  /**
+   * @param term how long the lease remains valid without a renewal
+   * @param key the register of the store that holds the lease
+   */
+  constructor(host: Host, store: ClusterClient, term: Duration, key = "lease") {
+    this.host = host;
+    this.store = store;
+    this.term = term;
+    this.key = key;
+    this.seenSince = host.clock.monotonic();
+  }
+
+  /** When this node asked for its last renewal: the term began then, at the earliest. Undefined without the lease. */
+  get renewed(): MonotonicTime | undefined {
+    return this.renewed_;
+  }
+
+  /** When this node last asked the store to change the lease. */
+  get requested(): MonotonicTime {
+    return this.requested_;
+  }
+
+  /** Whether this node has given the lease back since it last had it. */
+  get released(): boolean {
+    return this.released_;
+  }
+
+  get age(): Duration | undefined {
+    return this.renewed_ === undefined ? undefined : this.host.clock.monotonic() - this.renewed_;
+  }
+
+  /** Asks the store who holds the lease. */
+  async holder(): Promise<LeaseHolder> {
+    const answer = await this.ask({ op: "read", key: this.key });
+    if (answer === undefined) return "unknown";
+    this.see(answer as string | null);
+    if (this.value === null || this.value === FREE) return "nobody";
+    if (this.isOwn(this.value)) return "this-node";
+    return this.isExpired(this.host.clock.monotonic() - this.seenSince) ? "nobody" : "another-node";
+  }
+
+  /** Takes or renews the lease. @returns whether this node has it now: not if its value has changed since `holder()` */
+  async take(): Promise<boolean> {
+    const { host } = this;
+    const asked = host.clock.monotonic();
+    if (!(await this.replaceValue(`${host.name}/${host.incarnation}/${++this.writes}`))) return false;
+    // A process that was stopped may get the answer when another node already has the lease.
+    if (host.clock.monotonic() - asked >= this.term) return false;
+    this.renewed_ = asked;
+    this.released_ = false;
+    return true;
+  }
+
+  /** Stops using the lease. It stays in the store until it expires. */
+  forget(): void {
+    this.renewed_ = undefined;
+  }
+
+  /** Gives the lease back, so that other nodes need not wait for its end. */
+  async release(): Promise<void> {
+    this.forget();
+    this.released_ = true;
+    await this.replaceValue(FREE);
+  }
+
+  /** Reports whether a lease that was not renewed for this long may be taken from its holder. */
+  protected isExpired(unchanged: Duration): boolean {
+    return unchanged > this.term;
+  }
+
+  /** Reports whether this node wrote a value. What it wrote before a restart counts too, because nobody else acts on it. */
+  private isOwn(value: string): boolean {
+    return value.startsWith(`${this.host.name}/`);
+  }
+
+  private async replaceValue(to: string): Promise<boolean> {
+    this.requested_ = this.host.clock.monotonic();
+    const answer = await this.ask({ op: "cas", key: this.key, from: this.value, to });
+    if (answer === undefined) return false;
+    this.see(to);
+    return true;
+  }
+
+  private see(value: string | null): void {
+    if (value === this.value) return;
+    this.value = value;
+    this.seenSince = this.host.clock.monotonic();
+    if (value === null || !this.isOwn(value)) this.forget();
+  }
+
+  /** Returns undefined if the store refuses the request or does not answer. */
+  private async ask(operation: Parameters<ClusterClient["execute"]>[0]): Promise<unknown> {
+    try {
+      return (await this.store.execute(operation, TARGET)).value;
+    } catch (error) {
+      if (error instanceof OperationError) return undefined;
+      throw error;
+    }
+  }
+}

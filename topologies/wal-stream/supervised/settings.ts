@@ -1,0 +1,37 @@
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import type { ModeSettings } from "../../raft/group/settings.ts";
+import { resolveSettings } from "../../settings.ts";
+import type { ClusterConfig } from "../../topology.ts";
+
+/** The default settings, in nanoseconds. They are Patroni's `ttl`, `loop_wait` and `retry_timeout`. */
+const DEFAULTS = {
+  /** How long the lease remains valid without a renewal. */
+  leaseTerm: 30 * SECOND,
+  /** The time between two renewals of the lease. */
+  leaseInterval: 10 * SECOND,
+  /** How long a node tries to reach the lease store. */
+  leasePatience: 10 * SECOND,
+};
+
+export type SupervisorSettings = Readonly<typeof DEFAULTS>;
+
+/** @throws SettingError */
+export function supervisorSettingsOf(config: ClusterConfig): SupervisorSettings {
+  return resolveSettings(config, DEFAULTS);
+}
+
+/** The time for which a primary goes on without a renewal has at least this many ticks: enough for two or three split votes. */
+const TICKS_PER_LEASE = 50;
+/** With shorter ticks, an election would be given up before the votes of another region arrive. */
+const SHORTEST_TICK = 20 * MILLISECOND;
+
+/**
+ * Returns the settings of the Raft group that stores the lease: etcd's defaults for heartbeats and elections. It holds a single
+ * small value, so it is slower than a group for data, and costs almost nothing. For a short lease, it is faster: otherwise, a single split
+ * vote would make a sound primary step down.
+ */
+export function storeModeOf({ leaseTerm, leaseInterval }: SupervisorSettings): ModeSettings {
+  const fitting = Math.floor((leaseTerm - leaseInterval) / TICKS_PER_LEASE);
+  const tick = Math.min(100 * MILLISECOND, Math.max(SHORTEST_TICK, fitting));
+  return { reads: "read-index", tick, electionTicks: 10, heartbeatTicks: 1 };
+}

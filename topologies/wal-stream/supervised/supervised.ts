@@ -1,0 +1,61 @@
+import { SECOND } from "../../../host/time.ts";
+import { complexityOf as complexityOfRaft } from "../../raft/checks/complexity.ts";
+import type { ModePromise } from "../../promises.ts";
+import type { Complexity, Topology } from "../../topology.ts";
+import { complexityOf } from "../checks/complexity.ts";
+import { walStream, walStreamSemi } from "../wal-stream.ts";
+import { AutomaticFailover } from "./automatic-failover.ts";
+import {
+  leaseCountsFromRequest,
+  leaseEndsPrimary,
+  leaseExcludesOthers,
+  leaseIsRenewed,
+} from "../checks/supervisor-invariants.ts";
+import { SupervisedNode } from "./node.ts";
+import type { SupervisorParts } from "./parts.ts";
+
+/**
+ * How long it may take until a change succeeds after a core is healed: the lease has to expire, a replica has to notice
+ * that, and the failover takes a moment.
+ */
+const PROGRESS = 60 * SECOND;
+
+function withinReach(promise: ModePromise): ModePromise {
+  return promise.property === "progress" ? { property: "progress", within: PROGRESS } : promise;
+}
+
+/** Counts the supervisor's three settings and everything in its Raft group. */
+export function supervisedComplexity(): Complexity {
+  const [own, store] = [complexityOf(false), complexityOfRaft(false)];
+  return {
+    messages: own.messages + store.messages,
+    states: own.states + store.states,
+    settings: own.settings + store.settings + 3,
+    steps: own.steps,
+  };
+}
+
+const SETTINGS = { sync: "semi" } as const;
+
+/** Creates semi-synchronous WAL streaming in which the nodes replace a lost primary by themselves. */
+export function supervised(id: string, parts?: SupervisorParts): Topology {
+  const design = walStream({
+    id,
+    summary: "like wal-stream:semi, but the nodes replace a lost primary by themselves, with a lease in a Raft group",
+    settings: SETTINGS,
+    promises: walStreamSemi.promises.map(withinReach),
+    faultModel: walStreamSemi.faultModel,
+    attended: false,
+  });
+  return {
+    ...design,
+    invariants: [...design.invariants, leaseExcludesOthers, leaseCountsFromRequest, leaseEndsPrimary, leaseIsRenewed],
+    complexity: supervisedComplexity(),
+    // The lease is read and renewed all the time.
+    idlePackets: () => undefined,
+    startNode: (host, config) =>
+      new SupervisedNode(host, config, SETTINGS, new AutomaticFailover(host, config, SETTINGS.sync), parts),
+  };
+}
+
+export const walStreamSupervised = supervised("wal-stream:semi:supervised");

@@ -1,0 +1,186 @@
+import type { Host } from "../../../host/host.ts";
+import { SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
+import { OperationError } from "../../topology.ts";
+import { compareCandidates, type Failover } from "../failover.ts";
+import type { WalStreamNode } from "../node.ts";
+import type { Lease, LeaseHolder } from "./lease.ts";
+import type { SupervisorSettings } from "./settings.ts";
+
+/** How often a node checks the lease, or whether it has to be renewed. */
+const WATCH: Duration = SECOND;
+
+/** What a node does with its lease, for invariants. */
+export interface LeaseState {
+  /** When the node asked for its last renewal, and the time now, on its own clock; undefined without the lease. */
+  readonly renewed: MonotonicTime | undefined;
+  readonly now: MonotonicTime;
+  /** The process to which these times belong. */
+  readonly incarnation: number;
+  /** When it last asked the store to change the lease. */
+  readonly requested: MonotonicTime;
+  /** Whether it has given the lease back, so that others need not wait for its end. */
+  readonly released: boolean;
+  readonly term: Duration;
+  /** When the primary last began to renew it. */
+  readonly asked: MonotonicTime;
+  /** The longest time after a renewal until it must begin the next, unless the process was stopped. */
+  readonly due: Duration;
+  /** Whether the node is carrying out a failover. */
+  readonly acts: boolean;
+}
+
+/**
+ * Ensures that a cluster has a primary without a person's help, as Patroni does for PostgreSQL. Each node has one. The
+ * primary renews a lease; if it cannot, it steps down. Once the lease has expired, the most advanced replica takes it
+ * and performs a failover.
+ */
+export class Supervisor {
+  private readonly host: Host;
+  private readonly node: WalStreamNode;
+  private readonly lease: Lease;
+  private readonly failover: Failover;
+  private readonly settings: SupervisorSettings;
+  /** The epoch that this node last led, and since when, as far as is known here. */
+  private epoch = 0;
+  private leads: MonotonicTime = 0;
+  /** When there last was a reason to lead without the lease. */
+  private confirmed: MonotonicTime = 0;
+  /** When this node last began to renew the lease. */
+  private asked: MonotonicTime = 0;
+  private acts = false;
+
+  constructor(host: Host, node: WalStreamNode, lease: Lease, failover: Failover, settings: SupervisorSettings) {
+    this.host = host;
+    this.node = node;
+    this.lease = lease;
+    this.failover = failover;
+    this.settings = settings;
+  }
+
+  async run(): Promise<void> {
+    const { host, lease } = this;
+    host.spawn("watch the lease", () => this.guard());
+    while (!host.stop.requested) {
+      if (!this.isPrimary()) {
+        lease.forget();
+        await this.considerFailover();
+      } else if (this.isRenewalDue()) {
+        await this.renew();
+      }
+      await this.rest();
+    }
+  }
+
+  inspect(): LeaseState {
+    const { host, lease, settings, asked, acts } = this;
+    const { renewed, requested, released } = lease;
+    const { leaseTerm: term, leaseInterval } = settings;
+    const due = leaseInterval + 1.5 * Math.min(WATCH, leaseInterval);
+    const { incarnation, clock } = host;
+    return { renewed, requested, released, now: clock.monotonic(), incarnation, term, asked, due, acts };
+  }
+
+  /** How long the primary may go on without a renewal. It must stop before its lease expires. */
+  protected get usable(): Duration {
+    return this.settings.leaseTerm - this.settings.leaseInterval;
+  }
+
+  /** Reports whether this node is the primary, and notes when it has become one. */
+  private isPrimary(): boolean {
+    const { primary } = this.node;
+    if (primary !== undefined && primary.epoch !== this.epoch) {
+      this.epoch = primary.epoch;
+      this.leads = this.host.clock.monotonic();
+      this.confirmed = this.lease.renewed ?? this.leads;
+    }
+    return primary !== undefined;
+  }
+
+  private rest(): Promise<void> {
+    return this.host.clock.sleep(Math.min(WATCH, this.settings.leaseInterval));
+  }
+
+  private isRenewalDue(): boolean {
+    return (this.lease.age ?? Infinity) >= this.settings.leaseInterval;
+  }
+
+  /** Stops a primary that could not renew its lease in time, even while its supervisor waits for the store. */
+  private async guard(): Promise<void> {
+    const { host, node, lease, settings } = this;
+    while (!host.stop.requested) {
+      const leads = this.isPrimary();
+      const since = Math.max(this.confirmed, lease.renewed ?? 0);
+      if (leads && host.clock.monotonic() - since > this.usable) {
+        // If it is promoted again at once, the new term must not end with the old lease.
+        lease.forget();
+        await node.demote();
+      }
+      await host.clock.sleep(Math.ceil(settings.leaseInterval / 4));
+    }
+  }
+
+  private async renew(): Promise<void> {
+    const { host, node, lease, settings } = this;
+    const asked = host.clock.monotonic();
+    this.asked = asked;
+    const had = lease.renewed !== undefined;
+    const holder = await lease.holder();
+    if (mayTake(holder)) {
+      await lease.take();
+    } else if (holder === "another-node") {
+      // An operator can promote a node while another one has the lease, which then releases it or lets it expire.
+      const waits = !had && asked - this.leads < 2 * settings.leaseTerm;
+      if (waits) this.confirmed = asked;
+      else await node.demote();
+    }
+  }
+
+  private async considerFailover(): Promise<void> {
+    const { host, lease } = this;
+    const holder = await lease.holder();
+    if (!mayTake(holder)) return;
+    if (!(await this.isBestCandidate()) || !(await lease.take())) {
+      if (holder === "this-node") await lease.release();
+      return;
+    }
+    // After a start, the node may have resumed its role meanwhile.
+    if (this.isPrimary()) return;
+    this.acts = true;
+    host.trace({ kind: "supervisor-step", step: "takes-lease", subject: "" });
+    const failover = host.spawn("fail over", () => this.failOver());
+    // A failover takes long if it has to wait for nodes that do not answer.
+    while (this.acts) {
+      await Promise.race([failover.done, this.rest()]);
+      if (this.isRenewalDue()) await lease.take();
+    }
+    await (this.isPrimary() ? lease.take() : lease.release());
+  }
+
+  private async failOver(): Promise<void> {
+    const { host } = this;
+    try {
+      await this.failover.run({ subject: host.name });
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      host.trace({ kind: "supervisor-step", step: "waits", subject: "", code: error.code, reason: error.message });
+    }
+    this.acts = false;
+  }
+
+  /** Reports whether no reachable node is the current primary or a better candidate than this one. */
+  private async isBestCandidate(): Promise<boolean> {
+    const own = this.node.status();
+    if (!own.whole) return false;
+    const others = (await this.failover.look()).filter(({ node }) => node !== own.node);
+    return others.every(
+      (other) =>
+        !(other.role === "primary" && other.epoch >= own.promised) &&
+        (!other.whole || compareCandidates(other, own) <= 0),
+    );
+  }
+}
+
+/** Reports whether this node may take or renew the lease. */
+function mayTake(holder: LeaseHolder): boolean {
+  return holder === "this-node" || holder === "nobody";
+}
