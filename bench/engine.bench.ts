@@ -27,7 +27,7 @@ const root = join(dirname(script), "..", "..", "..", "..");
 const benchFolder = join(root, "bench");
 const DURABLE_WRITES = 200;
 /** The maximum number of operations in rows that only read or iterate. More would not make them more precise. */
-const MOST_READS = 200_000;
+const MAX_READS = 200_000;
 
 if (process.argv[2] === "engine-process") await serve(process.argv.slice(3));
 else await compare();
@@ -36,7 +36,7 @@ else await compare();
 async function serve([name = "", directory = "", keys = "", durableWrites]: readonly string[]): Promise<void> {
   const contender = CONTENDERS[name]?.(benchFolder);
   if (contender === undefined) throw new Error(`unknown engine ${name}`);
-  const scale = { keys: Number(keys), reads: Math.min(Number(keys), MOST_READS), durableWrites: 1_000 };
+  const scale = { keys: Number(keys), reads: Math.min(Number(keys), MAX_READS), durableWrites: 1_000 };
   const runner = new Runner(contender, directory, scale);
   if (durableWrites !== undefined) {
     await runner.durableWrites(Number(durableWrites));

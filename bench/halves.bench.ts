@@ -3,7 +3,7 @@
  * what one half says and the other denies.
  */
 import { MAIN_DESIGNS } from "../cli/compare/main-designs.ts";
-import { compareFigures, FIGURE_IDS, figureOf, LEAST_SEEDS } from "../evaluation/figures/figures.ts";
+import { compareFigures, FIGURE_IDS, figureOf, MIN_SEEDS } from "../evaluation/figures/figures.ts";
 import type { Measurements } from "../evaluation/saved/measurements.ts";
 import { shippedMeasurements } from "../evaluation/saved/shipped.ts";
 import { NamedStream } from "../sim/random.ts";
@@ -34,7 +34,7 @@ function only(measurements: Measurements, keeps: (seed: number) => boolean): Mea
 
 /** Returns which design of each pair is better by each figure. */
 function preferences(measurements: Measurements): ReadonlyMap<string, string> {
-  const said = new Map<string, string>();
+  const sentence = new Map<string, string>();
   for (const id of FIGURE_IDS) {
     const figures = MAIN_DESIGNS.flatMap((topology) => {
       const figure = figureOf(id, topology, measurements);
@@ -42,16 +42,16 @@ function preferences(measurements: Measurements): ReadonlyMap<string, string> {
     });
     for (const [place, one] of figures.entries()) {
       for (const other of figures.slice(place + 1)) {
-        said.set(`${id}: ${one.name}, ${other.name}`, compareFigures(one.figure, other.figure).is);
+        sentence.set(`${id}: ${one.name}, ${other.name}`, compareFigures(one.figure, other.figure).is);
       }
     }
   }
-  return said;
+  return sentence;
 }
 
 const seeds = [...new Set(shippedMeasurements.batches.flatMap((batch) => batch.seeds))];
-if (seeds.length < 2 * LEAST_SEEDS) {
-  console.log(`The saved comparison has ${seeds.length} seeds; halves need ${2 * LEAST_SEEDS}.`);
+if (seeds.length < 2 * MIN_SEEDS) {
+  console.log(`The saved comparison has ${seeds.length} seeds; halves need ${2 * MIN_SEEDS}.`);
   process.exitCode = 1;
 } else {
   const random = new NamedStream("halves");
@@ -59,16 +59,19 @@ if (seeds.length < 2 * LEAST_SEEDS) {
     const half = drawHalf(seeds, random);
     const other = preferences(only(shippedMeasurements, (seed) => !half.has(seed)));
     return [...preferences(only(shippedMeasurements, (seed) => half.has(seed)))].map(
-      ([what, said]) => [what, said, other.get(what)] as const,
+      ([what, sentence]) => [what, sentence, other.get(what)] as const,
     );
   }).flat();
-  const opposite = pairs.filter(([, said, again]) => said !== again && said !== "same" && again !== "same");
+  const opposite = pairs.filter(([, sentence, again]) => sentence !== again && sentence !== "same" && again !== "same");
   console.log(`Comparison of designs, ${SPLITS} random splits of ${seeds.length} seeds`);
   print([
     ["statements", String(pairs.length)],
-    ["the same in both halves", String(pairs.filter(([, said, again]) => said === again).length)],
+    ["the same in both halves", String(pairs.filter(([, sentence, again]) => sentence === again).length)],
     ["opposite", String(opposite.length)],
-    ...opposite.map(([what, said, denied]): readonly [string, string] => ["", `${what}: ${said}, ${denied ?? "–"}`]),
+    ...opposite.map(([what, sentence, denied]): readonly [string, string] => [
+      "",
+      `${what}: ${sentence}, ${denied ?? "–"}`,
+    ]),
   ]);
   if (opposite.length > 0) process.exitCode = 1;
 }

@@ -24,12 +24,12 @@ for (let round = 0; round < Number(rounds); round++) {
 }
 
 /** The least processor time, because other programs on the machine can only add to it. */
-function least(which: keyof typeof programs, passes: readonly number[]): number {
+function min(which: keyof typeof programs, passes: readonly number[]): number {
   return Math.min(...measured[which].flatMap((round) => passes.map((pass) => round[pass]?.seconds ?? Infinity)));
 }
 
 function compare(passes: readonly number[]): string {
-  const [before, now] = [least("before", passes), least("now", passes)];
+  const [before, now] = [min("before", passes), min("now", passes)];
   return `${(before / now).toFixed(2)} times the speed (${before.toFixed(2)} s before, ${now.toFixed(2)} s now)`;
 }
 
@@ -39,5 +39,5 @@ console.log(`failover and raft-chaos, ${seeds} plans for each topology, compared
 print([
   ["a new process", compare([0])],
   ["compiled code", compare(warm)],
-  ["  processor time of an event", `${((least("now", warm) / events) * 1e6).toFixed(1)} µs`],
+  ["  processor time of an event", `${((min("now", warm) / events) * 1e6).toFixed(1)} µs`],
 ]);

@@ -44,7 +44,7 @@ const halfOf = (highest: number): Load => writes(Math.round(highest / 2), 3 * SE
  * disk alone does not make them wait.
  */
 const OVERLOADED: Duration = 200 * MILLISECOND;
-const ATTEMPT: Duration = 2 * SECOND;
+const ATTEMPT_TIMEOUT: Duration = 2 * SECOND;
 
 /** What was measured of a design. */
 interface Measured {
@@ -84,7 +84,7 @@ async function findHighest(answer: (load: Load) => Promise<readonly Duration[]>,
   const search = highestRate(near);
   let step = search.next();
   while (step.done !== true) {
-    const latencies = await answer(writes(step.value, ATTEMPT));
+    const latencies = await answer(writes(step.value, ATTEMPT_TIMEOUT));
     step = search.next(quantile(latencies, 0.5) <= OVERLOADED);
   }
   return step.value;
@@ -212,7 +212,7 @@ async function main(): Promise<void> {
     const measured = measurement.designs.find((each) => each.design === design.id);
     if (measured !== undefined) factors.push(...(await compare(design, measured)));
   }
-  const within = (most: number): number => factors.filter((factor) => factor <= most).length;
+  const within = (max: number): number => factors.filter((factor) => factor <= max).length;
   console.log(`\nwithin a factor of 1.5: ${within(1.5)} of ${factors.length}; within 3: ${within(3)}`);
 }
 

@@ -5,7 +5,7 @@
 import { databases } from "../cli/workers/prepared-databases.ts";
 import { MAIN_DESIGNS } from "../cli/compare/main-designs.ts";
 import { EXPERIMENTS } from "../evaluation/experiments.ts";
-import { compareFigures, figureOf, LEAST_SEEDS, type Figure } from "../evaluation/figures/figures.ts";
+import { compareFigures, figureOf, MIN_SEEDS, type Figure } from "../evaluation/figures/figures.ts";
 import { noMeasurements, withSeed } from "../evaluation/saved/measurements.ts";
 import { DEFAULT_SYSTEM, type Latency, type System } from "../evaluation/system.ts";
 import { SHORT } from "../evaluation/trial.ts";
@@ -35,7 +35,7 @@ const SLOWER: System = {
 async function measure(topology: Topology, system: System, firstSeed: number): Promise<Figure> {
   const series = { design: topology.id, experiment: "rest" } as const;
   let measurements = noMeasurements(system, SHORT);
-  for (let seed = firstSeed; seed < firstSeed + LEAST_SEEDS; seed++) {
+  for (let seed = firstSeed; seed < firstSeed + MIN_SEEDS; seed++) {
     const procedure = EXPERIMENTS.rest.measure({ system, topology, lengths: SHORT, seed });
     let step = procedure.next();
     while (step.done !== true) {
@@ -53,7 +53,7 @@ const chosen = process.argv.slice(2);
 for (const topology of MAIN_DESIGNS.filter(({ id }) => chosen.length === 0 || chosen.includes(id))) {
   let noticed = 0;
   for (let round = 0; round < ROUNDS; round++) {
-    const firstSeed = round * LEAST_SEEDS + 1;
+    const firstSeed = round * MIN_SEEDS + 1;
     const [usual, slower] = [
       await measure(topology, DEFAULT_SYSTEM, firstSeed),
       await measure(topology, SLOWER, firstSeed),
@@ -63,5 +63,5 @@ for (const topology of MAIN_DESIGNS.filter(({ id }) => chosen.length === 0 || ch
   rows.push([topology.id, `${noticed} of ${ROUNDS}${noticed < NEEDED ? ": too few" : ""}`]);
   if (noticed < NEEDED) process.exitCode = 1;
 }
-console.log(`Reported as slower when everything takes ${SLOWER_BY} times as long, with ${LEAST_SEEDS} seeds`);
+console.log(`Reported as slower when everything takes ${SLOWER_BY} times as long, with ${MIN_SEEDS} seeds`);
 print(rows);

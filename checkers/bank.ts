@@ -2,7 +2,7 @@ import { describeKey, describeValue } from "./describe-value.ts";
 import { HistoryError, type HistoryValue, type Operation } from "./history.ts";
 import { identityOf, isList, type Identity } from "./identity.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "./violation-log.ts";
-import { said } from "./said.ts";
+import { msg } from "./translatable.ts";
 
 export interface BankOptions extends ReportOptions {
   /**
@@ -93,7 +93,7 @@ type Balance = readonly [account: HistoryValue, balance: number | null];
 
 function balancesOf(value: HistoryValue, entry: number): Balance[] {
   if (typeof value !== "object" || value === null) {
-    throw new HistoryError(entry, said`${JSON.stringify(value)} does not contain account balances`);
+    throw new HistoryError(entry, msg`${JSON.stringify(value)} does not contain account balances`);
   }
   if (isList(value) && value.every((balance) => balance === null || typeof balance === "number")) {
     return value.map((balance, account): Balance => [String(account), balance]);
@@ -104,13 +104,13 @@ function balancesOf(value: HistoryValue, entry: number): Balance[] {
     if (account !== undefined && typeof balance === "string" && /^-?\d+(\.\d+)?$/.test(balance)) {
       throw new HistoryError(
         entry,
-        said`the balance of account ${describeAccount(account)} is the text ${JSON.stringify(balance)}: write balances as numbers`,
+        msg`the balance of account ${describeAccount(account)} is the text ${JSON.stringify(balance)}: write balances as numbers`,
       );
     }
     if (account === undefined || (balance !== null && typeof balance !== "number")) {
       throw new HistoryError(
         entry,
-        said`${JSON.stringify(pair)} is not a pair of an account and its balance; expected {account: balance}, [[account, balance], ...] or [balance, ...]`,
+        msg`${JSON.stringify(pair)} is not a pair of an account and its balance; expected {account: balance}, [[account, balance], ...] or [balance, ...]`,
       );
     }
     return [account, balance];

@@ -20,7 +20,7 @@ import { checkUniqueIds } from "./unique-ids.ts";
 import type { CheckResult } from "./verdict.ts";
 import type { CountedResult } from "./violation-log.ts";
 import { checkComments, checkSequential } from "./visibility.ts";
-import { said, type Said } from "./said.ts";
+import { msg, type Translatable } from "./translatable.ts";
 
 /** Options for checking a history. Each model lists the options it supports. */
 export interface CheckOptions {
@@ -300,13 +300,13 @@ export function judge(
 }
 
 /** Says that a model lacks a function, and which models have all functions of the history. */
-function unsupported(model: HistoryModel, f: string, operations: readonly Operation[]): Said {
+function unsupported(model: HistoryModel, f: string, operations: readonly Operation[]): Translatable {
   const used = new Set(operations.map((operation) => operation.f));
   const fitting = MODELS.filter((other) => [...used].every((each) => other.functions.includes(nameIn(other, each))));
-  const problem = said`model ${model.name} does not support '${f}', only ${model.functions.join(", ")}`;
+  const problem = msg`model ${model.name} does not support '${f}', only ${model.functions.join(", ")}`;
   return fitting.length === 0
-    ? said`${problem}: rename it if it is one of these; --skip ${f} leaves it out, which is right only if no read depends on it`
-    : said`${problem}; these models support all functions of the history: ${fitting.map(({ name }) => name).join(", ")}`;
+    ? msg`${problem}: rename it if it is one of these; --skip ${f} leaves it out, which is right only if no read depends on it`
+    : msg`${problem}; these models support all functions of the history: ${fitting.map(({ name }) => name).join(", ")}`;
 }
 
 /** What key-value stores call the functions of a register. */

@@ -1,4 +1,4 @@
-import { inEnglish, said, type Said } from "./said.ts";
+import { inEnglish, msg, type Translatable } from "./translatable.ts";
 
 /** Thrown if text is not valid CSV. */
 export class CsvError extends Error {
@@ -6,9 +6,9 @@ export class CsvError extends Error {
   /** The line number, counted from 1. */
   readonly line: number;
   /** The message as a sentence that can be translated. */
-  readonly said: Said;
+  readonly said: Translatable;
 
-  constructor(line: number, reason: Said) {
+  constructor(line: number, reason: Translatable) {
     super(inEnglish(reason));
     this.line = line;
     this.said = reason;
@@ -99,7 +99,7 @@ export class CsvRecords {
       const content = record.endsWith("\r") ? record.slice(0, -1) : record;
       const fields = hasQuote || this.spaced ? csvFields(content, separator, this.spaced) : content.split(separator);
       if (fields === "text after quote") {
-        throw new CsvError(line, said`there is text after the closing quote of a field`);
+        throw new CsvError(line, msg`there is text after the closing quote of a field`);
       }
       if (fields !== "open") {
         this.open = undefined;
@@ -112,7 +112,7 @@ export class CsvRecords {
 
   /** @throws CsvError if a quote is still open */
   end(): void {
-    if (this.open !== undefined) throw new CsvError(this.open.line, said`a field in quotes has no closing quote`);
+    if (this.open !== undefined) throw new CsvError(this.open.line, msg`a field in quotes has no closing quote`);
   }
 }
 

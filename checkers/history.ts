@@ -1,5 +1,5 @@
 import { identityOf, isList } from "./identity.ts";
-import { inEnglish, said, type Said } from "./said.ts";
+import { inEnglish, msg, type Translatable } from "./translatable.ts";
 import type { ListPrefix } from "./shared-prefixes.ts";
 
 /** The inputs and results of operations, as plain JSON data. */
@@ -81,9 +81,9 @@ export class HistoryError extends Error {
   /** What is wrong with the entry, without its position. */
   readonly reason: string;
   /** The same as a sentence that can be translated. */
-  readonly said: string | Said;
+  readonly said: string | Translatable;
 
-  constructor(entry: number, reason: string | Said) {
+  constructor(entry: number, reason: string | Translatable) {
     super(`entry ${entry}: ${inEnglish(reason)}`);
     this.entry = entry;
     this.reason = inEnglish(reason);
@@ -186,7 +186,7 @@ export class OperationJoiner {
     if (this.open.has(process)) {
       throw new HistoryError(
         at,
-        said`process ${process} invokes an operation before its previous one has completed; an operation without an answer must complete as info, and those that a client runs at once need a process each, such as their id with --columns process=id`,
+        msg`process ${process} invokes an operation before its previous one has completed; an operation without an answer must complete as info, and those that a client runs at once need a process each, such as their id with --columns process=id`,
       );
     }
     this.open.set(process, this.operations.length);
@@ -198,27 +198,27 @@ export class OperationJoiner {
     const index = this.open.get(process);
     const invocation = index === undefined ? undefined : this.operations[index];
     if (type === "invoke" || invocation === undefined || index === undefined) {
-      throw new HistoryError(at, said`process ${process} completes an operation that it has not invoked`);
+      throw new HistoryError(at, msg`process ${process} completes an operation that it has not invoked`);
     }
     if (invocation.f !== f) {
-      throw new HistoryError(at, said`process ${process} completes ${f}, but invoked ${invocation.f}`);
+      throw new HistoryError(at, msg`process ${process} completes ${f}, but invoked ${invocation.f}`);
     }
     if (this.refuseReplies && type === "ok" && entry.key !== undefined && entry.key !== invocation.key) {
       throw new HistoryError(
         at,
-        said`process ${process} completes ${f} of key ${entry.key}, but invoked it for ${invocation.key === undefined ? said`no key` : said`key ${invocation.key}`}`,
+        msg`process ${process} completes ${f} of key ${entry.key}, but invoked it for ${invocation.key === undefined ? msg`no key` : msg`key ${invocation.key}`}`,
       );
     }
     if (this.refuseReplies && type === "ok" && repliesInstead(invocation, value)) {
       throw new HistoryError(
         at,
-        said`the ok of ${f} has the value ${JSON.stringify(value)}, but its invocation has ${JSON.stringify(invocation.input ?? null)}: repeat the value or leave it out`,
+        msg`the ok of ${f} has the value ${JSON.stringify(value)}, but its invocation has ${JSON.stringify(invocation.input ?? null)}: repeat the value or leave it out`,
       );
     }
     if (this.refuseReplies && type === "ok" && entry.key === undefined && asksForKey(invocation, value)) {
       throw new HistoryError(
         at,
-        said`${f} was invoked with ${JSON.stringify(invocation.input)} and returned ${JSON.stringify(value ?? null)}: write a key in the field key`,
+        msg`${f} was invoked with ${JSON.stringify(invocation.input)} and returned ${JSON.stringify(value ?? null)}: write a key in the field key`,
       );
     }
     this.open.delete(process);

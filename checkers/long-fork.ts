@@ -8,7 +8,7 @@ import { identityOf, isList, type Identity } from "./identity.ts";
 import { refuseOtherType } from "./same-but-for-type.ts";
 import { microOperationsOf, type MicroOperation } from "./transactions/micro-operation.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "./violation-log.ts";
-import { said } from "./said.ts";
+import { msg } from "./translatable.ts";
 
 /** The result, with Jepsen's counts of reads that cannot show the order of writes. */
 export interface LongForkResult extends CountedResult {
@@ -51,7 +51,7 @@ export function checkLongFork(operations: readonly Operation[], options: LongFor
   if (groupSize !== undefined && other !== undefined) {
     throw new HistoryError(
       entryOfValue(other.operation),
-      said`the read returned ${other.steps.length} keys, not ${groupSize}`,
+      msg`the read returned ${other.steps.length} keys, not ${groupSize}`,
     );
   }
   // Graph nodes: the reads, followed by the writes.
@@ -69,8 +69,8 @@ export function checkLongFork(operations: readonly Operation[], options: LongFor
         if (missed !== undefined && write?.operation.outcome !== "fail") builder.addEdge(reader, missed, RW, -1);
         continue;
       }
-      const sound = write !== undefined && write.operation.outcome !== "fail" && write.value === identityOf(value);
-      if (sound) builder.addEdge(numbers.get(identityOf(key)) as number, reader, WR, -1);
+      const valid = write !== undefined && write.operation.outcome !== "fail" && write.value === identityOf(value);
+      if (valid) builder.addEdge(numbers.get(identityOf(key)) as number, reader, WR, -1);
       else {
         if (write !== undefined) refuseOtherType(operation, identityOf(value), new Set([write.value]));
         reportGarbage(log, operation, key, value);
@@ -98,8 +98,8 @@ export function checkLongFork(operations: readonly Operation[], options: LongFor
       const about = {
         readers: readers.map(({ index }) => `T${index}`).join(", "),
         processes: readers.map(({ process }) => process).join(", "),
-        from: readers.reduce((least, { invoked }) => Math.min(least, invoked), Infinity),
-        to: readers.reduce((most, { completed }) => Math.max(most, completed), -Infinity),
+        from: readers.reduce((min, { invoked }) => Math.min(min, invoked), Infinity),
+        to: readers.reduce((max, { completed }) => Math.max(max, completed), -Infinity),
       };
       if (keys.some(({ recorded }) => !recorded)) {
         return {
@@ -143,19 +143,19 @@ function sort(operations: readonly Operation[]): { reads: Read[]; writes: Map<Id
     const [first] = steps;
     if (first?.f === "write") {
       if (steps.length > 1)
-        throw new HistoryError(entryOfValue(operation), said`a write must have exactly one key and no other step`);
+        throw new HistoryError(entryOfValue(operation), msg`a write must have exactly one key and no other step`);
       const { key, value } = first;
       if (writes.has(identityOf(key))) {
         throw new HistoryError(
           entryOfValue(operation),
-          said`${JSON.stringify(key)} is written twice, but each key may be written only once`,
+          msg`${JSON.stringify(key)} is written twice, but each key may be written only once`,
         );
       }
       writes.set(identityOf(key), { recorded: true, operation, key, written: value, value: identityOf(value) });
     } else {
       const other = steps.find(({ f }) => f !== "read");
       if (other !== undefined)
-        throw new HistoryError(entryOfValue(operation), said`a read must not contain a step with ${other.f}`);
+        throw new HistoryError(entryOfValue(operation), msg`a read must not contain a step with ${other.f}`);
       if (operation.outcome === "ok" && steps.length > 0) reads.push({ operation, steps });
     }
   }
@@ -177,7 +177,7 @@ function stepsOf(operation: Operation): MicroOperation[] {
   if (f === "write" && key !== undefined && !isList(value)) return [{ f, key, value: value ?? null }];
   if (isList(value)) return microOperationsOf(operation);
   if (f !== "read")
-    throw new HistoryError(entryOfValue(operation), said`${JSON.stringify(value)} is not a valid value for ${f}`);
+    throw new HistoryError(entryOfValue(operation), msg`${JSON.stringify(value)} is not a valid value for ${f}`);
   if (typeof value === "object" && value !== null) {
     return Object.entries(value).map(([name, seen]) => ({ f, key: name, value: seen }));
   }

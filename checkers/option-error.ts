@@ -1,4 +1,4 @@
-import { inEnglish, type Said } from "./said.ts";
+import { inEnglish, type Translatable } from "./translatable.ts";
 
 /** Thrown if an option has a value that the model does not accept. */
 export class OptionError extends Error {
@@ -6,9 +6,9 @@ export class OptionError extends Error {
   readonly option: string;
 
   /** What is wrong with the value, as a sentence that can be translated. */
-  readonly said: string | Said;
+  readonly said: string | Translatable;
 
-  constructor(option: string, reason: string | Said) {
+  constructor(option: string, reason: string | Translatable) {
     super(`${option}: ${inEnglish(reason)}`);
     this.option = option;
     this.said = reason;

@@ -1,7 +1,7 @@
 import { entryOfValue, HistoryError, type HistoryValue, type Operation } from "./history.ts";
 import { isList, type Identity } from "./identity.ts";
 import { isAnswer, isChange, leftBy, registersOf } from "./registers.ts";
-import { said } from "./said.ts";
+import { msg } from "./translatable.ts";
 
 /** Returns the number that a text stands for, or the text of a number; undefined if there is no such value. */
 export function twinOf(value: HistoryValue | undefined): string | number | undefined {
@@ -34,7 +34,7 @@ export function refuseSimilarKeys(transactions: readonly Operation[]): void {
       if (other === undefined || !keys.has(other)) continue;
       throw new HistoryError(
         entryOfValue(transaction),
-        said`the transaction has the key ${JSON.stringify(key)}, and others have ${JSON.stringify(other)}: are they one key?`,
+        msg`the transaction has the key ${JSON.stringify(key)}, and others have ${JSON.stringify(other)}: are they one key?`,
       );
     }
   }
@@ -80,6 +80,6 @@ export function refuseOtherTypes(operations: readonly Operation[]): void {
 function otherType({ end }: Operation, value: HistoryValue, written: HistoryValue): HistoryError {
   return new HistoryError(
     end,
-    said`the read returned ${JSON.stringify(value)}, but ${JSON.stringify(written)} was written: write and read values of one type`,
+    msg`the read returned ${JSON.stringify(value)}, but ${JSON.stringify(written)} was written: write and read values of one type`,
   );
 }

@@ -2,7 +2,7 @@ import { refuseAbove } from "./bound.ts";
 import { entryOfValue, HistoryError, type HistoryValue, type Operation } from "./history.ts";
 import { identityOf, isList, type Identity } from "./identity.ts";
 import { refuseOtherType } from "./same-but-for-type.ts";
-import { said } from "./said.ts";
+import { msg } from "./translatable.ts";
 
 /** The maximum number of elements in all reads of a history together. */
 const MAX_READ_ELEMENTS = 50_000_000;
@@ -89,7 +89,7 @@ export function setHistory(operations: readonly Operation[]): SetHistory {
     if (!isList(list))
       throw new HistoryError(
         entryOfValue(read),
-        said`a read of a set returned ${JSON.stringify(list)}, which is not a list`,
+        msg`a read of a set returned ${JSON.stringify(list)}, which is not a list`,
       );
     size += list.length;
     refuseAbove("elements read", size, MAX_READ_ELEMENTS);

@@ -4,7 +4,7 @@ import { identityOf, isList, type Identity } from "./identity.ts";
 import type { Message } from "./message.ts";
 import { refuseOtherType } from "./same-but-for-type.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "./violation-log.ts";
-import { said } from "./said.ts";
+import { msg } from "./translatable.ts";
 
 /** The counts that Jepsen's total-queue reports. */
 export interface TotalQueueResult extends CountedResult {
@@ -111,7 +111,7 @@ function recordsOf(operations: readonly Operation[]): { records: Iterable<ValueR
 
 function drained({ value = null, end }: Operation): readonly HistoryValue[] {
   if (value === null || isList(value)) return value ?? [];
-  throw new HistoryError(end, said`a drain returned ${JSON.stringify(value)}, which is not a list`);
+  throw new HistoryError(end, msg`a drain returned ${JSON.stringify(value)}, which is not a list`);
 }
 
 function reportUnexpected(log: ViolationLog, key: string, { value, failed, dequeued }: ValueRecord): void {

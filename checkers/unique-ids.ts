@@ -2,7 +2,7 @@ import { describeValue } from "./describe-value.ts";
 import { HistoryError, type Operation } from "./history.ts";
 import { identityOf, type Identity } from "./identity.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "./violation-log.ts";
-import { said } from "./said.ts";
+import { msg } from "./translatable.ts";
 
 /**
  * Checks that a service never hands out an id twice. Each "generate" that completes as ok returns one id.
@@ -17,7 +17,7 @@ export function checkUniqueIds(operations: readonly Operation[], options: Report
   for (const operation of operations) {
     const { f, outcome, value = null, end } = operation;
     if (f !== "generate" || outcome !== "ok") continue;
-    if (value === null) throw new HistoryError(end, said`a generate completed as ok without an id`);
+    if (value === null) throw new HistoryError(end, msg`a generate completed as ok without an id`);
     const identity = identityOf(value);
     const other = owners.get(identity);
     if (other === undefined) {

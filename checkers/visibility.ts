@@ -1,7 +1,7 @@
 import { describeKey, describeValue } from "./describe-value.ts";
 import { byKey, entryOfValue, HistoryError, type HistoryValue, type Operation } from "./history.ts";
 import { identityOf, isList, type Identity } from "./identity.ts";
-import { said } from "./said.ts";
+import { msg } from "./translatable.ts";
 import { refuseOtherType } from "./same-but-for-type.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "./violation-log.ts";
 
@@ -22,7 +22,7 @@ export function checkComments(operations: readonly Operation[], options: ReportO
       if (write.f !== "write" || write.outcome === "fail") continue;
       const identity = identityOf(write.value);
       if (writes.has(identity))
-        throw new HistoryError(write.start, said`${JSON.stringify(write.value)} is written twice`);
+        throw new HistoryError(write.start, msg`${JSON.stringify(write.value)} is written twice`);
       writes.set(identity, write);
     }
     const done = [...writes.values()].filter(({ outcome }) => outcome === "ok").sort((a, b) => a.end - b.end);
@@ -97,5 +97,5 @@ export function checkSequential(operations: readonly Operation[], options: Repor
 function listOf(read: Operation): readonly HistoryValue[] {
   const { value = null } = read;
   if (value === null || isList(value)) return value ?? [];
-  throw new HistoryError(entryOfValue(read), said`the read returned ${JSON.stringify(value)}, which is not a list`);
+  throw new HistoryError(entryOfValue(read), msg`the read returned ${JSON.stringify(value)}, which is not a list`);
 }

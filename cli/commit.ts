@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
 
 /** A repository with many files takes its time, and a report must not wait long for a detail. */
-const PATIENCE = 5_000;
+const TIMEOUT = 5_000;
 
 /** Runs Git in the current folder. @returns what it printed; undefined if it failed or is not installed */
 export function git(...words: readonly string[]): string | undefined {
-  const { status, stdout } = spawnSync("git", words, { encoding: "utf8", timeout: PATIENCE });
+  const { status, stdout } = spawnSync("git", words, { encoding: "utf8", timeout: TIMEOUT });
   return status === 0 ? stdout.trim() : undefined;
 }
 

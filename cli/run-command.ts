@@ -5,8 +5,8 @@ import type { CommandContext } from "./terminal/command.ts";
 import { ExitCode } from "./terminal/exit-code.ts";
 import { printHelp } from "./print-help.ts";
 import { takeLanguage } from "./terminal/language.ts";
-import { labelled, speaking, wrap } from "./terminal/terminal.ts";
-import { SaidError, UsageError, wordsOf } from "./terminal/usage-error.ts";
+import { labelled, withLanguage, wrap } from "./terminal/terminal.ts";
+import { MessageError, UsageError, wordsOf } from "./terminal/usage-error.ts";
 
 const HELP_WORDS: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 const VERSION_WORDS: ReadonlySet<string> = new Set(["version", "--version", "-v"]);
@@ -18,8 +18,8 @@ export async function runCommand(words: readonly string[], context: Omit<Command
     const { language: namedLanguage, words: own } = takeLanguage(words);
     const language = namedLanguage ?? err.language;
     const [name, ...rest] = own;
-    const out = speaking(context.out, language);
-    err = speaking(err, language);
+    const out = withLanguage(context.out, language);
+    err = withLanguage(err, language);
     if (name !== undefined && VERSION_WORDS.has(name)) {
       out.write(`faultline ${version}, build ${build}\n`);
       return ExitCode.AS_EXPECTED;
@@ -45,7 +45,7 @@ export async function runCommand(words: readonly string[], context: Omit<Command
       return ExitCode.USAGE;
     }
     // An error with a text is no bug of the program, but a full disk, or a user's scenario that is not deterministic.
-    const known = error instanceof SaidError;
+    const known = error instanceof MessageError;
     const message = known ? wordsOf(error.said, err.language) : error instanceof Error ? error.message : String(error);
     err.write(`${labelled(err.say(known ? "error-label" : "error-internal-label"), err.red, message)}\n`);
     if (process.env["FAULTLINE_DEBUG"] !== undefined && error instanceof Error) err.write(`${error.stack ?? ""}\n`);

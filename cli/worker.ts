@@ -6,7 +6,7 @@ import { activationsOf } from "../runs/faults/fault-report.ts";
 import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
 import type { Finding, Scenario } from "../runs/scenario.ts";
-import { spoken } from "../checkers/said.ts";
+import { formatMessage } from "../checkers/translatable.ts";
 import { describeDivergence } from "./replay/describe-divergence.ts";
 import { loadScenario } from "./files/load-scenario.ts";
 import { loadTopology } from "./files/load-topology.ts";
@@ -31,7 +31,7 @@ async function runSeed(job: SeedJob, { onEvent, onPrepare, onEnd }: Watched): Pr
     const exact = await runPlan(plan, { ...options, batch: 1 });
     if (exact.failure?.reason === report.failure.reason) report = exact;
   }
-  const divergence = job.compare === true ? { divergence: spoken(await describeDivergence(draw)) } : {};
+  const divergence = job.compare === true ? { divergence: formatMessage(await describeDivergence(draw)) } : {};
   return { ...summary(job.seed, report), seconds: (performance.now() - begun) / 1000, ...divergence };
 }
 

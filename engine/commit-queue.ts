@@ -89,7 +89,7 @@ export class CommitQueue {
     while (this.head < this.queue.length) {
       const first = this.queue[this.head] as PendingCommit;
       try {
-        this.context.health.assertSound();
+        this.context.health.assertHealthy();
         if (first.section !== undefined) await first.section();
         else if (!this.hasRoom()) await this.makeRoom(false);
       } catch (error) {
@@ -192,7 +192,7 @@ export class CommitQueue {
     const { options } = context;
     let mayDelay = !force;
     for (;;) {
-      context.health.assertSound();
+      context.health.assertHealthy();
       // Closing waits for running writes, but not for space on the disk.
       if (context.health.isClosed && state.fullDisk !== undefined) throw new DatabaseClosedError("database");
       const level0 = state.versions.current.level(0).length;

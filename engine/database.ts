@@ -214,7 +214,7 @@ export class Database {
     this.assertRoom();
     await this.commits.rotate();
     while (state.immutable !== undefined) {
-      context.health.assertSound();
+      context.health.assertHealthy();
       this.assertRoom();
       if (this.background.hasStopped) throw new DatabaseClosedError("database");
       await state.changed.wait();
@@ -299,17 +299,17 @@ export class Database {
    */
   async settled(): Promise<void> {
     while (!this.background.idle) {
-      this.context.health.assertSound();
+      this.context.health.assertHealthy();
       this.assertRoom();
       await this.state.changed.wait();
     }
     // A failed database starts no more work, even if some is due.
-    this.context.health.assertSound();
+    this.context.health.assertHealthy();
   }
 
   /** Whether the database refuses writes because something failed or its lock was lost. Reads still work. */
   get failed(): boolean {
-    return !this.context.health.sound;
+    return !this.context.health.healthy;
   }
 
   /** Why the database refuses writes, with the first failure as the `cause`; undefined while it accepts them. */

@@ -31,7 +31,7 @@ export class ForeignCheckpoint {
     for (let attempt = 1; ; attempt++) {
       try {
         const checkpoint = new context.parts.Checkpoint(context, target);
-        await checkpoint.run(await this.look());
+        await checkpoint.run(await this.sample());
         return;
       } catch (error) {
         if (!this.mayHaveChanged(error) || attempt === ATTEMPTS) throw error;
@@ -52,7 +52,7 @@ export class ForeignCheckpoint {
     );
   }
 
-  private async look(): Promise<CheckpointContent> {
+  private async sample(): Promise<CheckpointContent> {
     const { context } = this;
     const state = await this.readManifest();
     // The directory is read after the manifest: if a log was flushed and deleted in between, it is missing here, and

@@ -3,14 +3,14 @@
  * no division. Keys are known by their `bloomHash`, as in the filters of tables.
  */
 
-const LEAST_BITS = 1 << 13;
-const MOST_BITS = 1 << 24;
+const MIN_BITS = 1 << 13;
+const MAX_BITS = 1 << 24;
 
 /** Returns an empty filter for a memtable that is full at roughly `fullBytes`. */
 export function createFilter(fullBytes: number): Int32Array {
-  let bits = LEAST_BITS;
+  let bits = MIN_BITS;
   // Entries of a hundred bytes then get about twelve bits each.
-  while (bits < MOST_BITS && bits * 8 < fullBytes) bits *= 2;
+  while (bits < MAX_BITS && bits * 8 < fullBytes) bits *= 2;
   return new Int32Array(bits / 32);
 }
 

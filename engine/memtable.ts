@@ -41,8 +41,8 @@ const RANGE_DELETION_OVERHEAD = 64;
 /** From this many entries on, a filter answers for most keys that are not there. It is faster than a search of a long list. */
 const FILTERED_COUNT = 1_024;
 const HEIGHT_SEED = 0x9e37_79b9;
-const LEAST_BYTES = 256;
-const LEAST_NODES = 128;
+const MIN_BYTES = 256;
+const MIN_NODES = 128;
 /**
  * A memtable that has reached this part of its full size will probably fill up, so it grows to the full size at once.
  */
@@ -78,8 +78,8 @@ export class Memtable implements BatchTarget {
   constructor(fullBytes = 0, memory?: SpareMemory, like?: Memtable) {
     this.fullBytes = fullBytes;
     this.memory = memory;
-    this.bytes = this.allocate(like === undefined ? LEAST_BYTES : withSlack(like.bytesUsed));
-    this.nodes = new Int32Array(like === undefined ? LEAST_NODES : withSlack(like.nodesUsed));
+    this.bytes = this.allocate(like === undefined ? MIN_BYTES : withSlack(like.bytesUsed));
+    this.nodes = new Int32Array(like === undefined ? MIN_NODES : withSlack(like.nodesUsed));
   }
 
   /** The number of entries, including deletions and range deletes. */
@@ -375,5 +375,5 @@ export class Memtable implements BatchTarget {
 
 /** Adds a little to the size of an earlier memtable, since the next one will not end at the same byte. */
 function withSlack(used: number): number {
-  return Math.max(LEAST_BYTES, used + (used >>> 4));
+  return Math.max(MIN_BYTES, used + (used >>> 4));
 }

@@ -1,9 +1,9 @@
 import { WriteBatch } from "./write-batch.ts";
 
 /** How many batches are kept for reuse. */
-const MOST = 16;
+const MAX_SPARE = 16;
 /** Larger batches are not kept. */
-const MOST_BYTES = 1 << 18;
+const MAX_BYTES = 1 << 18;
 
 /** Keeps the batches of single writes, so that most of these need no new one. */
 export class SpareBatches {
@@ -16,7 +16,7 @@ export class SpareBatches {
 
   /** Takes a batch back that nobody uses any more. */
   giveBack(batch: WriteBatch): void {
-    if (batch.byteLength > MOST_BYTES || this.batches.length >= MOST) return;
+    if (batch.byteLength > MAX_BYTES || this.batches.length >= MAX_SPARE) return;
     this.batches.push(batch.clear());
   }
 }

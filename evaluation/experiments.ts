@@ -34,7 +34,7 @@ const AGE_LOAD = { rate: 2_000, reads: 0.5, keys: 20, readFrom: "replica" } as c
  * The lengths of each attempt to find the highest rate. Beyond it, requests wait longer and longer: at a rate that is 10 %
  * too high, the last ones of 0.25 s wait for 25 ms.
  */
-const ATTEMPT: Lengths = { warmUp: 50 * MILLISECOND, measured: 200 * MILLISECOND };
+const ATTEMPT_LENGTHS: Lengths = { warmUp: 50 * MILLISECOND, measured: 200 * MILLISECOND };
 
 export interface Experiment {
   /** Whether its values scatter so much that they need many seeds. */
@@ -140,7 +140,10 @@ function latencies(outcome: RunOutcome): SeedValues {
 }
 
 function* measureRate({ lengths, ...rest }: Trial, first?: SeedValues): Procedure {
-  const trial = { ...rest, lengths: { warmUp: Math.min(lengths.warmUp, ATTEMPT.warmUp), measured: ATTEMPT.measured } };
+  const trial = {
+    ...rest,
+    lengths: { warmUp: Math.min(lengths.warmUp, ATTEMPT_LENGTHS.warmUp), measured: ATTEMPT_LENGTHS.measured },
+  };
   const limit = trial.system.needs.writeP99;
   const search = highestRate(first?.["rate"] ?? undefined);
   let step = search.next();

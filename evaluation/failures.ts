@@ -104,10 +104,10 @@ function planWith(trial: Trial, kind: FailureKind, { after, repair, attended }: 
 }
 
 function lossesIn(outcomes: readonly RunOutcome[]): SeedValues {
-  const most = (name: string): number => Math.max(...outcomes.map((outcome) => sumOf(outcome, name)));
-  const old = most("lost-old-values");
+  const max = (name: string): number => Math.max(...outcomes.map((outcome) => sumOf(outcome, name)));
+  const old = max("lost-old-values");
   return {
-    lost: most("lost-writes") - old,
+    lost: max("lost-writes") - old,
     lostTime: Math.max(...outcomes.map((outcome) => quantileOf(outcome, "lost-time", 1) ?? 0)),
     everything: Number(old > 0),
   };

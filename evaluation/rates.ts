@@ -9,9 +9,9 @@ export const RATE_STEP = COMPARED_FIGURES["highest-rate"].step;
  */
 export const RATES: readonly number[] = ratesUpTo(200_000);
 
-function ratesUpTo(most: number): number[] {
+function ratesUpTo(max: number): number[] {
   const rates: number[] = [];
-  for (let rate = 100; rate <= most; rate *= RATE_STEP) rates.push(Math.round(rate));
+  for (let rate = 100; rate <= max; rate *= RATE_STEP) rates.push(Math.round(rate));
   return rates;
 }
 

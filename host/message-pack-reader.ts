@@ -1,6 +1,6 @@
 import { CodecError } from "./codec-error.ts";
 import { KeyCache } from "./key-cache.ts";
-import { MOST_DEPTH } from "./message-pack-writer.ts";
+import { MAX_DEPTH } from "./message-pack-writer.ts";
 import { decodeLeniently } from "./utf8.ts";
 
 const TWO_32 = 0x1_0000_0000;
@@ -22,7 +22,7 @@ export class MessagePackReader {
   }
 
   private read(depth: number): unknown {
-    if (depth > MOST_DEPTH) throw new CodecError(`they are nested more than ${MOST_DEPTH} deep`);
+    if (depth > MAX_DEPTH) throw new CodecError(`they are nested more than ${MAX_DEPTH} deep`);
     const type = this.readFixed(1);
     if (type < 0x80) return type;
     if (type >= 0xe0) return type - 0x100;

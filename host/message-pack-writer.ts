@@ -3,7 +3,7 @@ import { Slab } from "./slab.ts";
 import { putAscii } from "./utf8.ts";
 
 /** Maximum depth of nested values. It also stops a value that contains itself. */
-export const MOST_DEPTH = 100;
+export const MAX_DEPTH = 100;
 /** Most bytes of UTF-8 that one UTF-16 code unit needs. */
 const WIDEST = 3;
 const TWO_32 = 0x1_0000_0000;
@@ -27,7 +27,7 @@ export class MessagePackWriter {
   }
 
   private write(value: unknown, depth: number): void {
-    if (depth > MOST_DEPTH) throw new CodecError("too deep or too large");
+    if (depth > MAX_DEPTH) throw new CodecError("too deep or too large");
     switch (typeof value) {
       case "string":
         this.writeText(value);

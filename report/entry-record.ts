@@ -38,7 +38,7 @@ export interface EntrySubject {
 }
 
 /** The number of seeds whose samples are kept. More would hardly narrow an interval. */
-const MOST_SAMPLES = 1000;
+const MAX_SAMPLES = 1000;
 
 /** Builds an entry of a report. Its memory does not grow with the number of runs, unless all runs are listed. */
 export class EntryRecord {
@@ -83,7 +83,7 @@ export class EntryRecord {
 
   private sample({ seed, findings, verdict, metrics }: RecordedRun): void {
     const { firstSeed, sampled = [] } = this.subject;
-    if (this.samples === undefined || seed >= firstSeed + MOST_SAMPLES) return;
+    if (this.samples === undefined || seed >= firstSeed + MAX_SAMPLES) return;
     // Ignore the findings of excused runs, as the tally does.
     const kinds = verdict === "violated" ? [...new Set(findings.map(({ kind }) => kind))] : [];
     this.samples.push({ seed, findings: kinds, metrics: metrics.filter(({ name }) => sampled.includes(name)) });

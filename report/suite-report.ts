@@ -224,9 +224,9 @@ const suiteReport = v.strictObject({
   }),
 });
 
-function isDistribution({ count, sum, least, greatest, buckets }: MetricSummary): boolean {
+function isDistribution({ count, sum, least: min, greatest, buckets }: MetricSummary): boolean {
   try {
-    Distribution.of({ count, sum, min: least.value, max: greatest.value, buckets });
+    Distribution.of({ count, sum, min: min.value, max: greatest.value, buckets });
     return true;
   } catch (error) {
     if (error instanceof DistributionError) return false;

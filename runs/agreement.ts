@@ -138,7 +138,7 @@ function judgeSearch(counts: Counts, { expectation, firstSeed, whole }: Terms): 
   const { finding, claim, withinSeeds } = expectation;
   const smallest = counts.findings
     .filter(({ kind }) => kind === finding)
-    .reduce((least, { smallestSeed }) => Math.min(least, smallestSeed), Infinity);
+    .reduce((min, { smallestSeed }) => Math.min(min, smallestSeed), Infinity);
   if (smallest - firstSeed < withinSeeds) return undefined;
   if (!whole) return { kind: "one-shard-only" };
   if (counts.seeds >= withinSeeds) return { kind: "not-found", finding, claim, withinSeeds };

@@ -45,9 +45,9 @@ export interface CauseOptions extends CauseSpan {
 
 /** Moments at equal distances, besides those around faults. */
 const EVEN_MOMENTS = 12;
-const MOST_STRIKES = 4;
+const MAX_STRIKES = 4;
 /** How often the time in which the failure became likely is looked at more closely, and at how many moments. */
-const CLOSER_LOOKS = 2;
+const REFINEMENTS = 2;
 const CLOSER_MOMENTS = 6;
 /** A smaller rise of the share from one moment to the next explains little. */
 const CLEAR_RISE = 0.35;
@@ -95,7 +95,7 @@ export async function findCause(plan: Plan, options: CauseOptions): Promise<Caus
   const { from, to, strikes, futures, countFailing } = options;
   let curve: readonly TriedMoment[] = [];
   /** Tries some moments. @returns false if the search was stopped */
-  const look = async (times: readonly Duration[]): Promise<boolean> => {
+  const probe = async (times: readonly Duration[]): Promise<boolean> => {
     const fresh = [...new Set(times)].filter((time) => curve.every(({ at }) => at !== time));
     const failed = await countFailing(
       fresh.map((at) => Array.from({ length: futures }, (_, salt) => ({ ...plan, branch: { at, salt } }))),
@@ -107,16 +107,16 @@ export async function findCause(plan: Plan, options: CauseOptions): Promise<Caus
     curve = [...curve, ...seen].sort((a, b) => a.at - b.at);
     return seen.length === fresh.length;
   };
-  const around = strikes.filter((strike) => strike > from && strike < to).slice(-MOST_STRIKES);
-  let isWhole = await look([
+  const around = strikes.filter((strike) => strike > from && strike < to).slice(-MAX_STRIKES);
+  let isWhole = await probe([
     ...evenly(from, to, EVEN_MOMENTS),
     ...around.flatMap((strike) => [strike - 1, strike + 1]),
   ]);
   const overview = curve;
   let turn = steepest(curve);
-  for (let closer = 0; closer < CLOSER_LOOKS && turn !== undefined && isWhole; closer++) {
+  for (let closer = 0; closer < REFINEMENTS && turn !== undefined && isWhole; closer++) {
     const [{ at: first }, { at: last }] = turn;
-    isWhole = await look(evenly(first, last, CLOSER_MOMENTS + 2));
+    isWhole = await probe(evenly(first, last, CLOSER_MOMENTS + 2));
     turn = steepest(curve.filter(({ at }) => at >= first && at <= last)) ?? turn;
   }
   const shown = curve.filter((moment) => overview.includes(moment) || turn?.includes(moment) === true);
@@ -134,13 +134,13 @@ export function shareOf({ failed, futures }: TriedMoment): number {
 /** Returns the two neighbouring moments between which the failure became likely. */
 function steepest(curve: readonly TriedMoment[]): readonly [TriedMoment, TriedMoment] | undefined {
   let found: readonly [TriedMoment, TriedMoment] | undefined;
-  let most = 0;
+  let max = 0;
   for (const [index, after] of curve.entries()) {
     const before = curve[index - 1];
     if (before === undefined || !isClearRise(before, after)) continue;
     const rise = shareOf(after) - shareOf(before);
-    if (rise < most) continue;
-    most = rise;
+    if (rise < max) continue;
+    max = rise;
     found = [before, after];
   }
   return found;

@@ -4,7 +4,14 @@ import { MILLISECOND } from "../host/time.ts";
 import { keysOf, type DataValue } from "../topologies/operation.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../topologies/topology.ts";
 import type { Caller, OperationLog } from "./operation-log.ts";
-import { asWritten, partsOf, valueLabel, type ClientPlan, type ClientStep, type PlannedOperation } from "./plan.ts";
+import {
+  toClientOperation,
+  partsOf,
+  valueLabel,
+  type ClientPlan,
+  type ClientStep,
+  type PlannedOperation,
+} from "./plan.ts";
 
 export const READY_POLL = 10 * MILLISECOND;
 const PRIMARY: ReadTarget = { role: "primary", choice: 0 };
@@ -62,7 +69,7 @@ export async function carryOut(
   const key = "key" in operation ? operation.key : keysOf(operation).join(" ");
   host.trace({ kind: "client-invoked", process, op, key, value: traceable(input) });
   try {
-    const { value, node, position } = await client.execute(asWritten(operation), target, sync);
+    const { value, node, position } = await client.execute(toClientOperation(operation), target, sync);
     const found = outputOf(operation, value);
     log.end(record, { outcome: "ok", value: found, node, position });
     host.trace({ kind: "client-answered", process, op, key, value: traceable(found), node });

@@ -1,4 +1,4 @@
-import { inEnglish, type Said } from "../checkers/said.ts";
+import { inEnglish, type Translatable } from "../checkers/translatable.ts";
 import type { Duration } from "../host/time.ts";
 import type { MountableDisk } from "../sim/device.ts";
 import { DISK_PROFILES, type DiskProfile } from "../sim/fs/disk-profile.ts";
@@ -16,9 +16,9 @@ import type { ClusterConfig, NodeState, Topology, TopologyNode } from "../topolo
 /** A plan or test refers to something that this build does not have. */
 export class PlanError extends Error {
   override readonly name = "PlanError";
-  readonly said: string | Said;
+  readonly said: string | Translatable;
 
-  constructor(problem: string | Said) {
+  constructor(problem: string | Translatable) {
     super(inEnglish(problem));
     this.said = problem;
   }
@@ -152,7 +152,7 @@ export class Cluster {
    * Like {@link inspect}, for use between two steps: asks only nodes whose code has run since the last look. Returns the same map if
    * no state has changed.
    */
-  look(): ReadonlyMap<string, NodeState> {
+  sample(): ReadonlyMap<string, NodeState> {
     const { seen } = this;
     const states = new Map<string, NodeState>();
     let isSame = true;
@@ -194,11 +194,11 @@ export class Cluster {
 
 /** How long a mount caches the attributes of files, and those of directories unless they keep Linux's defaults. */
 export function attributeTimes({
-  attributeCacheMin: least,
-  attributeCacheMax: most,
+  attributeCacheMin: min,
+  attributeCacheMax: max,
 }: MountPlan): Pick<MountOptions, "fileAttributes" | "directoryAttributes"> {
-  const times = { least, most };
-  return least === most ? { fileAttributes: times, directoryAttributes: times } : { fileAttributes: times };
+  const times = { least: min, most: max };
+  return min === max ? { fileAttributes: times, directoryAttributes: times } : { fileAttributes: times };
 }
 
 function knownProfile(disk: DiskProfileName | DiskNumbers): DiskProfile {

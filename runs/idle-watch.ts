@@ -45,7 +45,7 @@ export class IdleWatch {
    *
    * @param now true time
    */
-  look(now: number): readonly TraceEvent[] | undefined {
+  sample(now: number): readonly TraceEvent[] | undefined {
     const { begun } = this;
     if (begun !== undefined && now - begun.time < WINDOW) return this.work.length === 0 ? undefined : this.work;
     const counted = {
@@ -60,10 +60,10 @@ export class IdleWatch {
   }
 
   private between(before: Counted, after: Counted): TraceEvent[] {
-    const most = Math.ceil((MARGIN * this.rate * (after.time - before.time)) / SECOND);
+    const max = Math.ceil((MARGIN * this.rate * (after.time - before.time)) / SECOND);
     const talk = this.links.flatMap(({ from, to }, at) => {
       const count = (after.packets[at] ?? 0) - (before.packets[at] ?? 0);
-      return count > most ? [{ kind: "leftover-traffic", host: from, to, count, most }] : [];
+      return count > max ? [{ kind: "leftover-traffic", host: from, to, count, most: max }] : [];
     });
     const writes = this.disks.flatMap(([host], at) => {
       const count = (after.writes[at] ?? 0) - (before.writes[at] ?? 0);

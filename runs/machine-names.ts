@@ -1,5 +1,5 @@
 import type { Topology } from "../topologies/topology.ts";
-import { said } from "../checkers/said.ts";
+import { msg } from "../checkers/translatable.ts";
 import { PlanError } from "./cluster.ts";
 import { LOAD_CLIENTS } from "./load/load.ts";
 import { clientsByMachine, type Plan } from "./plan.ts";
@@ -35,5 +35,5 @@ export function checkMachineNames(topology: Topology, plan: Plan): void {
   const machines = new Set(lanesOf(topology, plan));
   const taken = clientsOf(plan).find((name) => machines.has(name));
   if (taken !== undefined)
-    throw new PlanError(said`a client cannot be called '${taken}': ${topology.id} has that machine`);
+    throw new PlanError(msg`a client cannot be called '${taken}': ${topology.id} has that machine`);
 }

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { InvalidOptionError } from "../engine/index.ts";
 import { resolveOptions, type EngineOptions } from "../engine/base/options.ts";
-import { inEnglish, said, type Said } from "../checkers/said.ts";
+import { inEnglish, msg, type Translatable } from "../checkers/translatable.ts";
 import { decodeOperation, OPERATION_LIMITS } from "../topologies/decode-operation.ts";
 import { name, natural, whole } from "./basic-schemas.ts";
 import type { Fault } from "./faults/fault.ts";
@@ -14,7 +14,7 @@ import { loadProblem, loadSchema } from "./load/load-schema.ts";
 import { VERIFIER } from "./machine-names.ts";
 import { SHARD_CHANGES } from "./shard-changes.ts";
 import {
-  asWritten,
+  toClientOperation,
   clientsByMachine,
   LARGEST_VALUE,
   PLAN_SCHEMA,
@@ -26,10 +26,10 @@ import {
 } from "./plan.ts";
 
 /** No run needs more than these limits: a larger plan is a mistake, or meant to do harm. */
-const MOST_CLIENTS = 1_000;
-const MOST_STEPS = 1_000_000;
-const MOST_FAULTS = 10_000;
-const MOST_REPLICAS = 100;
+const MAX_CLIENTS = 1_000;
+const MAX_STEPS = 1_000_000;
+const MAX_FAULTS = 10_000;
+const MAX_REPLICAS = 100;
 const LONGEST_TEXT = 1_000_000;
 
 /** In nanoseconds. */
@@ -95,7 +95,7 @@ const client = v.strictObject({
   workload: v.picklist(WORKLOAD_KINDS),
   patience: v.exactOptional(duration),
   machine: v.exactOptional(clientName),
-  steps: v.pipe(v.array(step), v.maxLength(MOST_STEPS)),
+  steps: v.pipe(v.array(step), v.maxLength(MAX_STEPS)),
 });
 
 /** One schema for each kind of fault, made of the schemas of its settings. */
@@ -133,7 +133,7 @@ export const planSchema = v.strictObject({
   topology: name,
   seed: natural,
   cluster: v.strictObject({
-    replicas: v.pipe(natural, v.maxValue(MOST_REPLICAS)),
+    replicas: v.pipe(natural, v.maxValue(MAX_REPLICAS)),
     engine,
     settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
   }),
@@ -141,9 +141,9 @@ export const planSchema = v.strictObject({
   processors: v.exactOptional(processorsSchema),
   mount: v.strictObject({ attributeCacheMin: duration, attributeCacheMax: duration }),
   network: networkSchema,
-  clients: v.pipe(v.array(client), v.maxLength(MOST_CLIENTS)),
+  clients: v.pipe(v.array(client), v.maxLength(MAX_CLIENTS)),
   load: v.exactOptional(loadSchema),
-  faults: v.pipe(v.array(plannedFault), v.maxLength(MOST_FAULTS)),
+  faults: v.pipe(v.array(plannedFault), v.maxLength(MAX_FAULTS)),
   onCall: v.exactOptional(v.strictObject({ reaction: duration })),
   unbounded: v.exactOptional(v.boolean()),
   healing: v.exactOptional(v.strictObject({ after: duration, core: natural, rest: v.exactOptional(v.boolean()) })),
@@ -156,11 +156,11 @@ export const planSchema = v.strictObject({
 /** An invalid plan. The message says where and why. */
 export class PlanShapeError extends Error {
   override readonly name = "PlanShapeError";
-  readonly said: string | Said;
+  readonly said: string | Translatable;
   /** The field that does not match the schema, if that is the problem. */
   readonly mismatch: Mismatch | undefined;
 
-  constructor(problem: string | Said, mismatch?: Mismatch) {
+  constructor(problem: string | Translatable, mismatch?: Mismatch) {
     super(inEnglish(problem));
     this.said = problem;
     this.mismatch = mismatch;
@@ -190,28 +190,28 @@ export function planProblems(input: unknown): readonly PlanShapeError[] {
 }
 
 /** Yields what no single field shows. */
-function* inconsistencies({ cluster, clients, disks, limit, load }: Plan): Generator<Said> {
+function* inconsistencies({ cluster, clients, disks, limit, load }: Plan): Generator<Translatable> {
   yield* engineProblems(cluster.engine);
   for (const place of ["local", "shared"] as const) {
     const tail = impossibleTail(disks[place]);
-    if (tail !== undefined) yield said`disks.${place}.${tail}: is less than the median`;
+    if (tail !== undefined) yield msg`disks.${place}.${tail}: is less than the median`;
   }
   const names = new Set(clients.map((each) => each.name));
-  if (names.size < clients.length) yield said`clients: two have the same name`;
+  if (names.size < clients.length) yield msg`clients: two have the same name`;
   for (const [machine, sharing] of clientsByMachine({ clients })) {
     // They share a connection, which has a single one.
-    const patience = new Set(sharing.map(([, each]) => each.patience));
-    if (patience.size > 1) yield said`clients: those on machine '${machine}' differ in their patience`;
+    const timeouts = new Set(sharing.map(([, each]) => each.patience));
+    if (timeouts.size > 1) yield msg`clients: those on machine '${machine}' differ in their patience`;
   }
-  if (clients.length === 0 && load === undefined) yield said`clients: there is none, and no load`;
+  if (clients.length === 0 && load === undefined) yield msg`clients: there is none, and no load`;
   if (clients.length > 0 && load !== undefined) {
-    yield said`clients: a plan with a load lists no clients; put the load into a plan of its own`;
+    yield msg`clients: a plan with a load lists no clients; put the load into a plan of its own`;
   }
   const overload = load === undefined ? undefined : loadProblem(load, limit);
   if (overload !== undefined) yield overload;
   const idle = clients.find(({ steps }) => steps.reduce((sum, { wait }) => sum + wait, 0) >= limit);
   // Such a client cannot finish in time, and the design would be blamed for it.
-  if (idle !== undefined) yield said`clients: the waits of '${idle.name}' alone exceed the limit`;
+  if (idle !== undefined) yield msg`clients: the waits of '${idle.name}' alone exceed the limit`;
   const problem = problemOf(clients);
   if (problem !== undefined) yield problem;
 }
@@ -220,20 +220,20 @@ function* inconsistencies({ cluster, clients, disks, limit, load }: Plan): Gener
 export function checkVersion(what: "plan" | "case", input: unknown, current: number): void {
   const schema = typeof input === "object" && input !== null && "schema" in input ? input.schema : undefined;
   if (typeof schema !== "number" || schema === current) return;
-  const which = schema > current ? said`a newer build wrote it` : said`draw or shrink it anew`;
-  throw new PlanShapeError(said`${what} schema ${schema}; this build reads schema ${current}: ${which}`);
+  const which = schema > current ? msg`a newer build wrote it` : msg`draw or shrink it anew`;
+  throw new PlanShapeError(msg`${what} schema ${schema}; this build reads schema ${current}: ${which}`);
 }
 
-function* engineProblems(engine: Partial<EngineOptions>): Generator<Said> {
+function* engineProblems(engine: Partial<EngineOptions>): Generator<Translatable> {
   const known = Object.keys(resolveOptions());
   const unknown = Object.keys(engine).filter((option) => !known.includes(option));
-  for (const option of unknown) yield said`cluster.engine: there is no option '${option}'`;
+  for (const option of unknown) yield msg`cluster.engine: there is no option '${option}'`;
   if (unknown.length > 0) return;
   try {
     resolveOptions(engine);
   } catch (error) {
     if (!(error instanceof InvalidOptionError)) throw error;
-    yield said`cluster.engine: ${error.message}`;
+    yield msg`cluster.engine: ${error.message}`;
   }
 }
 
@@ -271,34 +271,34 @@ const OPERATIONS: Readonly<Record<WorkloadKind, readonly PlannedOperation["op"][
  *
  * @returns the place and what is wrong there; undefined when nothing is
  */
-function problemOf(clients: readonly ClientPlan[]): Said | undefined {
+function problemOf(clients: readonly ClientPlan[]): Translatable | undefined {
   const appended = new Set<string>();
   for (const [index, { workload, steps }] of clients.entries()) {
     for (const [place, { operation }] of steps.entries()) {
       const problem =
         (OPERATIONS[workload].includes(operation.op) ? undefined : strange(workload)) ??
-        (decodeOperation(asWritten(operation)) === undefined ? TOO_LARGE : undefined) ??
+        (decodeOperation(toClientOperation(operation)) === undefined ? TOO_LARGE : undefined) ??
         appendedTwice(operation, appended);
-      if (problem !== undefined) return said`clients[${index}].steps[${place}].operation: ${problem}`;
+      if (problem !== undefined) return msg`clients[${index}].steps[${place}].operation: ${problem}`;
     }
   }
   return undefined;
 }
 
 const { key: KEY, value: TEXT, scan: SCAN, keys: KEYS } = OPERATION_LIMITS;
-const TOO_LARGE = said`no node takes it: ${said`a key has up to ${KEY} characters, a text up to ${TEXT}, and no half ones`}; ${said`a scan has from 1 to ${SCAN} registers, others up to ${KEYS} keys or steps; amounts begin with 1`}`;
+const TOO_LARGE = msg`no node takes it: ${msg`a key has up to ${KEY} characters, a text up to ${TEXT}, and no half ones`}; ${msg`a scan has from 1 to ${SCAN} registers, others up to ${KEYS} keys or steps; amounts begin with 1`}`;
 
-function strange(workload: WorkloadKind): Said {
-  return said`a client of workload '${workload}' does ${OPERATIONS[workload].join(", ")}`;
+function strange(workload: WorkloadKind): Translatable {
+  return msg`a client of workload '${workload}' does ${OPERATIONS[workload].join(", ")}`;
 }
 
 /** Finds a second append of an element: nobody could tell which of the two a read saw. */
-function appendedTwice(operation: PlannedOperation, before: Set<string>): Said | undefined {
+function appendedTwice(operation: PlannedOperation, before: Set<string>): Translatable | undefined {
   if (operation.op !== "txn") return undefined;
   for (const [step, key, element] of operation.steps) {
     if (step !== "append") continue;
     const identity = `${element} ${key}`;
-    if (before.has(identity)) return said`${element} is appended to '${key}' a second time; each element goes in once`;
+    if (before.has(identity)) return msg`${element} is appended to '${key}' a second time; each element goes in once`;
     before.add(identity);
   }
   return undefined;

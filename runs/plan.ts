@@ -138,7 +138,7 @@ export function paddedValue(step: { readonly value: string; readonly bytes: numb
 }
 
 /** Replaces the labels of an operation by the values that are stored. */
-export function asWritten(operation: PlannedOperation): ClientOperation {
+export function toClientOperation(operation: PlannedOperation): ClientOperation {
   switch (operation.op) {
     case "write":
       return { op: "write", key: operation.key, value: paddedValue(operation) };

@@ -27,12 +27,12 @@ import type { CheckBudget } from "./judge/order.ts";
 import { completionsOf, undisturbedSteps } from "./judge/refused-steps.ts";
 import { fullLoad } from "./load/load.ts";
 import { PreparedDatabases } from "./load/prepared-database.ts";
-import { MARK_KINDS, marksReached } from "./marks.ts";
+import { GLYPH_KINDS, marksReached } from "./marks.ts";
 import { ANSWERS, MEASURED_KINDS } from "./metrics/catalogue.ts";
 import { measureRun, type RunMetrics } from "./metrics/measure-run.ts";
 import { countersOf } from "./metrics/costs.ts";
 import type { RecordedOperation } from "./operation-log.ts";
-import { asWritten, type Plan } from "./plan.ts";
+import { toClientOperation, type Plan } from "./plan.ts";
 import type { Finding } from "./scenario.ts";
 import { decodeOperation } from "../topologies/decode-operation.ts";
 import type { NodeState, Topology } from "../topologies/topology.ts";
@@ -161,7 +161,7 @@ function ofAnotherRun({ related: _related, ...finding }: Finding): Finding {
 async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions): Promise<RunReport> {
   const completions = completionsOf(topology, plan);
   const observed =
-    options.trace ?? new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...MARK_KINDS, ...completions.values()]);
+    options.trace ?? new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...GLYPH_KINDS, ...completions.values()]);
   const { nodes } = topology.place(plan.cluster);
   const effects = new EffectWatch();
   // Looking at the nodes after each step takes an eighth of the time, and without a verdict nobody asks for the result.
@@ -177,7 +177,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
   const { simulation, operations, cluster, nemesis, verification } = world;
   const { kernel } = simulation;
   const onEvent = options.onEvent;
-  const inspect = (): ReturnType<Cluster["look"]> => cluster.look();
+  const inspect = (): ReturnType<Cluster["sample"]> => cluster.sample();
   const result = await simulation.run({
     drain: options.drain,
     until: () => {
@@ -268,7 +268,7 @@ function firstStrike(faults: readonly FaultReport[]): number {
 /** Whether a client asks for something that nodes are right to refuse. Only a plan that no schema has checked can. */
 function hasInvalidStep({ clients }: Plan): boolean {
   return clients.some(({ steps }) =>
-    steps.some(({ operation }) => decodeOperation(asWritten(operation)) === undefined),
+    steps.some(({ operation }) => decodeOperation(toClientOperation(operation)) === undefined),
   );
 }
 

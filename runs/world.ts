@@ -230,12 +230,12 @@ function cleanupOf(
   let wasUsed: boolean | undefined;
   const leftovers = (): readonly TraceEvent[] | undefined => {
     wasUsed ??= !clientsFinished();
-    const sound = [...cluster.inspect()].filter(([node]) => machines.get(node)?.paused === false && isUnharmed(node));
-    const left = topology.leftovers?.(config, new Map(sound), (node, directory) => cluster.namesIn(node, directory));
-    const found = [...(left ?? []), ...sound.flatMap(([host]) => unansweredBy(host))];
+    const valid = [...cluster.inspect()].filter(([node]) => machines.get(node)?.paused === false && isUnharmed(node));
+    const left = topology.leftovers?.(config, new Map(valid), (node, directory) => cluster.namesIn(node, directory));
+    const found = [...(left ?? []), ...valid.flatMap(([host]) => unansweredBy(host))];
     // Nodes may look for a missing one again and again.
-    const mayWork = wasUsed || sound.length < machines.size;
-    return found.length > 0 || idle === undefined || mayWork ? found : idle.look(kernel.now);
+    const mayWork = wasUsed || valid.length < machines.size;
+    return found.length > 0 || idle === undefined || mayWork ? found : idle.sample(kernel.now);
   };
   return { within: promise.within, leftovers };
 }

@@ -2,13 +2,13 @@ import type { RetainedTrace, TraceRecord } from "../sim/trace.ts";
 import { traceOfAnswer, traceOfCall, traceOfRead } from "../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../runs/operation-log.ts";
 import { namesFile } from "./shared-disk/names-file.ts";
-import { tellForeignWriter } from "./shared-disk/tell-foreign-writer.ts";
-import { tellLocked } from "./shared-disk/tell-locked.ts";
-import { tellUnflushed } from "./shared-disk/tell-unflushed.ts";
+import { explainForeignWriter } from "./shared-disk/explain-foreign-writer.ts";
+import { explainLocked } from "./shared-disk/explain-locked.ts";
+import { explainUnflushed } from "./shared-disk/explain-unflushed.ts";
 import { printedLabels, printedSteps } from "./shared-disk/printed-steps.ts";
-import { tellLastSteps } from "./tell-last-steps.ts";
-import { tellBehind } from "./wal-stream/tell-behind.ts";
-import { tellLeftBehind } from "./wal-stream/tell-left-behind.ts";
+import { explainLastSteps } from "./explain-last-steps.ts";
+import { explainBehind } from "./wal-stream/explain-behind.ts";
+import { explainLeftBehind } from "./wal-stream/explain-left-behind.ts";
 import type { Finding, Shown, Telling } from "../runs/scenario.ts";
 
 /** A finding, the trace record in which it shows, and the sentence that explains it. */
@@ -19,7 +19,7 @@ export interface Explanation extends Shown {
 /** Explains a finding from a full trace. If nothing is known about its cause, the finding's own sentence remains. */
 export function explain(finding: Finding, operations: readonly RecordedOperation[], trace: RetainedTrace): Explanation {
   const isOfWholeRun = finding.host === "" && finding.operation === undefined;
-  if (isOfWholeRun) return { finding, ...tellLastSteps(finding, trace.records) };
+  if (isOfWholeRun) return { finding, ...explainLastSteps(finding, trace.records) };
   const operation = finding.operation === undefined ? undefined : operations[finding.operation];
   const record =
     operation === undefined
@@ -27,7 +27,7 @@ export function explain(finding: Finding, operations: readonly RecordedOperation
       : (servedAt(operation, trace) ?? endOf(operation, trace.records));
   const others = (finding.related ?? []).flatMap((index) => operations[index] ?? []);
   const related = others.flatMap((other) => endOf(other, trace.records) ?? []);
-  const telling = record === undefined ? undefined : tell(finding, record, trace, operation, others);
+  const telling = record === undefined ? undefined : explainWith(finding, record, trace, operation, others);
   return {
     finding,
     claim: telling?.claim ?? finding.claim,
@@ -44,7 +44,7 @@ function endOf(operation: RecordedOperation, records: readonly TraceRecord[]): T
   return traceOfAnswer(operation, records) ?? traceOfCall(operation, records);
 }
 
-function tell(
+function explainWith(
   finding: Finding,
   record: TraceRecord,
   trace: RetainedTrace,
@@ -54,21 +54,21 @@ function tell(
   switch (finding.kind) {
     case "table-vanished":
     case "table-stale":
-      return tellVanished(finding, record, trace);
+      return explainVanished(finding, record, trace);
     case "stale-version":
-      return tellStale(finding, record, trace);
+      return explainStale(finding, record, trace);
     case "unflushed-read":
-      return tellUnflushed(finding, record, trace.records, operation, others[0]);
+      return explainUnflushed(finding, record, trace.records, operation, others[0]);
     case "read-refused":
-      return tellLocked(record, trace.records);
+      return explainLocked(record, trace.records);
     case "lost-write":
-      return tellLeftBehind(others, trace.records) ?? tellForeignWriter(trace.records, others[0]);
+      return explainLeftBehind(others, trace.records) ?? explainForeignWriter(trace.records, others[0]);
     case "nonlinearizable": {
       const concerned = [...(operation === undefined ? [] : [operation]), ...others];
       const until = Math.max(...concerned.map(({ completed }) => completed));
       return (
-        tellLeftBehind(concerned, trace.records, until) ??
-        (operation === undefined ? undefined : tellBehind(operation, others, trace.records))
+        explainLeftBehind(concerned, trace.records, until) ??
+        (operation === undefined ? undefined : explainBehind(operation, others, trace.records))
       );
     }
     default:
@@ -77,7 +77,7 @@ function tell(
 }
 
 /** Explains which newer version the reader did not see. */
-function tellStale(finding: Finding, record: TraceRecord, trace: RetainedTrace): Telling | undefined {
+function explainStale(finding: Finding, record: TraceRecord, trace: RetainedTrace): Telling | undefined {
   const held = record.data["version"];
   if (typeof held !== "number") return undefined;
   const installed = trace.records.filter(
@@ -87,7 +87,7 @@ function tellStale(finding: Finding, record: TraceRecord, trace: RetainedTrace):
 }
 
 /** Explains which node deleted the table, when, and how long the reader had held the version that names it. */
-function tellVanished(finding: Finding, record: TraceRecord, trace: RetainedTrace): Telling | undefined {
+function explainVanished(finding: Finding, record: TraceRecord, trace: RetainedTrace): Telling | undefined {
   const { file, version } = record.data;
   if (typeof file !== "string" || typeof version !== "number") return undefined;
   const before = trace.records.slice(0, trace.records.indexOf(record));

@@ -171,8 +171,8 @@ function withEnoughSeeds(entries: readonly SuiteEntry[]): SuiteEntry[] {
     if (expectations === undefined) return [entry];
     return (entry.topologies ?? [...expectations.keys()]).map((topology) => {
       const expectation = expectations.get(topology);
-      const least = expectation?.kind === "violates" ? expectation.withinSeeds : 0;
-      return { ...entry, topologies: [topology], seeds: Math.max(entry.seeds, least) };
+      const min = expectation?.kind === "violates" ? expectation.withinSeeds : 0;
+      return { ...entry, topologies: [topology], seeds: Math.max(entry.seeds, min) };
     });
   });
 }

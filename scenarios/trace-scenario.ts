@@ -32,7 +32,7 @@ export function isTraceScenario(scenario: Scenario): scenario is TraceScenario {
 
 const DEFAULT_CLIENTS = 8;
 /** How much later than in the trace an operation may complete, on average, before the run is stopped. */
-const PATIENCE = 100 * MILLISECOND;
+const TIMEOUT = 100 * MILLISECOND;
 
 /**
  * Creates a scenario from a recorded operation trace. Clients do the same for every seed; seeds only change random
@@ -62,7 +62,7 @@ export function replayOf(name: string, trace: OperationTrace, options: TraceScen
       ...machines("ssd"),
       clients: traceClients(operationsIn(trace), random("trace"), { clients, readFrom }),
       faults: [],
-      limit: span + 60 * SECOND + count * PATIENCE,
+      limit: span + 60 * SECOND + count * TIMEOUT,
     }),
   };
 }

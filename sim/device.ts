@@ -1,7 +1,7 @@
 import type { FileSystem } from "../host/file-system.ts";
 import type { Network } from "../host/network.ts";
 import type { LocalHost } from "../host/host.ts";
-import type { EndOfLife, Incarnation } from "./incarnation.ts";
+import type { IncarnationEnded, Incarnation } from "./incarnation.ts";
 import type { Processor } from "./processor.ts";
 
 /** A task that waits without a time limit, as listed in the report of a deadlock. */
@@ -18,7 +18,7 @@ export interface Device {
    * Called once for each attached incarnation when it ends. Its pending events have been abandoned by then. The device
    * releases its handles, locks, connections and caches.
    */
-  ended(incarnation: Incarnation, how: EndOfLife): void;
+  ended(incarnation: Incarnation, how: IncarnationEnded): void;
   /** The tasks that wait for this device without a time limit. */
   waits(): Wait[];
 }

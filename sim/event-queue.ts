@@ -13,7 +13,7 @@ export interface EventAction {
 const ARITY = 4;
 
 /** Fewer cancelled events than this are not worth a sweep of the heap. */
-const LEAST_SWEPT = 64;
+const MIN_SWEPT = 64;
 
 /**
  * Pending events, ordered by time and sequence number. The queue is a 4-ary heap in typed arrays, so that an event
@@ -70,7 +70,7 @@ export class EventQueue {
     if (this.sequences[slot] !== sequence || this.actions[slot] === undefined) return;
     this.abolish(slot);
     // Nearly every request has a deadline that is cancelled long before it is due. The heap would consist mostly of those.
-    if (this.cancelled >= LEAST_SWEPT && 2 * this.cancelled > this.size) this.sweep();
+    if (this.cancelled >= MIN_SWEPT && 2 * this.cancelled > this.size) this.sweep();
   }
 
   private abolish(slot: number): void {

@@ -2,7 +2,7 @@ import type { Kernel } from "./kernel.ts";
 import type { Task } from "./task.ts";
 
 /** How an incarnation ended: by an uncaught error, by a kill, or because its machine lost power. */
-export type EndOfLife = "crash" | "kill" | "power-loss";
+export type IncarnationEnded = "crash" | "kill" | "power-loss";
 
 /**
  * One run of a node, from its start to its end. Machines and devices serve one incarnation at a time, and resume its
@@ -17,7 +17,7 @@ export class Incarnation {
   /** Crashes the node. Set by the machine. */
   onFailure: (task: Task, error: unknown) => void = () => undefined;
   private readonly kernel: Kernel;
-  private end_: EndOfLife | undefined;
+  private end_: IncarnationEnded | undefined;
   private frozen = false;
   private deferred: { task: Task; action: () => void }[] = [];
 
@@ -34,7 +34,7 @@ export class Incarnation {
   }
 
   /** How it ended; undefined while it lives. */
-  get ended(): EndOfLife | undefined {
+  get ended(): IncarnationEnded | undefined {
     return this.end_;
   }
 
@@ -70,7 +70,7 @@ export class Incarnation {
   }
 
   /** Ends the incarnation. Calls that its code still makes before it returns have no effect. */
-  end(how: EndOfLife): void {
+  end(how: IncarnationEnded): void {
     this.end_ = how;
     this.deferred = [];
     this.tasks.clear();

@@ -102,8 +102,8 @@ export class Kernel {
   }
 
   /** Returns a random stream for a node. Its draws are part of the fingerprint. */
-  nodeRandom(name: string, life: Incarnation): RandomStream {
-    return this.kept(name, new NodeStream(this.nameOf(name), this.fingerprint, life));
+  nodeRandom(name: string, incarnation: Incarnation): RandomStream {
+    return this.kept(name, new NodeStream(this.nameOf(name), this.fingerprint, incarnation));
   }
 
   /**

@@ -3,7 +3,7 @@ import type { Duration } from "../host/time.ts";
 import type { MountableDisk, NetworkDevice } from "./device.ts";
 import { EventKind } from "./event-kind.ts";
 import { describeError } from "./failure.ts";
-import { Incarnation, type EndOfLife } from "./incarnation.ts";
+import { Incarnation, type IncarnationEnded } from "./incarnation.ts";
 import type { Kernel } from "./kernel.ts";
 import { MachineClock, type ClockOptions } from "./machine-clock.ts";
 import { Processor, type ProcessorOptions } from "./processor.ts";
@@ -44,7 +44,7 @@ export class Machine {
   private readonly start: StartNode;
   private readonly parts: MachineParts;
   private readonly devices: readonly (MountableDisk | NetworkDevice)[];
-  private life: Incarnation | undefined;
+  private current: Incarnation | undefined;
   private host: SimulatedHost | undefined;
   private incarnations = 0;
   private finished = false;
@@ -61,8 +61,8 @@ export class Machine {
       processor: new Processor(kernel, options.processor ?? {}),
       mounts,
       network,
-      crash: (life, task, error) => {
-        this.crashed(life, task, error);
+      crash: (incarnation, task, error) => {
+        this.crashed(incarnation, task, error);
       },
     };
     this.devices = [...new Set<MountableDisk | NetworkDevice>([...mounts.values(), network])];
@@ -78,11 +78,11 @@ export class Machine {
   }
 
   get running(): boolean {
-    return this.life !== undefined;
+    return this.current !== undefined;
   }
 
   get paused(): boolean {
-    return this.life !== undefined && this.life.paused;
+    return this.current !== undefined && this.current.paused;
   }
 
   /** Whether the start function of the current incarnation has returned. */
@@ -97,25 +97,27 @@ export class Machine {
 
   /** Starts or restarts the node. @throws MachineStateError if it is running */
   restart(): void {
-    if (this.life !== undefined) throw new MachineStateError(`${this.name} is running: kill it before restarting it`);
-    const life = new Incarnation(this.kernel, this.name, ++this.incarnations);
-    this.life = life;
-    life.onFailure = (task, error) => {
-      this.crashed(life, task, error);
+    if (this.current !== undefined)
+      throw new MachineStateError(`${this.name} is running: kill it before restarting it`);
+    const incarnation = new Incarnation(this.kernel, this.name, ++this.incarnations);
+    this.current = incarnation;
+    incarnation.onFailure = (task, error) => {
+      this.crashed(incarnation, task, error);
     };
     this.finished = false;
-    const host = new SimulatedHost(this.parts, life);
+    const host = new SimulatedHost(this.parts, incarnation);
     this.host = host;
-    if (this.kernel.tracing) this.kernel.traceWorld(this.name, { kind: "host-started", incarnation: life.number });
+    if (this.kernel.tracing)
+      this.kernel.traceWorld(this.name, { kind: "host-started", incarnation: incarnation.number });
     const begin = (): void => {
       const main = (): Promise<void> => this.start(host);
-      runTask(this.parts, life, life.main, main, () => {
-        if (this.life === life) this.finished = true;
+      runTask(this.parts, incarnation, incarnation.main, main, () => {
+        if (this.current === incarnation) this.finished = true;
       });
     };
-    this.kernel.complete(0, EventKind.START, life.main, {
+    this.kernel.complete(0, EventKind.START, incarnation.main, {
       fire: () => {
-        life.deliver(life.main, begin);
+        incarnation.deliver(incarnation.main, begin);
       },
     });
   }
@@ -148,8 +150,8 @@ export class Machine {
 
   /** Pauses the process, like SIGSTOP. Messages and results for it are kept until it resumes. */
   pause(): void {
-    if (this.life === undefined || this.life.paused) return;
-    this.life.pause();
+    if (this.current === undefined || this.current.paused) return;
+    this.current.pause();
     if (this.kernel.tracing) this.kernel.traceWorld(this.name, { kind: "host-paused" });
   }
 
@@ -158,14 +160,14 @@ export class Machine {
    * event.
    */
   resume(): void {
-    const life = this.life;
-    if (life === undefined || !life.paused) return;
+    const incarnation = this.current;
+    if (incarnation === undefined || !incarnation.paused) return;
     if (this.kernel.tracing) this.kernel.traceWorld(this.name, { kind: "host-resumed" });
     let order = 0;
-    for (const { task, action } of life.resume()) {
+    for (const { task, action } of incarnation.resume()) {
       this.kernel.schedule(order++, EventKind.RESUME, task, {
         fire: () => {
-          life.deliver(task, action);
+          incarnation.deliver(task, action);
         },
       });
     }
@@ -173,33 +175,33 @@ export class Machine {
 
   /** Asks the node to shut down cleanly, like SIGTERM. */
   requestStop(): void {
-    const { life, host } = this;
-    if (life === undefined || host === undefined) return;
-    this.kernel.complete(0, EventKind.STOP, life.main, {
+    const { current: incarnation, host } = this;
+    if (incarnation === undefined || host === undefined) return;
+    this.kernel.complete(0, EventKind.STOP, incarnation.main, {
       fire: () => {
-        life.deliver(life.main, () => {
+        incarnation.deliver(incarnation.main, () => {
           host.requestStop();
         });
       },
     });
   }
 
-  private crashed(life: Incarnation, task: Task, error: unknown): void {
-    if (this.life !== life) return;
+  private crashed(incarnation: Incarnation, task: Task, error: unknown): void {
+    if (this.current !== incarnation) return;
     const { now, event } = this.kernel;
-    this.crashes.push({ host: this.name, incarnation: life.number, task: task.name, error, time: now, event });
+    this.crashes.push({ host: this.name, incarnation: incarnation.number, task: task.name, error, time: now, event });
     this.end("crash", { kind: "host-crashed", task: task.name, error: describeError(error) });
   }
 
-  private end(how: EndOfLife, event: { readonly kind: string; readonly [field: string]: string }): void {
-    const life = this.life;
-    if (life === undefined) return;
+  private end(how: IncarnationEnded, event: { readonly kind: string; readonly [field: string]: string }): void {
+    const incarnation = this.current;
+    if (incarnation === undefined) return;
     // End the incarnation first, so that abandoning its operations cannot run its code.
-    life.end(how);
-    this.life = undefined;
+    incarnation.end(how);
+    this.current = undefined;
     this.host = undefined;
-    this.kernel.abandonAll(life);
-    for (const device of this.devices) device.ended(life, how);
+    this.kernel.abandonAll(incarnation);
+    for (const device of this.devices) device.ended(incarnation, how);
     this.parts.processor.clear();
     if (this.kernel.tracing) this.kernel.traceWorld(this.name, event);
   }

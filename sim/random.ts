@@ -27,16 +27,16 @@ export class NamedStream extends RandomStream {
  */
 export class NodeStream extends NamedStream {
   private readonly fingerprint: Fingerprint;
-  private readonly life: { readonly alive: boolean };
+  private readonly incarnation: { readonly alive: boolean };
 
-  constructor(name: string, fingerprint: Fingerprint, life: { readonly alive: boolean }) {
+  constructor(name: string, fingerprint: Fingerprint, incarnation: { readonly alive: boolean }) {
     super(name);
     this.fingerprint = fingerprint;
-    this.life = life;
+    this.incarnation = incarnation;
   }
 
   override uint32(): number {
-    if (!this.life.alive) return 0;
+    if (!this.incarnation.alive) return 0;
     const draw = super.uint32();
     this.fingerprint.mix(draw);
     return draw;

@@ -32,32 +32,32 @@ export class SimulatedHost implements Host {
   readonly stop: StopSignal;
   readonly net: Network;
   private readonly parts: MachineParts;
-  private readonly life: Incarnation;
+  private readonly current: Incarnation;
   private readonly streams = new Map<string, RandomStream>();
   private readonly fileSystems = new Map<string, FileSystem>();
   private readonly stopSignal: SimulatedStopSignal;
 
-  constructor(parts: MachineParts, life: Incarnation) {
+  constructor(parts: MachineParts, incarnation: Incarnation) {
     this.parts = parts;
-    this.life = life;
-    this.name = life.host;
-    this.incarnation = life.number;
-    this.clock = new SimulatedClock(parts, life);
+    this.current = incarnation;
+    this.name = incarnation.host;
+    this.incarnation = incarnation.number;
+    this.clock = new SimulatedClock(parts, incarnation);
     this.stopSignal = new SimulatedStopSignal();
     this.stop = this.stopSignal;
-    this.net = parts.network.attach(life, this, parts.processor);
+    this.net = parts.network.attach(incarnation, this, parts.processor);
   }
 
   cpu(nanoseconds: number): Promise<void> {
-    const { life, parts } = this;
-    if (!life.alive) return never();
+    const { current: incarnation, parts } = this;
+    if (!incarnation.alive) return never();
     if (!Number.isSafeInteger(nanoseconds) || nanoseconds < 0) {
       throw new RangeError(`cpu() takes whole nanoseconds, got ${nanoseconds}`);
     }
-    const task = life.currentTask;
+    const task = incarnation.currentTask;
     const delay = parts.processor.charge(nanoseconds);
     return new Promise<void>((resolve) => {
-      parts.kernel.complete(delay, EventKind.CPU, task, new Delivery(life, task, resolve));
+      parts.kernel.complete(delay, EventKind.CPU, task, new Delivery(incarnation, task, resolve));
     });
   }
 
@@ -65,7 +65,7 @@ export class SimulatedHost implements Host {
     let stream = this.streams.get(purpose);
     if (stream === undefined) {
       // Include the incarnation in the name, because a restarted node must not repeat the draws of the previous one.
-      stream = this.parts.kernel.nodeRandom(`${this.name}#${this.incarnation}/${purpose}`, this.life);
+      stream = this.parts.kernel.nodeRandom(`${this.name}#${this.incarnation}/${purpose}`, this.current);
       this.streams.set(purpose, stream);
     }
     return stream;
@@ -76,32 +76,32 @@ export class SimulatedHost implements Host {
     if (fileSystem === undefined) {
       const disk = this.parts.mounts.get(mount);
       if (disk === undefined) throw new UnknownMountError(this.name, mount, [...this.parts.mounts.keys()]);
-      fileSystem = disk.mount(this.life);
+      fileSystem = disk.mount(this.current);
       this.fileSystems.set(mount, fileSystem);
     }
     return fileSystem;
   }
 
   spawn(name: string, run: () => Promise<void>): Task {
-    const { life, parts } = this;
-    if (!life.alive) return { name, done: never() };
-    const task = parts.kernel.createTask(name, life);
-    life.tasks.add(task);
+    const { current: incarnation, parts } = this;
+    if (!incarnation.alive) return { name, done: never() };
+    const task = parts.kernel.createTask(name, incarnation);
+    incarnation.tasks.add(task);
     const done = new Promise<void>((resolve) => {
       const start = (): void => {
-        runTask(parts, life, task, run, resolve);
+        runTask(parts, incarnation, task, run, resolve);
       };
-      parts.kernel.complete(0, EventKind.SPAWN, task, new Delivery(life, task, start));
+      parts.kernel.complete(0, EventKind.SPAWN, task, new Delivery(incarnation, task, start));
     });
     return { name, done };
   }
 
   fatal(error: unknown): void {
-    if (this.life.alive) this.parts.crash(this.life, this.life.currentTask, error);
+    if (this.current.alive) this.parts.crash(this.current, this.current.currentTask, error);
   }
 
   trace(event: TraceEvent): void {
-    if (this.life.alive) this.parts.kernel.traceNode(this.life, event);
+    if (this.current.alive) this.parts.kernel.traceNode(this.current, event);
   }
 
   /** Tells the node to shut down cleanly. */
@@ -113,13 +113,13 @@ export class SimulatedHost implements Host {
 /** Runs the function of a task. If it fails, the node crashes. */
 export function runTask(
   parts: Pick<MachineParts, "crash">,
-  life: Incarnation,
+  incarnation: Incarnation,
   task: SimTask,
   run: () => Promise<void>,
   ended: () => void,
 ): void {
   const failed = (error: unknown): void => {
-    if (life.alive) parts.crash(life, task, error);
+    if (incarnation.alive) parts.crash(incarnation, task, error);
   };
   let running: Promise<void>;
   try {
@@ -129,26 +129,26 @@ export function runTask(
     return;
   }
   running.then(() => {
-    if (!life.alive) return;
-    life.tasks.delete(task);
+    if (!incarnation.alive) return;
+    incarnation.tasks.delete(task);
     ended();
   }, failed);
 }
 
 /** An event that passes a result to a node. */
 class Delivery {
-  private readonly life: Incarnation;
+  private readonly current: Incarnation;
   private readonly task: SimTask;
   private readonly action: () => void;
 
-  constructor(life: Incarnation, task: SimTask, action: () => void) {
-    this.life = life;
+  constructor(incarnation: Incarnation, task: SimTask, action: () => void) {
+    this.current = incarnation;
     this.task = task;
     this.action = action;
   }
 
   fire(): void {
-    this.life.deliver(this.task, this.action);
+    this.current.deliver(this.task, this.action);
   }
 }
 
@@ -171,11 +171,11 @@ class SimulatedStopSignal implements StopSignal {
 
 class SimulatedClock implements Clock {
   private readonly parts: MachineParts;
-  private readonly life: Incarnation;
+  private readonly current: Incarnation;
 
-  constructor(parts: MachineParts, life: Incarnation) {
+  constructor(parts: MachineParts, incarnation: Incarnation) {
     this.parts = parts;
-    this.life = life;
+    this.current = incarnation;
   }
 
   monotonic(): MonotonicTime {
@@ -187,21 +187,21 @@ class SimulatedClock implements Clock {
   }
 
   sleep(duration: Duration): Promise<void> {
-    if (!this.life.alive) return never();
+    if (!this.current.alive) return never();
     return new Promise((resolve) => {
       this.arm(duration, resolve);
     });
   }
 
   timer(duration: Duration, callback: () => void): Timer {
-    if (!this.life.alive) return { cancel: () => undefined };
-    const { parts, life } = this;
-    const task = life.currentTask;
+    if (!this.current.alive) return { cancel: () => undefined };
+    const { parts, current: incarnation } = this;
+    const task = incarnation.currentTask;
     return this.arm(duration, () => {
       try {
         callback();
       } catch (error) {
-        parts.crash(life, task, error);
+        parts.crash(incarnation, task, error);
       }
     });
   }
@@ -210,7 +210,7 @@ class SimulatedClock implements Clock {
     if (!Number.isSafeInteger(duration) || duration < 0) {
       throw new RangeError(`a timer takes whole nanoseconds, not negative, got ${duration}`);
     }
-    return new SimulatedTimer(this.parts, this.life, this.monotonic() + duration, action);
+    return new SimulatedTimer(this.parts, this.current, this.monotonic() + duration, action);
   }
 }
 
@@ -220,18 +220,18 @@ class SimulatedClock implements Clock {
  */
 class SimulatedTimer implements Timer {
   private readonly parts: MachineParts;
-  private readonly life: Incarnation;
+  private readonly current: Incarnation;
   private readonly deadline: MonotonicTime;
   private readonly task: SimTask;
   private action: (() => void) | undefined;
   private token: EventToken;
 
-  constructor(parts: MachineParts, life: Incarnation, deadline: MonotonicTime, action: () => void) {
+  constructor(parts: MachineParts, incarnation: Incarnation, deadline: MonotonicTime, action: () => void) {
     this.parts = parts;
-    this.life = life;
+    this.current = incarnation;
     this.deadline = deadline;
     this.action = action;
-    this.task = life.currentTask;
+    this.task = incarnation.currentTask;
     this.token = this.schedule();
   }
 
@@ -246,7 +246,7 @@ class SimulatedTimer implements Timer {
       this.token = this.schedule();
       return;
     }
-    this.life.deliver(this.task, () => {
+    this.current.deliver(this.task, () => {
       // Read the action at delivery, because a node that was paused may cancel the timer after it expired but before it
       // is delivered.
       const action = this.action;
@@ -256,7 +256,7 @@ class SimulatedTimer implements Timer {
   }
 
   cancel(): void {
-    if (this.action === undefined || !this.life.alive) return;
+    if (this.action === undefined || !this.current.alive) return;
     this.action = undefined;
     this.parts.kernel.cancel(this.token);
   }

@@ -29,7 +29,7 @@ function ended(child) {
  * Runs a script without printing anything, because the tests are printing meanwhile.
  *
  * @param {string} name
- * @returns {Promise<{ readonly sound: boolean, readonly report: string }>}
+ * @returns {Promise<{ readonly passed: boolean, readonly report: string }>}
  */
 async function check(name) {
   const start = performance.now();
@@ -41,28 +41,28 @@ async function check(name) {
   });
   let printed = "";
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (text) => (printed += text));
-  const sound = await ended(child);
+  const passed = await ended(child);
   const seconds = ((performance.now() - start) / 1000).toFixed(0);
-  return { sound, report: `${sound ? "✔" : "✘"} npm run ${name}  ${seconds} s\n${sound ? "" : printed}` };
+  return { passed, report: `${passed ? "✔" : "✘"} npm run ${name}  ${seconds} s\n${passed ? "" : printed}` };
 }
 
 // The checks run beside the tests, because tests that wait for a timer or a program leave processors idle.
 const vitest = join(root, "node_modules/vitest/vitest.mjs");
 const tests = spawn(process.execPath, [vitest, "run", ...process.argv.slice(2)], { cwd: root, stdio: "inherit" });
 const tested = ended(tests);
-let sound = true;
+let passed = true;
 let reports = "";
 for (const name of CHECKS) {
   const outcome = await check(name);
   reports += outcome.report;
-  sound &&= outcome.sound;
-  if (sound) continue;
+  passed &&= outcome.passed;
+  if (passed) continue;
   // Say so at once, rather than after minutes of tests.
   tests.kill();
   await tested;
   process.stdout.write(reports);
   reports = "";
 }
-sound = (await tested) && sound;
+passed = (await tested) && passed;
 process.stdout.write(reports);
-process.exitCode = sound ? 0 : 1;
+process.exitCode = passed ? 0 : 1;

@@ -5,7 +5,7 @@ import type { ClientOperation } from "./operation.ts";
 import { CLIENT_PORT, ClientProtocol, type RequestTerms } from "./protocol.ts";
 import { OperationError, type Answer } from "./topology.ts";
 
-/** How long a client waits for an answer before it reports the result as unknown, unless its patience is given. */
+/** How long a client waits for an answer before it reports the result as unknown, unless its timeout is given. */
 export const REQUEST_DEADLINE: Duration = 5 * SECOND;
 
 /**
@@ -14,13 +14,13 @@ export const REQUEST_DEADLINE: Duration = 5 * SECOND;
  */
 export class NodeCaller {
   private readonly host: Host;
-  private readonly patience: Duration;
+  private readonly timeout: Duration;
   private readonly protocol = new ClientProtocol();
 
-  /** @param patience how long to wait for an answer if a request has no deadline of its own */
-  constructor(host: Host, patience: Duration = REQUEST_DEADLINE) {
+  /** @param timeout how long to wait for an answer if a request has no deadline of its own */
+  constructor(host: Host, timeout: Duration = REQUEST_DEADLINE) {
     this.host = host;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
@@ -31,7 +31,7 @@ export class NodeCaller {
     node: string,
     operation: ClientOperation,
     terms: RequestTerms = {},
-    deadline: Duration = this.patience,
+    deadline: Duration = this.timeout,
   ): Promise<Answer> {
     const { host, protocol } = this;
     let bytes: Uint8Array;

@@ -45,12 +45,12 @@ export function decodeOperation(fields: OperationFields): ClientOperation | unde
     case "read-set":
       return isKey(key) ? { op, key } : undefined;
     case "write":
-      return isKey(key) && isText(fields.value) ? { op, key, value: fields.value } : undefined;
+      return isKey(key) && isString(fields.value) ? { op, key, value: fields.value } : undefined;
     case "write-many":
       return isListOf(fields.pairs, isPair) ? { op, pairs: fields.pairs } : undefined;
     case "cas": {
       const { from, to } = fields;
-      return isKey(key) && (from === null || isText(from)) && isText(to) ? { op, key, from, to } : undefined;
+      return isKey(key) && (from === null || isString(from)) && isString(to) ? { op, key, from, to } : undefined;
     }
     case "increment":
       return isKey(key) && isWhole(fields.delta) ? { op, key, delta: fields.delta } : undefined;
@@ -85,7 +85,7 @@ function isKey(value: unknown): value is string {
   return typeof value === "string" && value.length <= OPERATION_LIMITS.key && !ILL_FORMED.test(value);
 }
 
-function isText(value: unknown): value is string {
+function isString(value: unknown): value is string {
   return typeof value === "string" && value.length <= OPERATION_LIMITS.value && !ILL_FORMED.test(value);
 }
 
@@ -110,7 +110,7 @@ function isAccounts(value: unknown): value is readonly string[] {
 }
 
 function isPair(value: unknown): value is readonly [string, string] {
-  return Array.isArray(value) && value.length === 2 && isKey(value[0]) && isText(value[1]);
+  return Array.isArray(value) && value.length === 2 && isKey(value[0]) && isString(value[1]);
 }
 
 function isStep(value: unknown): value is TransactionStep {

@@ -25,20 +25,20 @@ export class RoutedClient implements ClusterClient {
   private readonly host: Host;
   private readonly nodes: readonly string[];
   private readonly caller: NodeCaller;
-  private readonly patience: Duration;
+  private readonly timeout: Duration;
   private primary: number;
   /** The highest position seen in each epoch. */
   private readonly seen = new Map<number, number>();
 
   /**
    * @param nodes every node that can be the primary, the most likely one first
-   * @param patience how long to try to carry out an operation
+   * @param timeout how long to try to carry out an operation
    */
-  constructor(host: Host, nodes: readonly string[], patience: Duration = REQUEST_DEADLINE) {
+  constructor(host: Host, nodes: readonly string[], timeout: Duration = REQUEST_DEADLINE) {
     this.host = host;
     this.nodes = nodes;
-    this.caller = new NodeCaller(host, patience);
-    this.patience = patience;
+    this.caller = new NodeCaller(host, timeout);
+    this.timeout = timeout;
     this.primary = 0;
   }
 
@@ -81,7 +81,7 @@ export class RoutedClient implements ClusterClient {
     const { host, nodes } = this;
     const since = host.clock.monotonic();
     for (let attempt = 1; ; attempt++) {
-      const left = this.patience - (host.clock.monotonic() - since);
+      const left = this.timeout - (host.clock.monotonic() - since);
       try {
         return await this.caller.execute(nodes[this.primary] as string, operation, terms, Math.max(left, 1));
       } catch (error) {

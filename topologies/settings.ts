@@ -23,9 +23,9 @@ export function resolveSettings<Settings extends Readonly<Record<string, boolean
     const value = settings[name];
     if (value === undefined) continue;
     const wanted = typeof standard === "number" ? "a whole number, not negative" : `a ${typeof standard}`;
-    const sound =
+    const healthy =
       typeof value === typeof standard && (typeof value !== "number" || (Number.isSafeInteger(value) && value >= 0));
-    if (!sound) throw new SettingError(name, value, wanted);
+    if (!healthy) throw new SettingError(name, value, wanted);
     resolved[name] = value;
   }
   return resolved as Settings;

@@ -297,10 +297,10 @@ export interface Topology {
   /**
    * Creates a client on `host`, which is a separate machine.
    *
-   * @param patience how long the client tries to carry out an operation before it reports that it failed or that its
+   * @param timeout how long the client tries to carry out an operation before it reports that it failed or that its
    *   result is unknown. Default 5 s
    */
-  connect(host: Host, config: ClusterConfig, patience?: Duration): ClusterClient;
+  connect(host: Host, config: ClusterConfig, timeout?: Duration): ClusterClient;
 
   /**
    * Runs an operator on call, on a separate machine. The operator watches the cluster over the network, performs steps

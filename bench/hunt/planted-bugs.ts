@@ -37,8 +37,8 @@ async function huntInRuns({ id, topology, hunt: { scenario: name } }: DesignBug)
   return { id, caught, seconds: processorTime() - begun };
 }
 
-const [series = "", most = "1", limit = "1"] = process.argv.slice(2);
-const times = Number(most);
+const [series = "", max = "1", limit = "1"] = process.argv.slice(2);
+const times = Number(max);
 const budget = Number(limit);
 const results: Hunted[] = [];
 // The first bug is hunted twice, because V8 compiles the code meanwhile.

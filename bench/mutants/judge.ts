@@ -14,15 +14,15 @@ import { activate, eventBegins, firstMutant, hasLooped, ranWhileLoading, watchRe
 const SEEDS = 4;
 const MANY_FAULTS = 8;
 /** The most seeds of a command, if few commands come to a mutant and its budget is not spent. */
-const MOST_SEEDS = 40;
+const MAX_SEEDS = 40;
 /**
  * A mutant is given up when commands that take this many times its budget did not come to it. Those whose baseline is known
  * already take nothing.
  */
 const SEARCH = 4;
 /** A run that needs so many times the events of the same run without the mutant makes no progress. */
-const MOST_TIMES_EVENTS = 20;
-const LEAST_EVENTS = 200_000;
+const MAX_TIMES_EVENTS = 20;
+const MIN_EVENTS = 200_000;
 
 const [, , savedBaselines = "", savedEfforts = "", count = "0"] = process.argv;
 const progress = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
@@ -127,7 +127,7 @@ async function* triesFor(file: string, reaching: ReadonlyMap<OrdinaryCommand, nu
     yield* order;
   }
   const further = [...reaching].filter(([{ drawn }]) => drawn);
-  for (let seed = 2; seed <= MOST_SEEDS; seed++) {
+  for (let seed = 2; seed <= MAX_SEEDS; seed++) {
     for (const [command, last] of further) if (seed > last) yield { command, seed, worth: 0 };
   }
 }
@@ -161,7 +161,7 @@ async function judge(task: ToJudge): Promise<Verdict> {
 async function tryMutant({ switch: mutant, file, budget }: ToJudge): Promise<Trial> {
   let judged: Judged = { seconds: 0, runs: 0, changed: 0 };
   let cheapest: Try | undefined;
-  let least = Infinity;
+  let min = Infinity;
   let searched = 0;
   const reaching = new Map<OrdinaryCommand, number>();
   for await (const each of triesFor(file, reaching)) {
@@ -175,15 +175,15 @@ async function tryMutant({ switch: mutant, file, budget }: ToJudge): Promise<Tri
       continue;
     }
     reaching.set(command, seed);
-    if (baseline.seconds < least) [cheapest, least] = [each, baseline.seconds];
+    if (baseline.seconds < min) [cheapest, min] = [each, baseline.seconds];
     const name = command.nameWith(seed);
     send({ type: "trying", command: name, soFar: judged });
     const { seconds, runs, changed } = judged;
     const begun = cpuUsage();
-    const most = Math.max(LEAST_EVENTS, baseline.events * MOST_TIMES_EVENTS);
+    const max = Math.max(MIN_EVENTS, baseline.events * MAX_TIMES_EVENTS);
     activate(mutant);
     const isOver = (): boolean => seconds + processorTime(begun) > budget;
-    const { alarm, course } = await command.run(seed, most, isOver).catch(brokenOff);
+    const { alarm, course } = await command.run(seed, max, isOver).catch(brokenOff);
     const found = hasLooped() ? "an endless loop" : alarm;
     activate(undefined);
     judged = {

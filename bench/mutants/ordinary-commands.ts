@@ -40,16 +40,16 @@ export interface OrdinaryCommand {
   /** Whether the command is made to test a folder of topologies/, or the engine. */
   testsFolder(folder: string): boolean;
   /**
-   * @param mostEvents events after which the run fails
+   * @param maxEvents events after which the run fails
    * @param stop asked now and then; returns true to end the command early
    */
-  run(seed: number, mostEvents: number, stop: () => boolean): Promise<Outcome>;
+  run(seed: number, maxEvents: number, stop: () => boolean): Promise<Outcome>;
 }
 
 /** Runs for every change, so all its modes judge mutants too. Of the other suites, only those modes do that hunt for bugs. */
 const FIRST_SUITE = "ci";
 /** Scenarios with more steps than this measure something, and take long. */
-const MOST_STEPS = 1_500;
+const MAX_STEPS = 1_500;
 /** Situations that a mode must meet are judged if that takes no more seeds than this. */
 const FEW_SEEDS = 10;
 
@@ -104,9 +104,9 @@ class ScenarioCommand implements OrdinaryCommand {
     return (USERS.get(folder) ?? [folder]).some((design) => topology.includes(design));
   }
 
-  async run(seed: number, mostEvents: number, stop: () => boolean): Promise<Outcome> {
+  async run(seed: number, maxEvents: number, stop: () => boolean): Promise<Outcome> {
     const { together } = this;
-    if (together === undefined) return this.runSeed(seed, mostEvents);
+    if (together === undefined) return this.runSeed(seed, maxEvents);
     const { expectation } = this.mode;
     const outcomes: SeedOutcome[] = [];
     const sum = (alarm: string | undefined): Outcome => ({
@@ -117,7 +117,7 @@ class ScenarioCommand implements OrdinaryCommand {
     });
     for (let each = 1; each <= together; each++) {
       if (stop()) return sum(undefined);
-      const outcome = await this.runSeed(each, mostEvents);
+      const outcome = await this.runSeed(each, maxEvents);
       outcomes.push(outcome);
       const isFound = expectation.kind === "violates" && outcome.kinds.includes(expectation.finding);
       if (outcome.alarm !== undefined || isFound) return sum(outcome.alarm);
@@ -128,7 +128,7 @@ class ScenarioCommand implements OrdinaryCommand {
     return sum(missing && `${missing.metric} occurs in ${missing.runs} runs, not ${missing.needed}`);
   }
 
-  private async runSeed(seed: number, mostEvents: number): Promise<SeedOutcome> {
+  private async runSeed(seed: number, maxEvents: number): Promise<SeedOutcome> {
     const { scenario, topology, expectation } = this.mode;
     const report = await runPlan(drawPlan(scenario, topology, seed), {
       drain: new NodeDrain(),
@@ -136,7 +136,7 @@ class ScenarioCommand implements OrdinaryCommand {
       onEvent: this.onEvent,
       onPrepare: this.onEvent,
       onEnd: this.onEvent,
-      ...(mostEvents === Infinity ? {} : { maxEvents: mostEvents }),
+      ...(maxEvents === Infinity ? {} : { maxEvents: maxEvents }),
     });
     const { events, faults, fingerprint, nodeDigest, verdict, findings } = report;
     return {
@@ -177,7 +177,7 @@ function complaintOf({ failure, findings }: RunReport): string {
 function isHunt({ scenario, topology, expectation }: SuiteMode): boolean {
   const { faults, clients, load } = drawPlan(scenario, topology, 1);
   const steps = clients.reduce((sum, client) => sum + client.steps.length, 0);
-  return expectation.kind === "holds" && faults.length > 0 && load === undefined && steps <= MOST_STEPS;
+  return expectation.kind === "holds" && faults.length > 0 && load === undefined && steps <= MAX_STEPS;
 }
 
 /** The reads of a random workload that are compared, each of which tests something like a fault does. */
@@ -210,7 +210,7 @@ class CrashCommand implements OrdinaryCommand {
     return folder === "engine";
   }
 
-  async run(_seed: number, _mostEvents: number, stop: () => boolean): Promise<Outcome> {
+  async run(_seed: number, _maxEvents: number, stop: () => boolean): Promise<Outcome> {
     const result = await runCrashJob(this.job, () => {
       this.onProgress();
       return stop();

@@ -4,7 +4,7 @@
  */
 
 /** A mutant that does this often in a single event loops forever. */
-const MOST_TIMES = 20_000_000;
+const MAX_TIMES = 20_000_000;
 
 /** The variable of the environment that names the mutant with which a process starts. */
 export const FIRST_MUTANT = "FAULTLINE_MUTANT";
@@ -28,9 +28,9 @@ class EndlessLoopError extends Error {
 /** Whether a mutant is switched on. Called in its place. */
 export function isActive(mutant: number): boolean {
   if (mutant !== active) return false;
-  if (++times > MOST_TIMES) {
+  if (++times > MAX_TIMES) {
     looping = true;
-    throw new EndlessLoopError(`mutant ${mutant} was reached ${MOST_TIMES} times in one event`);
+    throw new EndlessLoopError(`mutant ${mutant} was reached ${MAX_TIMES} times in one event`);
   }
   return true;
 }

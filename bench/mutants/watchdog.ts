@@ -1,8 +1,8 @@
 import { workerData } from "node:worker_threads";
 
 /** Processor time without an event after which the process is in an endless loop, in microseconds. */
-const PATIENCE = 8_000_000;
-const LOOK_EVERY = 250;
+const TIMEOUT = 8_000_000;
+const POLL_INTERVAL = 250;
 
 /**
  * Ends its process when that hangs: only another thread can tell. It counts processor time, so that a busy machine does
@@ -20,5 +20,5 @@ setInterval(() => {
     return;
   }
   const { user, system } = process.cpuUsage(since);
-  if (user + system > PATIENCE) process.kill(process.pid, "SIGKILL");
-}, LOOK_EVERY);
+  if (user + system > TIMEOUT) process.kill(process.pid, "SIGKILL");
+}, POLL_INTERVAL);

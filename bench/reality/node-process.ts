@@ -57,11 +57,11 @@ export function onLoopback(hosts: readonly string[], ports: SystemPorts): NodeAd
 
 /** Runs a node in this process until it is killed, or the benchmark is gone. */
 export function runNodeProcess(): void {
-  const tell = (message: FromNode): void => void process.send?.(message);
-  const ports = new SystemPorts((change) => tell({ kind: "port", change }));
+  const send = (message: FromNode): void => void process.send?.(message);
+  const ports = new SystemPorts((change) => send({ kind: "port", change }));
   process.on("message", (message: ToNode) => {
     if (message.kind === "port") ports.learn(message.change);
-    else start(message.order, ports, () => tell({ kind: "ready" }));
+    else start(message.order, ports, () => send({ kind: "ready" }));
   });
 }
 

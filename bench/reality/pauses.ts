@@ -2,7 +2,7 @@ import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { machineTime, processorTime, type Span } from "./machine-time.ts";
 
 /** How often the clock is read, if nothing holds up the process. */
-const EVERY: Duration = MILLISECOND;
+const INTERVAL: Duration = MILLISECOND;
 /** Node's timers are late by up to a millisecond, so a shorter pause would be none. */
 const SHORTEST: Duration = 2 * MILLISECOND;
 
@@ -15,13 +15,13 @@ export class PauseWatch {
 
   constructor() {
     let [last, used] = [machineTime(), processorTime()];
-    const look = (): void => {
+    const poll = (): void => {
       const [now, usedNow] = [machineTime(), processorTime()];
-      const pause = now - last - EVERY - (usedNow - used);
+      const pause = now - last - INTERVAL - (usedNow - used);
       if (pause >= SHORTEST) this.pauses.push([now - pause, now]);
       [last, used] = [now, usedNow];
     };
-    setInterval(look, EVERY / MILLISECOND).unref();
+    setInterval(poll, INTERVAL / MILLISECOND).unref();
   }
 
   /** Returns the pauses since the last call. */

@@ -61,14 +61,14 @@ export class RealCluster {
   private start(order: Pick<NodeOrder, "design" | "name" | "config">): Promise<void> {
     const child = fork(process.argv[1] as string, [NODE_ARGUMENT]);
     this.processes.push(child);
-    const tell = (to: ChildProcess, message: ToNode): void => void (to.connected && to.send(message));
-    tell(child, { kind: "start", order: { ...order, hosts: this.hosts, folder: this.folder } });
+    const send = (to: ChildProcess, message: ToNode): void => void (to.connected && to.send(message));
+    send(child, { kind: "start", order: { ...order, hosts: this.hosts, folder: this.folder } });
     return new Promise((resolve, reject) => {
       child.on("message", (message: FromNode) => {
         if (message.kind === "ready") resolve();
         else {
           this.ports.learn(message.change);
-          for (const other of this.processes) if (other !== child) tell(other, message);
+          for (const other of this.processes) if (other !== child) send(other, message);
         }
       });
       child.on("error", reject);

@@ -18,7 +18,7 @@ const ROUNDS = 3;
 /** The simulated processor time of handling a message; see sim/network/host-stack.ts. */
 const MESSAGE_COST: Duration = 5 * MICROSECOND;
 /** How long a simulation goes on after its last write, including the time until the cluster is ready. */
-const PATIENCE: Duration = 2 * SECOND;
+const TIMEOUT: Duration = 2 * SECOND;
 
 const databases = new PreparedDatabases();
 
@@ -68,7 +68,7 @@ async function run(
     processors: { cores: 1, costPerMille: Math.max(1, Math.round(1_000 * slower)) },
     faults: pausesIn(conditions),
     unbounded: true,
-    limit: (load.warmUp ?? 0) + (load.duration ?? 0) + PATIENCE,
+    limit: (load.warmUp ?? 0) + (load.duration ?? 0) + TIMEOUT,
   };
   const drain = new NodeDrain();
   const prepared = await databases.disksFor(design, plan, drain);

@@ -17,7 +17,7 @@ export function syntheticRun(events: number): RunSource {
     return (drawn >>> 8) % bound;
   };
   let time = 0;
-  const tell = (host: string, data: TraceRecord["data"], ...from: readonly number[]): number => {
+  const emit = (host: string, data: TraceRecord["data"], ...from: readonly number[]): number => {
     const index = records.length;
     time += below(2 * SPACING);
     records.push({ index, time, host, incarnation: 1, event: index, data });
@@ -38,33 +38,33 @@ export function syntheticRun(events: number): RunSource {
       const to = NODES[below(NODES.length)] ?? "";
       if (from === to) continue;
       const message = { kind: "message-sent", from, to, packet: "data", number: ++number, bytes: 92 };
-      under.push({ number, from, to, sent: tell(from, message) });
+      under.push({ number, from, to, sent: emit(from, message) });
     } else if (choice < 84 && under.length > 4) {
       const message = under.shift();
       if (message === undefined) continue;
       const { sent, ...of } = message;
       const kind = below(80) === 0 ? "message-dropped" : "message-delivered";
-      tell(of.to, { kind, packet: "data", bytes: 92, ...of }, sent);
+      emit(of.to, { kind, packet: "data", bytes: 92, ...of }, sent);
     } else if (choice < 92) {
       const client = CLIENTS[below(CLIENTS.length)] ?? "";
       const open = asked.get(client);
       if (open === undefined) {
         const data = { process: 0, op: below(2) === 0 ? "read" : "write", key: `k${below(20)}` };
-        asked.set(client, { event: tell(client, { kind: "client-invoked", ...data }), data: { kind: "", ...data } });
+        asked.set(client, { event: emit(client, { kind: "client-invoked", ...data }), data: { kind: "", ...data } });
       } else {
         asked.delete(client);
         const kind = below(40) === 0 ? "client-refused" : "client-answered";
-        tell(client, { ...open.data, kind, outcome: "failed", node }, open.event);
+        emit(client, { ...open.data, kind, outcome: "failed", node }, open.event);
       }
     } else if (choice < 96) {
       const of = { file: ++file, entries: 10, database: "/db" };
-      const started = tell(node, { kind: "flush-started", ...of });
-      tell(node, { kind: "flush-finished", ...of, bytes: 500 }, started);
-      tell(node, { kind: "version-installed", version: file, added: String(file), removed: "", database: "/db" });
+      const started = emit(node, { kind: "flush-started", ...of });
+      emit(node, { kind: "flush-finished", ...of, bytes: 500 }, started);
+      emit(node, { kind: "version-installed", version: file, added: String(file), removed: "", database: "/db" });
     } else if (choice < 97 && below(40) === 0) {
-      tell(node, { kind: below(2) === 0 ? "fault-began" : "fault-ended", fault: "clog" });
+      emit(node, { kind: below(2) === 0 ? "fault-began" : "fault-ended", fault: "clog" });
     } else {
-      tell(node, { kind: "file-synced", path: `/db/${file}.sst`, size: 500 });
+      emit(node, { kind: "file-synced", path: `/db/${file}.sst`, size: 500 });
     }
   }
   return {

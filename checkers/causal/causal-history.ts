@@ -2,7 +2,7 @@ import { refuseAbove } from "../bound.ts";
 import { HistoryError, type HistoryValue, type Operation } from "../history.ts";
 import { identityOf, type Identity } from "../identity.ts";
 import { isAnswer, isChange, registersOf, seenOf } from "../registers.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 
 /** The changes that one session made to one register. */
 export interface SessionChanges {
@@ -105,7 +105,7 @@ function originsOf(
     if (origins.has(value)) {
       throw new HistoryError(
         change.start,
-        said`${JSON.stringify(change.value)} is written to ${change.key ?? "the register"} twice, or is its initial value`,
+        msg`${JSON.stringify(change.value)} is written to ${change.key ?? "the register"} twice, or is its initial value`,
       );
     }
     origins.set(value, change);

@@ -34,7 +34,7 @@ export class CausalOrder implements Past {
       let clock = before === -1 ? nothing : (this.clocks[before] as Int32Array);
       // A change with outcome info starts a session of its own, after the session of its process.
       const leaves = before !== -1 && session[before] !== session[operation];
-      const news = typeof origin === "number" && this.isNews(clock, origin, session[operation] as number);
+      const news = typeof origin === "number" && this.hasChanged(clock, origin, session[operation] as number);
       if (leaves || news) {
         entries += sessions;
         refuseAbove("entries of vector clocks", entries, MAX_CLOCK_ENTRIES);
@@ -52,7 +52,7 @@ export class CausalOrder implements Past {
     return this.clocks[operation]?.[session] ?? 0;
   }
 
-  protected isNews(clock: Int32Array, origin: number, own: number): boolean {
+  protected hasChanged(clock: Int32Array, origin: number, own: number): boolean {
     const { session, place } = this.history;
     const other = session[origin] as number;
     return other !== own && (clock[other] as number) < (place[origin] as number);

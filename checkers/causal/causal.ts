@@ -179,8 +179,8 @@ class CausalJudge {
             params: {
               cycle: describeCycle(cycle),
               processes: involved.map(({ process }) => process).join(", "),
-              from: involved.reduce((least, { invoked }) => Math.min(least, invoked), Infinity),
-              to: involved.reduce((most, { invoked }) => Math.max(most, invoked), -Infinity),
+              from: involved.reduce((min, { invoked }) => Math.min(min, invoked), Infinity),
+              to: involved.reduce((max, { invoked }) => Math.max(max, invoked), -Infinity),
             },
           },
           cycle,

@@ -1,6 +1,6 @@
 import type { HistoryValue } from "../history.ts";
 import { isList } from "../identity.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { isTransaction } from "../transactions/micro-operation.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import type { OperationRecord } from "./operation-record.ts";
@@ -45,7 +45,7 @@ export class AnonymousProcesses {
     if (waiting.length > 1) {
       throw new HistoryFormatError(
         line,
-        said`${waiting.length} equal operations are open, and without a process it is unclear which of them completes here`,
+        msg`${waiting.length} equal operations are open, and without a process it is unclear which of them completes here`,
       );
     }
     this.open.delete(name);

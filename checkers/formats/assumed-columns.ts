@@ -1,5 +1,5 @@
 import { csvFields } from "../csv-records.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { SEPARATORS, type Header } from "./csv-entries.ts";
 import { isTime } from "./entry-clock.ts";
 import { HistoryFormatError } from "./format-error.ts";
@@ -7,10 +7,10 @@ import { typeOf } from "./recorder-events.ts";
 import { ASKING, KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 
 /** The number of rows to look at. */
-const MOST_ROWS = 1_000;
+const MAX_ROWS = 1_000;
 
 /** The least number of columns: a process, a function, and what else tells of an operation. */
-const LEAST_COLUMNS = 4;
+const MIN_COLUMNS = 4;
 
 /** A number from which on times count from 1970, so that it is no duration. */
 const CLOCK = 1e9;
@@ -25,11 +25,11 @@ type Row = readonly string[];
  * @throws HistoryFormatError if there is more than one meaning
  */
 export function assumedColumns(lines: readonly string[]): Header | undefined {
-  const texts = lines.filter((line) => line.trim() !== "").slice(0, MOST_ROWS);
+  const texts = lines.filter((line) => line.trim() !== "").slice(0, MAX_ROWS);
   for (const separator of SEPARATORS) {
     const rows = texts.map((line) => csvFields(line.trimEnd(), separator)).filter((row) => typeof row !== "string");
     const [first = []] = rows;
-    if (first.length < LEAST_COLUMNS || rows.length < texts.length) continue;
+    if (first.length < MIN_COLUMNS || rows.length < texts.length) continue;
     if (rows.some(({ length }) => length !== first.length)) continue;
     const columns = first.map((_, at) => rows.map((row) => (row[at] ?? "").trim()));
     const f = columns.findIndex((column) => column.every((name) => KNOWN_FUNCTIONS.has(usualFunction(name))));
@@ -40,7 +40,7 @@ export function assumedColumns(lines: readonly string[]): Header | undefined {
     const example = exampleOf(first.length, type, f).join(separator);
     throw new HistoryFormatError(
       1,
-      said`no line names the columns: add one above the first that says what they are, such as ${example}`,
+      msg`no line names the columns: add one above the first that says what they are, such as ${example}`,
     );
   }
   return undefined;
@@ -145,7 +145,7 @@ function named(count: number, columns: readonly (readonly [at: number | undefine
 /** Returns names in the order in which most tables have them. */
 function exampleOf(count: number, type: number, f: number): string[] {
   const others = type === -1 ? ["process", "key", "value", "start", "end"] : ["process", "key", "value", "time"];
-  const least = type === -1 ? 6 : 5;
-  if (count < least) others.splice(1, 1);
+  const min = type === -1 ? 6 : 5;
+  if (count < min) others.splice(1, 1);
   return Array.from({ length: count }, (_, at) => (at === type ? "type" : at === f ? "f" : (others.shift() ?? "")));
 }

@@ -1,10 +1,10 @@
 import { isTransaction } from "../transactions/micro-operation.ts";
 import { answerIn } from "./reported-outcome.ts";
-import { isMap, nameOrNumber, told, type Fields } from "./usual-fields.ts";
+import { isMap, nameOrNumber, fieldFor, type Fields } from "./usual-fields.ts";
 import { ASKING, withUsualSteps } from "./usual-names.ts";
 
 /** What an entry says of the object of its operation, not yet validated. */
-interface Told {
+interface CallValues {
   readonly key: unknown;
   /** For an invocation, the arguments. For an ok completion, the arguments with the results filled in. */
   readonly value: unknown;
@@ -14,15 +14,15 @@ interface Told {
 const WITHOUT_ARGUMENT: ReadonlySet<string> = new Set([...ASKING, "delete", "acquire", "release"]);
 
 /** Returns the key and the value of an entry, which may be in other fields than `key` and `value`. */
-export function toldBy(entry: Fields, type: unknown, f: string | undefined): Told {
+export function callValuesOf(entry: Fields, type: unknown, f: string | undefined): CallValues {
   const { key, value } = entry;
   if (f === undefined || f === "txn") {
-    const steps = withUsualSteps(value ?? told(entry, "argument") ?? value);
-    const results = type === "ok" ? told(entry, "answer") : undefined;
+    const steps = withUsualSteps(value ?? fieldFor(entry, "argument") ?? value);
+    const results = type === "ok" ? fieldFor(entry, "answer") : undefined;
     return { key, value: Array.isArray(results) ? withResults(steps, results) : steps };
   }
   // True and false rather tell how the operation was done, as in `lock: true`.
-  const named = key ?? nameOrNumber(told(entry, "key"));
+  const named = key ?? nameOrNumber(fieldFor(entry, "key"));
   // What a read was asked for may still be there when it returns.
   if (type === "ok" && ASKING.has(f)) return keyWithin(named, foundIn(entry));
   const isNull = value === null;
@@ -37,14 +37,14 @@ export function toldBy(entry: Fields, type: unknown, f: string | undefined): Tol
 /** Returns what a read found. Where a field for the value exists, others of its names are about something else. */
 function foundIn(entry: Fields): unknown {
   const { value } = entry;
-  return value ?? answerIn(entry) ?? (value === undefined ? told(entry, "value") : null) ?? null;
+  return value ?? answerIn(entry) ?? (value === undefined ? fieldFor(entry, "value") : null) ?? null;
 }
 
 /** Returns a value, or both values of a compare-and-set, which may be in fields of their own. */
 function pairIn(entry: Fields, f: string, value: unknown): unknown {
   if (typeof value === "object" && value !== null) return value;
-  const from = told(entry, "from");
-  const to = told(entry, "to");
+  const from = fieldFor(entry, "from");
+  const to = fieldFor(entry, "to");
   if (f === "transfer" && from !== undefined) return { from, to, amount: value };
   if (f === "cas" && from !== undefined) return [from, to ?? value ?? null];
   // Where a table has columns arg1 and arg2, a write uses only the first one.
@@ -52,23 +52,23 @@ function pairIn(entry: Fields, f: string, value: unknown): unknown {
 }
 
 /** Returns the key and the value among the arguments of a call, which may be a list or a map. */
-function argumentsIn(entry: Fields, f: string, key: unknown): Told {
-  const listed = told(entry, "arguments");
+function argumentsIn(entry: Fields, f: string, key: unknown): CallValues {
+  const listed = fieldFor(entry, "arguments");
   if (Array.isArray(listed)) {
     const needed = f === "cas" ? 2 : WITHOUT_ARGUMENT.has(f) ? 0 : 1;
     const beginsWithKey = (key ?? null) === null && listed.length === needed + 1;
     const values = beginsWithKey ? listed.slice(1) : listed;
     return { key: beginsWithKey ? listed[0] : key, value: values.length > 1 ? values : (values[0] ?? null) };
   }
-  const argument = listed ?? told(entry, "argument");
-  const value = told(entry, "value");
+  const argument = listed ?? fieldFor(entry, "argument");
+  const value = fieldFor(entry, "value");
   if ((value ?? null) !== null || !isMap(argument)) return keyWithin(key, pairIn(entry, f, value ?? argument));
-  const inner = toldBy(argument, "invoke", f);
+  const inner = callValuesOf(argument, "invoke", f);
   return { key: key ?? inner.key, value: inner.value };
 }
 
 /** Takes the key out of a value {key, value}, as recorders write it that log the arguments of a call. */
-function keyWithin(key: unknown, value: unknown): Told {
+function keyWithin(key: unknown, value: unknown): CallValues {
   if ((key ?? null) !== null || typeof value !== "object" || value === null || Array.isArray(value)) {
     return { key, value };
   }

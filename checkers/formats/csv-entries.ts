@@ -1,6 +1,6 @@
 import { CsvError, csvFields, CsvRecords, isSpaced, type CsvRecord } from "../csv-records.ts";
 import { endsInsideField } from "../cut-off.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { cellValue } from "./syntax/cell-value.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { LineSplitter } from "./syntax/line-splitter.ts";
@@ -132,22 +132,22 @@ export class CsvEntries implements TextParts {
     if (fields.length > columns) {
       throw new HistoryFormatError(
         line,
-        said`there are ${fields.length} fields, but ${columns} columns; is a separator not in quotes?`,
+        msg`there are ${fields.length} fields, but ${columns} columns; is a separator not in quotes?`,
       );
     }
     const part = fields.findIndex((field) => /^[[({]/.test(field) && !/[\])}]\s*$/.test(field));
     if (part !== -1 && fields.slice(part).some((field) => /^[^[({]*[\])}]\s*$/.test(field))) {
-      throw new HistoryFormatError(line, said`a list that contains the separator must be in quotes`);
+      throw new HistoryFormatError(line, msg`a list that contains the separator must be in quotes`);
     }
     const last = fields.at(-1) ?? "";
     if (fields.length === columns) this.complete = true;
     else if (this.complete && this.ending) {
-      throw new HistoryFormatError(line, said`the last line has fewer fields than others: remove it if it was cut off`);
+      throw new HistoryFormatError(line, msg`the last line has fewer fields than others: remove it if it was cut off`);
     }
     if (this.ending && endsInsideField([...this.lastFields, last].map((field) => `\t${field}`).join("\n"), "\t")) {
       throw new HistoryFormatError(
         line,
-        said`the last line seems to be cut off: remove it, or add a line break if it is whole`,
+        msg`the last line seems to be cut off: remove it, or add a line break if it is whole`,
       );
     }
     if (this.lastFields.length < LAST_FIELDS && fields.length === columns) this.lastFields.push(last);
@@ -168,7 +168,7 @@ function requireDistinct({ names }: Header, line: number): void {
   const plain = names.map(plainName);
   const twice = names.find((name, at) => entryRoleOf(name) !== undefined && plain.indexOf(plainName(name)) < at);
   if (twice === undefined) return;
-  throw new HistoryFormatError(line, said`two columns are called ${twice}: give one of them another name`);
+  throw new HistoryFormatError(line, msg`two columns are called ${twice}: give one of them another name`);
 }
 
 /** Returns the value of a field. Keys stay as they are written, so that different ones never become one. */

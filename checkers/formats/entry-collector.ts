@@ -13,7 +13,7 @@ import { asksForPair, KeyedPairs } from "./keyed-pairs.ts";
 import { orderEntries } from "./order-entries.ts";
 import { keyText, missing, noOperation, operationRecord, type OperationRecord } from "./operation-record.ts";
 import type { WholeOperation } from "./porcupine.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { isOperation, type Fields } from "./usual-fields.ts";
 import type { ColumnNames } from "./csv-entries.ts";
 import { PossibleKeys } from "./possible-keys.ts";
@@ -64,7 +64,7 @@ export interface CollectedHistory {
   /** A field that may say that some operations had no effect. */
   readonly possibleSuccess: string | undefined;
   /** What may be wrong with the recording if the history seems invalid. */
-  readonly doubt: HistoryFormatError | undefined;
+  readonly suspectedError: HistoryFormatError | undefined;
 }
 
 /** Functions that write one object, and those that may read one. */
@@ -183,7 +183,7 @@ export class EntryCollector {
     if (typeof process === "string" && /^\d+$/.test(process)) {
       this.longNumber ??= new HistoryFormatError(
         line,
-        said`process ${process} has too many digits for a number, and others have fewer: give each client a shorter number`,
+        msg`process ${process} has too many digits for a number, and others have fewer: give each client a shorter number`,
       );
     }
     if (this.skip.has(record.f)) this.skipped++;
@@ -207,7 +207,7 @@ export class EntryCollector {
   private numberOf(record: OperationRecord, line: number): number {
     const { process } = record;
     if (typeof process === "number" && this.anonymous.size > 0) {
-      throw new HistoryFormatError(line, said`the entry has a process, unlike the entries before it`);
+      throw new HistoryFormatError(line, msg`the entry has a process, unlike the entries before it`);
     }
     let number = process;
     if (typeof process === "string") {
@@ -245,7 +245,7 @@ export class EntryCollector {
       anonymous: this.anonymous.size > 0,
       possibleKey: this.keyTypes.size === 0 ? this.possibleKeys.name : undefined,
       possibleSuccess: this.possibleOutcomes.name,
-      doubt: this.doubts.first,
+      suspectedError: this.doubts.first,
     };
   }
 
@@ -277,7 +277,7 @@ export class EntryCollector {
     if (this.pairs === undefined && asksForPair(record)) {
       throw new HistoryFormatError(
         line,
-        said`the value is a pair of a key and nil, as written by Jepsen's independent: use --keyed for this history`,
+        msg`the value is a pair of a key and nil, as written by Jepsen's independent: use --keyed for this history`,
       );
     }
     const { key, value } = this.pairs?.pairOf(record, process, line) ?? record;
@@ -322,7 +322,7 @@ export class EntryCollector {
     if (space !== this.space) {
       throw new HistoryFormatError(
         line,
-        said`function ${f} has another namespace than those before it: leave the functions of all but one object out with --skip`,
+        msg`function ${f} has another namespace than those before it: leave the functions of all but one object out with --skip`,
       );
     }
     return at === -1 ? record : { ...record, f: f.slice(at + 1) };
@@ -335,8 +335,8 @@ export class EntryCollector {
     throw new HistoryFormatError(
       line,
       hasKey
-        ? said`the operation has a key, unlike the operations before it`
-        : said`the operation has no key, unlike the operations before it`,
+        ? msg`the operation has a key, unlike the operations before it`
+        : msg`the operation has no key, unlike the operations before it`,
     );
   }
 
@@ -352,7 +352,7 @@ export class EntryCollector {
     if (this.earlyProcesses.has(process)) {
       this.uninvoked ??= new HistoryFormatError(
         line,
-        said`process ${process} completes an operation that it has not invoked`,
+        msg`process ${process} completes an operation that it has not invoked`,
       );
     }
     this.earlyProcesses.add(process);
@@ -364,15 +364,15 @@ export class EntryCollector {
   /** Converts a key to text. @throws HistoryFormatError if a key of another type has the same text */
   private keyOf(key: HistoryValue, line: number): string {
     const text = keyText(key);
-    const isText = typeof key === "string";
+    const isString = typeof key === "string";
     const known = this.keyTypes.get(text);
-    if (known === undefined) this.keyTypes.set(text, isText);
-    else if (known !== isText) {
+    if (known === undefined) this.keyTypes.set(text, isString);
+    else if (known !== isString) {
       throw new HistoryFormatError(
         line,
-        isText
-          ? said`key ${text} is text here, and was no text before: are they one key?`
-          : said`key ${text} is no text here, and was text before: are they one key?`,
+        isString
+          ? msg`key ${text} is text here, and was no text before: are they one key?`
+          : msg`key ${text} is no text here, and was text before: are they one key?`,
       );
     }
     return this.shared(text);

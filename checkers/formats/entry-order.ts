@@ -1,5 +1,5 @@
 import { NumberColumn } from "../number-column.ts";
-import { said, type Said } from "../said.ts";
+import { msg, type Translatable } from "../translatable.ts";
 import { EntryClock } from "./entry-clock.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { missing, unexpected, type OperationRecord } from "./operation-record.ts";
@@ -80,8 +80,8 @@ export class EntryOrder {
       throw new HistoryFormatError(
         line,
         this.timed
-          ? said`the entry has no time, unlike the entries before it`
-          : said`the entry has a time, unlike the entries before it`,
+          ? msg`the entry has no time, unlike the entries before it`
+          : msg`the entry has a time, unlike the entries before it`,
       );
     }
     // Nothing but times gives the order of whole operations. In the order of their lines, none would overlap.
@@ -135,7 +135,7 @@ export class EntryOrder {
     }
     throw new HistoryFormatError(
       this.firstBack ?? 1,
-      said`the index begins again here: files were joined, and without times nothing gives the order of their operations`,
+      msg`the index begins again here: files were joined, and without times nothing gives the order of their operations`,
     );
   }
 
@@ -143,8 +143,8 @@ export class EntryOrder {
    * Says that a process invoked this operation before its previous one. Either the files of clients with the same process were joined,
    * or a clock was set back. Lines and times give different orders then, and so different verdicts.
    */
-  private contradiction(process: number): Said {
-    const guide = this.guide === "index" ? said`index` : said`time`;
-    return said`by its ${guide}, process ${process} invoked this operation before its previous one: give each client its own process if files were joined, or leave out the ${guide} if the order of the lines counts`;
+  private contradiction(process: number): Translatable {
+    const guide = this.guide === "index" ? msg`index` : msg`time`;
+    return msg`by its ${guide}, process ${process} invoked this operation before its previous one: give each client its own process if files were joined, or leave out the ${guide} if the order of the lines counts`;
   }
 }

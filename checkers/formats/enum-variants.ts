@@ -1,4 +1,4 @@
-import { isMap, roleOf, told, type Fields } from "./usual-fields.ts";
+import { isMap, roleOf, fieldFor, type Fields } from "./usual-fields.ts";
 
 /**
  * Returns an operation of Rust in plain fields. Its function may be a variant with its arguments, as in {"op": {"Put": ["x", 5]}}, and its
@@ -26,7 +26,7 @@ export function withoutVariants(data: unknown): unknown {
 
 /** Returns the name and the arguments of a function. */
 function functionIn(value: Fields): Fields {
-  const named = told(value, "function") ?? value["type"];
+  const named = fieldFor(value, "function") ?? value["type"];
   if (typeof named === "string") return { ...value, f: named };
   const [[variant, content] = ["", null], ...others] = Object.entries(value);
   if (others.length > 0) return { f: value };

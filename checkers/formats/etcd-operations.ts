@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { isAnswerTime } from "./entry-clock.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import type { WholeOperation } from "./porcupine.ts";
@@ -82,7 +82,7 @@ export class EtcdOperations {
     if ("Request" in data && "Responses" in data) {
       throw new HistoryFormatError(
         line,
-        said`this is a watch of etcd, which no model judges: check operations.json instead`,
+        msg`this is a watch of etcd, which no model judges: check operations.json instead`,
       );
     }
     if (!("Input" in data) || !isRequest(data.Input)) return undefined;
@@ -90,7 +90,7 @@ export class EtcdOperations {
     if (!parsed.success) {
       throw new HistoryFormatError(
         line,
-        said`an operation of etcd's robustness tests in an unknown form: ${v.getDotPath(parsed.issues[0]) ?? ""}`,
+        msg`an operation of etcd's robustness tests in an unknown form: ${v.getDotPath(parsed.issues[0]) ?? ""}`,
       );
     }
     const operation = parsed.output;

@@ -1,4 +1,4 @@
-import { inEnglish, type Said } from "../said.ts";
+import { inEnglish, type Translatable } from "../translatable.ts";
 
 /** Thrown if text is in no known format, or describes a history that clients cannot have produced. */
 export class HistoryFormatError extends Error {
@@ -8,9 +8,9 @@ export class HistoryFormatError extends Error {
   /** What is wrong, without the line number. */
   readonly reason: string;
   /** The same as a sentence that can be translated. */
-  readonly said: string | Said;
+  readonly said: string | Translatable;
 
-  constructor(line: number, reason: string | Said) {
+  constructor(line: number, reason: string | Translatable) {
     super(`line ${line}: ${inEnglish(reason)}`);
     this.line = line;
     this.reason = inEnglish(reason);

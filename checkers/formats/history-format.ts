@@ -6,7 +6,7 @@ import { isLogLine, readLogMap } from "./jepsen-log.ts";
 import { readLogFields } from "./log-fields.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
 import { RecordLines } from "./syntax/record-lines.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 
 /** The file formats of histories. */
@@ -16,7 +16,7 @@ export type HistoryFormat = "json-lines" | "json-array" | "edn" | "jepsen-log" |
 const LOGGER = "jepsen.util";
 
 /** The header of CSV may have a title or comments above it, but is among the first lines. */
-const MOST_TITLE_LINES = 20;
+const MAX_TITLE_LINES = 20;
 
 /** Longer than the name of any field of an entry. */
 const LONGEST_KEY = 100;
@@ -42,7 +42,7 @@ export function detectFormat(beginning: string, whole: boolean, columns: ColumnN
     case "":
       // An empty file may be the result of a failed write, so it is an error. A history without operations is written
       // as [].
-      throw new HistoryFormatError(1, said`the file is empty`);
+      throw new HistoryFormatError(1, msg`the file is empty`);
     case "{":
       if (isJsonMap(inner)) return hasTextKeys(beginning, second) ? "edn" : "json-lines";
       return inner === ":" || inner === "#" ? "edn" : detectLog(beginning, whole, columns);
@@ -102,13 +102,13 @@ function detectLog(beginning: string, whole: boolean, columns: ColumnNames): His
         isLogLine(line) || /\}\s*$/.test(readLogMap(line)?.text ?? "") || readLogFields(line, at).length > 0,
     )?.[0];
   if (first !== undefined) return isLogLine(first) ? "jepsen-log" : "log-of-maps";
-  if (complete.slice(0, MOST_TITLE_LINES).some((line) => csvHeader(line, columns) !== undefined)) return "csv";
+  if (complete.slice(0, MAX_TITLE_LINES).some((line) => csvHeader(line, columns) !== undefined)) return "csv";
   if (!whole && beginning.length < LOG_SEARCH) return undefined;
   const start = lines.findIndex((line) => line.trim() !== "");
   if (beginsWithRow(beginning)) {
     throw new HistoryFormatError(
       start + 1,
-      said`the operations are lists, whose parts have no names: write each as a map with process, type, f and value`,
+      msg`the operations are lists, whose parts have no names: write each as a map with process, type, f and value`,
     );
   }
   if (assumedColumns(complete) !== undefined) return "csv";
@@ -116,11 +116,11 @@ function detectLog(beginning: string, whole: boolean, columns: ColumnNames): His
   requireValid(beginning, 1);
   const unnamed = lines.findIndex((line) => WITHOUT_NAMES.test(line));
   if (unnamed !== -1) {
-    throw new HistoryFormatError(unnamed + 1, said`the fields have no names: print them with %+v, or as JSON`);
+    throw new HistoryFormatError(unnamed + 1, msg`the fields have no names: print them with %+v, or as JSON`);
   }
   throw new HistoryFormatError(
     start + 1,
-    said`unknown format: ${excerpt(lines[start] ?? "")}; expected JSON, EDN, a Jepsen log, or CSV whose first line names the columns, such as process, type, f, key and value`,
+    msg`unknown format: ${excerpt(lines[start] ?? "")}; expected JSON, EDN, a Jepsen log, or CSV whose first line names the columns, such as process, type, f, key and value`,
   );
 }
 

@@ -23,7 +23,7 @@ import { RecordLines } from "./syntax/record-lines.ts";
 import { RecorderEvents } from "./recorder-events.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
 import { TimedOperations } from "./timed-operations.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { isMap, type Fields } from "./usual-fields.ts";
 
 export type { ReadOptions };
@@ -91,7 +91,7 @@ export class HistoryReader {
     this.parts?.end();
     const [missing] = this.missing.values();
     if (missing !== undefined) {
-      throw new HistoryFormatError(1, said`no operation has a field called ${missing}, which --columns names`);
+      throw new HistoryFormatError(1, msg`no operation has a field called ${missing}, which --columns names`);
     }
     for (const [operation, line] of this.etcdOperations.deletes()) this.entries.addWhole(operation, line);
     return { format: this.format ?? "json-lines", assumedColumns: this.assumed, ...this.entries.result() };
@@ -173,7 +173,7 @@ export class HistoryReader {
     this.format = detectFormat(this.beginning, whole, this.columns);
     if (this.format === undefined) {
       if (this.beginning.length <= MAX_PART_LENGTH) return;
-      throw new HistoryFormatError(1, said`the first ${MAX_PART_LENGTH} characters are blank`);
+      throw new HistoryFormatError(1, msg`the first ${MAX_PART_LENGTH} characters are blank`);
     }
     this.parts = this.partsOf(this.format);
     this.parts.push(this.beginning);
@@ -184,7 +184,7 @@ export class HistoryReader {
     const requireJson = (text: string, line: number): void => {
       if (this.takeJson(text, line)) return;
       requireValid(text, line);
-      throw new HistoryFormatError(line, said`not JSON: ${excerpt(text)}`);
+      throw new HistoryFormatError(line, msg`not JSON: ${excerpt(text)}`);
     };
     // Where operations are in maps, fields are about something else.
     const hasMaps =

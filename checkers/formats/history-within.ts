@@ -1,5 +1,5 @@
 import { HISTORY_NAMES } from "./syntax/lines-within.ts";
-import { isOperation, plainName, roleOf, told, type Fields } from "./usual-fields.ts";
+import { isOperation, plainName, roleOf, fieldFor, type Fields } from "./usual-fields.ts";
 
 const LIST_NAME = new RegExp(`^(?:${HISTORY_NAMES})$`, "i");
 
@@ -27,7 +27,7 @@ function isHistory(value: unknown, alone: boolean): boolean {
   if (typeof first !== "object" || first === null || Array.isArray(first)) return false;
   if ("Call" in first || "call" in first || ("type" in first && (first.type === "invoke" || first.type === "ok")))
     return true;
-  return alone && typeof told(first, "function") === "string" && isOperation(first);
+  return alone && typeof fieldFor(first, "function") === "string" && isOperation(first);
 }
 
 /** Returns the rows of a table of operations that is written by columns, as pandas does; undefined if it is none. */

@@ -3,7 +3,7 @@ import type { EdnNames } from "./syntax/edn-names.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { requireValid } from "./syntax/invalid-byte.ts";
 import { typeInMessage } from "./recorder-events.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 
 /**
  * Matches an operation in a Jepsen log: the logger's prefix, then process, type, function, value and error, separated
@@ -32,7 +32,7 @@ export function readLogLine(text: string, line: number, names?: EdnNames): unkno
   if (!KINDS.has(type)) {
     throw new HistoryFormatError(
       line,
-      said`:${excerpt(type)} is not a type of operation; expected :invoke, :ok, :fail or :info`,
+      msg`:${excerpt(type)} is not a type of operation; expected :invoke, :ok, :fail or :info`,
     );
   }
   // The prefix before the operation is not used, so invalid bytes in it do no harm.
@@ -41,7 +41,7 @@ export function readLogLine(text: string, line: number, names?: EdnNames): unkno
   if (f === undefined) {
     throw new HistoryFormatError(
       line,
-      said`:${type} must be followed by a function such as :read, not by '${excerpt(rest)}'`,
+      msg`:${type} must be followed by a function such as :read, not by '${excerpt(rest)}'`,
     );
   }
   // The error after the value is plain text and need not be EDN.

@@ -1,6 +1,6 @@
 import type { HistoryValue } from "../history.ts";
 import { identityOf } from "../identity.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { EdnSet } from "./syntax/edn-names.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { keyText, type OperationRecord } from "./operation-record.ts";
@@ -44,7 +44,7 @@ export class KeyedPairs {
     if (type === "fail" || type === "info") return { key, value };
     throw new HistoryFormatError(
       line,
-      said`the value of ${f} is not a pair of a key and a value, which --keyed requires`,
+      msg`the value of ${f} is not a pair of a key and a value, which --keyed requires`,
     );
   }
 
@@ -66,7 +66,7 @@ export class KeyedPairs {
       if (typeof second === "object" || this.known.has(keyText(first))) {
         throw new HistoryFormatError(
           line,
-          said`the read asked for key ${keyText(asked)}, but its result ${JSON.stringify(value)} names another key; write results as [key value]`,
+          msg`the read asked for key ${keyText(asked)}, but its result ${JSON.stringify(value)} names another key; write results as [key value]`,
         );
       }
     }
@@ -75,7 +75,7 @@ export class KeyedPairs {
     if (this.assumedPair === undefined) return true;
     throw new HistoryFormatError(
       this.assumedPair,
-      said`the result of this read may be a pair of a key and a value, or a list of two elements, as on line ${line}; write results as [key value]`,
+      msg`the result of this read may be a pair of a key and a value, or a list of two elements, as on line ${line}; write results as [key value]`,
     );
   }
 }

@@ -1,10 +1,10 @@
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { cellValue } from "./syntax/cell-value.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { printedRecords } from "./printed-records.ts";
 import { typeInMessage, typeOf } from "./recorder-events.ts";
 import { untimedEntry } from "./untimed-entry.ts";
-import { entryRoleOf, plainName, told, type Fields } from "./usual-fields.ts";
+import { entryRoleOf, plainName, fieldFor, type Fields } from "./usual-fields.ts";
 import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 
 /** Matches a field as logs write it: name=value or name:value. A value with spaces is in quotes or brackets. */
@@ -24,7 +24,7 @@ export function readLogFields(line: string, number: number): readonly Fields[] {
   if (records.some(({ end }) => end === undefined)) {
     throw new HistoryFormatError(
       number,
-      said`the file ends inside this value: ${excerpt(line.slice(first.start))}; if the recording was cut off, remove it`,
+      msg`the file ends inside this value: ${excerpt(line.slice(first.start))}; if the recording was cut off, remove it`,
     );
   }
   // Fields outside of the record may tell more, such as whether the operation begins or ends.
@@ -54,7 +54,7 @@ function describes(fields: Fields): boolean {
 }
 
 function hasKnownWord(fields: Fields): boolean {
-  const f = told(fields, "function");
+  const f = fieldFor(fields, "function");
   const words = Object.keys(fields).flatMap((name) => (entryRoleOf(name) === "type" ? [fields[name]] : []));
   return (
     [f, ...words].some((word) => typeof word === "string" && KNOWN_FUNCTIONS.has(usualFunction(word))) ||

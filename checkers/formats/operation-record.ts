@@ -1,12 +1,12 @@
 import { describeValue } from "../describe-value.ts";
 import type { HistoryEntry, HistoryValue } from "../history.ts";
-import { toldBy } from "./call-values.ts";
+import { callValuesOf } from "./call-values.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { isTransaction } from "../transactions/micro-operation.ts";
 import { plainValue, requireExact } from "./syntax/plain-value.ts";
 import { withReplyAsStatus } from "./reported-outcome.ts";
-import { said, type Said } from "../said.ts";
-import { nameOrNumber, told, type Fields } from "./usual-fields.ts";
+import { msg, type Translatable } from "../translatable.ts";
+import { nameOrNumber, fieldFor, type Fields } from "./usual-fields.ts";
 import { ASKING, CONDITIONAL, usualFunction, usualProcess } from "./usual-names.ts";
 
 const KINDS: ReadonlySet<unknown> = new Set<HistoryEntry["type"]>(["invoke", "ok", "fail", "info"]);
@@ -23,13 +23,13 @@ interface ValidFields {
   readonly position?: number | null;
 }
 
-const EXPECTED: ReadonlyMap<string, Said> = new Map([
-  ["type", said`invoke, ok, fail or info`],
-  ["f", said`the name of a function, such as read`],
-  ["process", said`a whole number or a name`],
-  ["time", said`nanoseconds, as a number, or a date such as 2024-05-06T07:08:09Z`],
-  ["node", said`a name`],
-  ["position", said`a number`],
+const EXPECTED: ReadonlyMap<string, Translatable> = new Map([
+  ["type", msg`invoke, ok, fail or info`],
+  ["f", msg`the name of a function, such as read`],
+  ["process", msg`a whole number or a name`],
+  ["time", msg`nanoseconds, as a number, or a date such as 2024-05-06T07:08:09Z`],
+  ["node", msg`a name`],
+  ["position", msg`a number`],
 ]);
 
 /** The time that Jepsen gives an entry without one. */
@@ -60,7 +60,7 @@ export interface EntryOrderHint {
  */
 export function operationRecord(data: unknown, line: number): OperationRecord {
   if (data === null || typeof data !== "object" || Array.isArray(data)) {
-    throw new HistoryFormatError(line, said`expected an operation: a map with type, f, process and value`);
+    throw new HistoryFormatError(line, msg`expected an operation: a map with type, f, process and value`);
   }
   const entry = data as Fields;
   const wrong = wrongField(entry);
@@ -69,11 +69,11 @@ export function operationRecord(data: unknown, line: number): OperationRecord {
     throw new HistoryFormatError(line, given === undefined ? missing(wrong) : unexpected(wrong, given));
   }
   const valid = entry as unknown as ValidFields;
-  const { type, process = nameOrNumber(told(entry, "process")), time, node, position } = valid;
+  const { type, process = nameOrNumber(fieldFor(entry, "process")), time, node, position } = valid;
   const { error } = entry;
   const f = typeof valid.f === "string" ? usualFunction(valid.f) : undefined;
   const isNothing = type === "ok" && f !== undefined && ASKING.has(f) && (entry["value"] ?? null) === null;
-  const { key, value } = toldBy(isNothing ? withReplyAsStatus(entry, f, line) : entry, type, f);
+  const { key, value } = callValuesOf(isNothing ? withReplyAsStatus(entry, f, line) : entry, type, f);
   const empty = Array.isArray(value) && value.length === 0;
   const named = f ?? (empty || isTransaction(value) ? "txn" : undefined);
   if (named === undefined) throw new HistoryFormatError(line, missing("f"));
@@ -85,7 +85,7 @@ export function operationRecord(data: unknown, line: number): OperationRecord {
     type: done ?? type,
     f: named,
     process: typeof process === "string" ? usualProcess(process) : process,
-    id: (process ?? null) === null ? nameOrNumber(told(entry, "id")) : undefined,
+    id: (process ?? null) === null ? nameOrNumber(fieldFor(entry, "id")) : undefined,
     key: key === undefined || key === null ? undefined : plainValue(withinSpace(entry, key), line),
     value: value === undefined || done !== undefined ? undefined : plainValue(value, line),
     time: timed ? time : undefined,
@@ -123,15 +123,15 @@ function effectOf(entry: Fields, f: string): "ok" | "fail" | "info" | undefined 
   if (!CONDITIONAL.has(f)) {
     return success === false || ok === false || (result === false && !ASKING.has(f)) ? "info" : undefined;
   }
-  const reported = told(entry, "success");
+  const reported = fieldFor(entry, "success");
   // Databases count the rows that they changed.
   const replaced = typeof reported === "number" ? reported > 0 : reported;
-  const done = typeof value === "boolean" ? value : (told(entry, "answer") ?? replaced);
+  const done = typeof value === "boolean" ? value : (fieldFor(entry, "answer") ?? replaced);
   return typeof done === "boolean" ? (done ? "ok" : "fail") : undefined;
 }
 
 function orderOf(entry: Fields): EntryOrderHint | undefined {
-  const time = nameOrNumber(told(entry, "time"));
+  const time = nameOrNumber(fieldFor(entry, "time"));
   if (time !== undefined) return { by: "time", place: time };
   const index = entry["index"];
   return typeof index === "number" ? { by: "index", place: index } : undefined;
@@ -142,28 +142,28 @@ export function keyText(key: HistoryValue): string {
   return typeof key === "string" ? key : JSON.stringify(key);
 }
 
-export function missing(field: string): Said {
+export function missing(field: string): Translatable {
   if (field === "type") {
-    return said`type is missing; expected invoke, ok, fail or info, or the times at which the operation began and ended, whose fields --columns start=NAME,end=NAME can name`;
+    return msg`type is missing; expected invoke, ok, fail or info, or the times at which the operation began and ended, whose fields --columns start=NAME,end=NAME can name`;
   }
-  return said`${field} is missing; expected ${EXPECTED.get(field) ?? ""}`;
+  return msg`${field} is missing; expected ${EXPECTED.get(field) ?? ""}`;
 }
 
 /** Says that an entry is not read as an operation, and which fields it has. */
-export function noOperation(entry: unknown): Said {
+export function noOperation(entry: unknown): Translatable {
   const names = Object.keys(entry as object)
     .slice(0, 12)
     .map(excerpt)
     .join(", ");
-  return said`no operation: expected fields such as process, f, key and value, but there are ${names}; --columns can name them, such as --columns value=NAME`;
+  return msg`no operation: expected fields such as process, f, key and value, but there are ${names}; --columns can name them, such as --columns value=NAME`;
 }
 
-export function unexpected(field: string, input: unknown): Said {
-  return said`${field} is ${shown(input)}; expected ${EXPECTED.get(field) ?? ""}`;
+export function unexpected(field: string, input: unknown): Translatable {
+  return msg`${field} is ${shown(input)}; expected ${EXPECTED.get(field) ?? ""}`;
 }
 
-function shown(input: unknown): string | Said {
-  if (Array.isArray(input)) return said`a list`;
-  if (typeof input === "object" && input !== null) return said`a map`;
+function shown(input: unknown): string | Translatable {
+  if (Array.isArray(input)) return msg`a list`;
+  if (typeof input === "object" && input !== null) return msg`a map`;
   return excerpt(JSON.stringify(input));
 }

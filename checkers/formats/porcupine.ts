@@ -3,9 +3,9 @@ import { isAnswerTime } from "./entry-clock.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { plainTime } from "./plain-time.ts";
 import { plainValue } from "./syntax/plain-value.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { isError, isMiss } from "./reported-outcome.ts";
-import { isMap, told, withUsualFields } from "./usual-fields.ts";
+import { isMap, fieldFor, withUsualFields } from "./usual-fields.ts";
 import { ASKING, KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 
 /** A number, or the text of one that is too long. */
@@ -59,12 +59,12 @@ export function porcupineOperation(data: unknown, line: number): WholeOperation 
   if (!has(data, "Call") && !has(data, "call")) return undefined;
   const record = withUsualFields(data as object);
   // Other recorders have such times, too, but name the function beside them.
-  if (!isMap(record["input"]) && typeof told(record, "function") === "string") return undefined;
+  if (!isMap(record["input"]) && typeof fieldFor(record, "function") === "string") return undefined;
   const parsed = v.safeParse(OperationSchema, record, { abortEarly: true });
-  const process = told(record, "process") ?? 0;
+  const process = fieldFor(record, "process") ?? 0;
   if (!parsed.success || !v.is(NumberSchema, process)) {
     if (!has(record, "return")) return undefined;
-    throw new HistoryFormatError(line, said`Call and Return must be times, and ClientId a number or a name`);
+    throw new HistoryFormatError(line, msg`Call and Return must be times, and ClientId a number or a name`);
   }
   const { input = record, output } = parsed.output;
   const [call = 0, end] = [parsed.output.call, parsed.output.return].map((time) => plainTime(time) as number | string);
@@ -108,7 +108,7 @@ export class PorcupineEvents {
       return { process, type: "invoke", ...asked };
     }
     const call = this.calls.get(id);
-    if (call === undefined) throw new HistoryFormatError(line, said`no open call has the Id ${id}`);
+    if (call === undefined) throw new HistoryFormatError(line, msg`no open call has the Id ${id}`);
     this.calls.delete(id);
     this.busy.delete(call.process);
     return { process: call.process, ...answerTo(call, value, true) };
@@ -129,13 +129,13 @@ function askedBy(input: unknown, line: number): Asked {
   if (f === undefined) {
     throw new HistoryFormatError(
       line,
-      said`the input is ${excerpt(JSON.stringify(input ?? null))}; expected Op (${[...NAMES].join(", ")}, or 0, 1, 2), Key and Value. Go leaves out fields whose names begin with a small letter`,
+      msg`the input is ${excerpt(JSON.stringify(input ?? null))}; expected Op (${[...NAMES].join(", ")}, or 0, 1, 2), Key and Value. Go leaves out fields whose names begin with a small letter`,
     );
   }
   if (ASKING.has(f) || !isMap(input)) return { f, key, value: null };
-  const value = told(input, "value");
+  const value = fieldFor(input, "value");
   if (f !== "cas") return { f, key, value: value ?? fieldOf(input, "arg1") };
-  return { f, key, value: Array.isArray(value) ? value : [told(input, "from"), told(input, "to") ?? value] };
+  return { f, key, value: Array.isArray(value) ? value : [fieldFor(input, "from"), fieldFor(input, "to") ?? value] };
 }
 
 /** Returns how an operation ended. The output says so in Ok, Exists or Found, Unknown, and Err, if it has them. */
@@ -144,7 +144,7 @@ function answerTo({ f, key, value }: Asked, output: unknown, answered: boolean):
   const reads = ASKING.has(f);
   if (answered && reads && isMiss(error)) return { type: "ok", f, key, value: null };
   const type = !answered || isError(error) || fieldOf(output, "unknown") === true ? "info" : "ok";
-  const swapped = typeof output === "boolean" ? output : isMap(output) ? told(output, "success") : undefined;
+  const swapped = typeof output === "boolean" ? output : isMap(output) ? fieldFor(output, "success") : undefined;
   if (f === "cas" && type === "ok" && swapped === false) return { type: "fail", f, key, value };
   if (!reads) return { type, f, key, value };
   const found = fieldOf(output, "exists") !== false && fieldOf(output, "found") !== false;

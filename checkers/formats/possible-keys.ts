@@ -2,7 +2,7 @@ import type { OperationRecord } from "./operation-record.ts";
 import { isUnknownField } from "./usual-fields.ts";
 
 /** The number of entries to look at. */
-const MOST_ENTRIES = 1_000;
+const MAX_ENTRIES = 1_000;
 
 interface Field {
   /** In how many entries it stands. */
@@ -22,8 +22,8 @@ export class PossibleKeys {
   private readonly fields = new Map<string, Field | undefined>();
 
   add(entry: object, { type, process, key }: Pick<OperationRecord, "type" | "process" | "key">): void {
-    if (this.entries === MOST_ENTRIES) return;
-    this.entries = key === undefined ? this.entries + 1 : MOST_ENTRIES;
+    if (this.entries === MAX_ENTRIES) return;
+    this.entries = key === undefined ? this.entries + 1 : MAX_ENTRIES;
     if (key !== undefined) this.fields.clear();
     else for (const [name, value] of Object.entries(entry)) this.addField(name, value, type === "invoke", process);
   }

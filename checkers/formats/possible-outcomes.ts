@@ -3,7 +3,7 @@ import { isUnknownField, type Fields } from "./usual-fields.ts";
 import { ASKING } from "./usual-names.ts";
 
 /** The number of entries to look at. */
-const MOST_ENTRIES = 1_000;
+const MAX_ENTRIES = 1_000;
 
 /**
  * Looks for a field with an unknown name that may say that some operations had no effect, such as "modifiedCount": 0. If these count as
@@ -15,7 +15,7 @@ export class PossibleOutcomes {
   private readonly fields = new Map<string, { refused: boolean; done: boolean }>();
 
   add(completion: Fields, { type, f }: Pick<OperationRecord, "type" | "f">): void {
-    if (this.entries === MOST_ENTRIES || type !== "ok" || ASKING.has(f)) return;
+    if (this.entries === MAX_ENTRIES || type !== "ok" || ASKING.has(f)) return;
     this.entries++;
     for (const [name, value] of Object.entries(completion)) {
       if ((typeof value !== "boolean" && typeof value !== "number") || !isUnknownField(name)) continue;

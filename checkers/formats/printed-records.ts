@@ -1,4 +1,4 @@
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { cellValue } from "./syntax/cell-value.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { MAX_DEPTH } from "./syntax/plain-value.ts";
@@ -111,7 +111,7 @@ function endOfGoValue(text: string, from: number): number {
 /** Go prints texts without quotes, so an empty one is blank. */
 function goValue(name: string, text: string, line: number, depth: number): unknown {
   if (ADDRESS.test(text)) {
-    throw new HistoryFormatError(line, said`${name} is the address ${text}: print what it points to, such as in JSON`);
+    throw new HistoryFormatError(line, msg`${name} is the address ${text}: print what it points to, such as in JSON`);
   }
   return text === "" ? "" : (nestedIn(text, line, depth) ?? cellValue(text, line));
 }

@@ -1,7 +1,7 @@
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import type { OperationRecord } from "./operation-record.ts";
-import { isMap, isUnknownField, plainName, roleOf, told, type Fields } from "./usual-fields.ts";
+import { isMap, isUnknownField, plainName, roleOf, fieldFor, type Fields } from "./usual-fields.ts";
 import { ASKING, KNOWN_FUNCTIONS } from "./usual-names.ts";
 
 /** Matches texts that programs write for a missing value, or for success. */
@@ -11,7 +11,7 @@ const WORD = /^(?:|none|null|nil|<nil>|\(nil\)|undefined|nan|n\/a|not[ _]?found|
 const WRITING: ReadonlySet<string> = new Set(["write", "put", "append", "enqueue", "push"]);
 
 /** The number of entries in which to look for fields with unknown names. */
-const MOST_ENTRIES = 1_000;
+const MAX_ENTRIES = 1_000;
 
 /**
  * Looks for results of reads that may mean something else than they say. If such a history seems invalid, the recording is the likelier
@@ -46,7 +46,7 @@ export class ReadingDoubts {
       if (typeof value === "string" && WORD.test(value)) this.written.add(value);
       else if (isMap(value)) this.wroteMap = true;
     }
-    if (this.hasResults || this.entries === MOST_ENTRIES) return;
+    if (this.hasResults || this.entries === MAX_ENTRIES) return;
     this.entries++;
     const isResult = isRead && type === "ok";
     for (const [name, content] of Object.entries(entry)) {
@@ -63,20 +63,20 @@ export class ReadingDoubts {
       const { process, line } = this.named;
       return new HistoryFormatError(
         line,
-        said`process ${process} has a name, and others have numbers, so its operations were left out: give it a number`,
+        msg`process ${process} has a name, and others have numbers, so its operations were left out: give it a number`,
       );
     }
     for (const [word, line] of this.words) {
       if (this.written.has(word)) continue;
       return new HistoryFormatError(
         line,
-        said`the read returned the text ${JSON.stringify(word)}, which nobody wrote: write what it found, or null, or name the initial value with --init`,
+        msg`the read returned the text ${JSON.stringify(word)}, which nobody wrote: write what it found, or null, or name the initial value with --init`,
       );
     }
     if (this.map !== undefined && !this.wroteMap) {
       return new HistoryFormatError(
         this.map,
-        said`the read returned a map, but no map was written: write only the value that it found`,
+        msg`the read returned a map, but no map was written: write only the value that it found`,
       );
     }
     if (this.hasResults) return undefined;
@@ -84,7 +84,7 @@ export class ReadingDoubts {
       if (line === undefined) continue;
       return new HistoryFormatError(
         line,
-        said`no read has a result in a known field: if ${name} holds it, add --columns result=${name}, and otherwise give reads a result of null`,
+        msg`no read has a result in a known field: if ${name} holds it, add --columns result=${name}, and otherwise give reads a result of null`,
       );
     }
     return undefined;
@@ -96,7 +96,7 @@ export class ReadingDoubts {
     if (typeof value === "string") {
       // Clients that use get return the empty text for a missing key.
       if (WORD.test(value) && !(value === "" && f === "get") && !this.words.has(value)) this.words.set(value, line);
-    } else if (this.map === undefined && isMap(value) && told(value, "value") !== undefined) this.map = line;
+    } else if (this.map === undefined && isMap(value) && fieldFor(value, "value") !== undefined) this.map = line;
   }
 }
 
@@ -106,6 +106,6 @@ function requireValue(entry: Fields, f: string, line: number): void {
   if (name === undefined) return;
   throw new HistoryFormatError(
     line,
-    said`${f} has no value in a known field: if ${name} holds it, add --columns value=${name}`,
+    msg`${f} has no value in a known field: if ${name} holds it, add --columns value=${name}`,
   );
 }

@@ -1,6 +1,6 @@
 import type { HistoryEntry } from "../history.ts";
 import { reportedOutcome, withReplyAsStatus } from "./reported-outcome.ts";
-import { isOperation, plainName, roleOf, told, withUsualFields, type Fields } from "./usual-fields.ts";
+import { isOperation, plainName, roleOf, fieldFor, withUsualFields, type Fields } from "./usual-fields.ts";
 
 type Type = HistoryEntry["type"];
 
@@ -43,13 +43,13 @@ export class RecorderEvents {
     if (!isOperation(data) && (this.field === undefined || !(this.field in fields))) return data;
     this.field ??= USUAL.has(fields["type"]) ? "type" : invokingField(fields);
     // Transactions need no function, as in Elle's histories, and so no change.
-    if (this.field === "type" && USUAL.has(fields["type"]) && told(fields, "function") === undefined) {
+    if (this.field === "type" && USUAL.has(fields["type"]) && fieldFor(fields, "function") === undefined) {
       return this.joined(fields);
     }
     const { [this.field ?? "type"]: word, ...others } = fields;
     const type = typeOf(word);
     if (type === undefined) return fields;
-    const f = told(others, "function") ?? others["type"];
+    const f = fieldFor(others, "function") ?? others["type"];
     // That an operation returned does not say how. What a condition made of it is in other fields.
     const hasFailed =
       type === "ok" &&
@@ -60,7 +60,7 @@ export class RecorderEvents {
 
   /** Adds what only the invocation says to its completion. */
   private joined(entry: Fields): Fields {
-    const names = [told(entry, "id"), told(entry, "process")].flatMap((value, at) =>
+    const names = [fieldFor(entry, "id"), fieldFor(entry, "process")].flatMap((value, at) =>
       typeof value === "number" || typeof value === "string" ? [`${at} ${value}`] : [],
     );
     if (entry["type"] === "invoke") {
@@ -71,7 +71,7 @@ export class RecorderEvents {
     for (const name of names) this.open.delete(name);
     if (invocation === undefined || (entry["f"] ?? null) !== null) return entry;
     const { f } = invocation;
-    const process = entry["process"] ?? told(invocation, "process");
+    const process = entry["process"] ?? fieldFor(invocation, "process");
     return f === undefined && process === entry["process"] ? entry : { ...entry, f, process };
   }
 }

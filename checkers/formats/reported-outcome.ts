@@ -1,6 +1,6 @@
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { HistoryFormatError } from "./format-error.ts";
-import { isMap, plainName, roleOf, told, withUsualFields, type Fields } from "./usual-fields.ts";
+import { isMap, plainName, roleOf, fieldFor, withUsualFields, type Fields } from "./usual-fields.ts";
 import { ASKING } from "./usual-names.ts";
 
 /** How an operation ended. A read that missed found nothing. */
@@ -33,8 +33,8 @@ const WORD =
  * @returns undefined if there is no result
  */
 export function answerIn(entry: object): unknown {
-  const answer = told(entry, "answer");
-  const value = isMap(answer) ? told(answer, "value") : undefined;
+  const answer = fieldFor(entry, "answer");
+  const value = isMap(answer) ? fieldFor(answer, "value") : undefined;
   if (value !== undefined) return isMap(answer) && isAbsent(withUsualFields(answer)) ? null : value;
   const isWord = typeof answer === "boolean" || (typeof answer === "string" && WORD.test(answer));
   const hasValue = (isWord || isMap(answer)) && Object.keys(entry).some((name) => roleOf(name) === "value");
@@ -57,15 +57,15 @@ const REPLACING: ReadonlySet<unknown> = new Set(["write", "put", "append", "dele
  * @throws HistoryFormatError for a read that may have found this number, or nothing
  */
 export function withReplyAsStatus(fields: Fields, f: unknown, line: number): Fields {
-  const code = told(fields, "answer");
+  const code = fieldFor(fields, "answer");
   const asks = typeof f === "string" && ASKING.has(f);
   if (!CODES.has(code) || !(asks || REPLACING.has(f))) return fields;
   const name = Object.keys(fields).find((each) => fields[each] === code && REPLY.test(plainName(each)));
   if (name === undefined || !Object.keys(fields).some((each) => roleOf(each) === "value")) return fields;
-  if (asks && Number(code) < 400 && (told(fields, "value") ?? null) === null) {
+  if (asks && Number(code) < 400 && (fieldFor(fields, "value") ?? null) === null) {
     throw new HistoryFormatError(
       line,
-      said`the read has no value, but ${name} ${String(code)}: call this field result if the read found it, and otherwise status`,
+      msg`the read has no value, but ${name} ${String(code)}: call this field result if the read found it, and otherwise status`,
     );
   }
   const { [name]: _, ...others } = fields;
@@ -98,13 +98,13 @@ export function isFailure(reply: unknown): boolean {
  * @throws HistoryFormatError for a status that is neither known as a success nor as a failure
  */
 export function reportedOutcome(fields: Fields, line: number): Reported {
-  const error = told(fields, "error");
+  const error = fieldFor(fields, "error");
   if (isError(error)) return isMiss(error) ? "missed" : "info";
-  const success = told(fields, "success");
+  const success = fieldFor(fields, "success");
   if (success === false || success === 0 || isFailure(success)) return "info";
   if (Object.entries(fields).some(([name, value]) => value === true && roleOf(name) === "failed")) return "info";
-  const given = told(fields, "code");
-  const status = told(fields, "status") ?? (typeof given === "number" ? given : "ok");
+  const given = fieldFor(fields, "code");
+  const status = fieldFor(fields, "status") ?? (typeof given === "number" ? given : "ok");
   if (typeof status === "number") return status === 404 ? "missed" : isSuccessCode(status) ? "ok" : "info";
   if (status === false) return "info";
   if (typeof status !== "string") return "ok";
@@ -113,10 +113,7 @@ export function reportedOutcome(fields: Fields, line: number): Reported {
   if (isMiss(status)) return "missed";
   if (isFailure(status) || NEGATIVE.test(status)) return "info";
   if (SUCCESS.test(status)) return "ok";
-  throw new HistoryFormatError(
-    line,
-    said`status is ${JSON.stringify(status)}; expected ok, or the reason of a failure`,
-  );
+  throw new HistoryFormatError(line, msg`status is ${JSON.stringify(status)}; expected ok, or the reason of a failure`);
 }
 
 /** Returns whether a number means success, as a status of HTTP or as the exit code of a program. */

@@ -1,13 +1,13 @@
 import { dateMoment } from "../date-text.ts";
 import { COUNTING } from "../history.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 import { isAnswerTime, isTime } from "./entry-clock.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { plainTime } from "./plain-time.ts";
 import type { WholeOperation } from "./porcupine.ts";
 import { isInvocation } from "./recorder-events.ts";
 import { answerIn, isFailure, reportedOutcome, withReplyAsStatus } from "./reported-outcome.ts";
-import { isMap, isOperation, plainName, told, withUsualFields, type Fields } from "./usual-fields.ts";
+import { isMap, isOperation, plainName, fieldFor, withUsualFields, type Fields } from "./usual-fields.ts";
 import { ASKING, CONDITIONAL, usualFunction } from "./usual-names.ts";
 
 /** The names of the times at which an operation began and ended, without what {@link SUFFIX} matches. */
@@ -95,10 +95,10 @@ type Time = number | string;
 function split(given: Fields, begin: Time, end: Time | undefined, clock: string, line: number): WholeOperation {
   // The function may stand among the arguments.
   const { input } = given;
-  const hasInside = isMap(input) && told(given, "function") === undefined;
+  const hasInside = isMap(input) && fieldFor(given, "function") === undefined;
   const all: Fields = hasInside ? { ...given, ...withUsualFields(input) } : given;
   const { type } = all;
-  const named = told(all, "function") ?? (OUTCOMES.has(type) ? undefined : type);
+  const named = fieldFor(all, "function") ?? (OUTCOMES.has(type) ? undefined : type);
   const f = typeof named === "string" ? usualFunction(named) : named;
   const fields = withReplyAsStatus(all, f, line);
   const { value } = fields;
@@ -111,7 +111,7 @@ function split(given: Fields, begin: Time, end: Time | undefined, clock: string,
   const replied = type === "ok" && isConditional;
   const reported = reportedOutcome(replied ? { ...fields, success: undefined, ok: undefined } : fields, line);
   const missed = reported === "missed" && asks;
-  const reply = told(fields, "answer");
+  const reply = fieldFor(fields, "answer");
   const refused = isFailure(reply) || (reply === false && !isConditional);
   const ok = missed || (reported === "ok" && ((asks && answer !== null) || !refused));
   // Only a type of "fail" says for certain that nothing happened. An error beside it is the reason.
@@ -123,7 +123,11 @@ function split(given: Fields, begin: Time, end: Time | undefined, clock: string,
     {
       ...common,
       type: outcome,
-      value: missed ? null : asks ? (answer ?? (value === undefined ? told(fields, "value") : value) ?? null) : counted,
+      value: missed
+        ? null
+        : asks
+          ? (answer ?? (value === undefined ? fieldFor(fields, "value") : value) ?? null)
+          : counted,
       [clock]: answered ? end : begin,
     },
   ];
@@ -160,7 +164,7 @@ function spanOf(data: object, line: number): Span | undefined {
     const [since, until] = span.map(unitOf);
     if (since === until || since === "" || until === "") return { begin: plain(span[0]), end: plain(span[1]) };
     const [from = "", to = ""] = span.map((name) => names.get(name));
-    throw new HistoryFormatError(line, said`${from} and ${to} have different units: write both times in the same one`);
+    throw new HistoryFormatError(line, msg`${from} and ${to} have different units: write both times in the same one`);
   }
   const begin = BEGINNINGS.find((name) => names.has(name));
   if (begin === undefined || isInvocation(data)) return undefined;
@@ -180,6 +184,6 @@ function spanOf(data: object, line: number): Span | undefined {
   }
   throw new HistoryFormatError(
     line,
-    said`${names.get(begin) ?? ""} and ${names.get(duration) ?? ""} may have different units: write the time at which the operation ended, too, or name its field with --columns end=NAME`,
+    msg`${names.get(begin) ?? ""} and ${names.get(duration) ?? ""} may have different units: write the time at which the operation ended, too, or name its field with --columns end=NAME`,
   );
 }

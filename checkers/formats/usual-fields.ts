@@ -89,7 +89,7 @@ export function isUnknownField(name: string): boolean {
 }
 
 /** Returns what an entry tells in any of the fields for this part; undefined if it has none of them, and null if all are null. */
-export function told(entry: object, role: Role): unknown {
+export function fieldFor(entry: object, role: Role): unknown {
   let found: unknown;
   let best = Infinity;
   for (const name of Object.keys(entry)) {

@@ -1,5 +1,5 @@
 import { stepName } from "../transactions/micro-operation.ts";
-import { plainName, told, withUsualFields } from "./usual-fields.ts";
+import { plainName, fieldFor, withUsualFields } from "./usual-fields.ts";
 
 /** Other names of functions, without hyphens and underscores. */
 const FUNCTIONS: ReadonlyMap<string, string> = new Map([
@@ -85,7 +85,7 @@ function usualStep(step: unknown): readonly unknown[] | undefined {
   const fields = withUsualFields(step);
   const [f, key, value = null] = Array.isArray(step)
     ? (step as unknown[])
-    : [told(fields, "function") ?? fields["type"], told(fields, "key"), told(fields, "value")];
+    : [fieldFor(fields, "function") ?? fields["type"], fieldFor(fields, "key"), fieldFor(fields, "value")];
   const given = typeof f === "string" ? plainName(f) : "";
   const name = STEPS.get(given) ?? given;
   return stepName(name) === undefined || key === undefined ? undefined : [name, key, value];

@@ -16,15 +16,15 @@ export interface RingEdge {
  * Finds a shortest cycle of a strongly connected graph, starting at its smallest node. In a very large graph, the
  * search ends early and the cycle may not be the shortest.
  *
- * @param least stop as soon as a cycle has this length
+ * @param min stop as soon as a cycle has this length
  */
-export function shortestRing(graph: Digraph, least: number): RingEdge[] {
+export function shortestRing(graph: Digraph, min: number): RingEdge[] {
   const walks = new ShortestWalks(graph, { mask: -1, apart: 0, joints: 0, between: graph.size });
   const budget = { left: SEARCH_EDGES };
   let best: RingEdge[] = [];
   for (let node = 0; node < graph.size; node++) {
     for (let edge = graph.offsets[node] as number; edge < (graph.offsets[node + 1] as number); edge++) {
-      if ((best.length > 0 && best.length <= least) || budget.left < 0) return fromLeast(best);
+      if ((best.length > 0 && best.length <= min) || budget.left < 0) return fromMin(best);
       const limit = best.length === 0 ? Infinity : best.length - 1;
       const found = walks.around(edge, node, limit, best.length === 0 ? { left: Infinity } : budget);
       if (found === undefined) continue;
@@ -37,13 +37,13 @@ export function shortestRing(graph: Digraph, least: number): RingEdge[] {
       });
     }
   }
-  return fromLeast(best);
+  return fromMin(best);
 }
 
-function fromLeast(ring: readonly RingEdge[]): RingEdge[] {
-  let least = 0;
+function fromMin(ring: readonly RingEdge[]): RingEdge[] {
+  let min = 0;
   ring.forEach(({ from }, at) => {
-    if (from < (ring[least]?.from ?? Infinity)) least = at;
+    if (from < (ring[min]?.from ?? Infinity)) min = at;
   });
-  return [...ring.slice(least), ...ring.slice(0, least)];
+  return [...ring.slice(min), ...ring.slice(0, min)];
 }

@@ -1,7 +1,7 @@
 import { describeValue } from "../describe-value.ts";
 import { entryOfValue, HistoryError, type HistoryValue, type Operation } from "../history.ts";
 import { identityOf, isList, type Identity } from "../identity.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 
 /** A message that was sent or polled. */
 export interface Message {
@@ -56,7 +56,7 @@ export function logOperations(operations: readonly Operation[]): LogOperation[] 
       const { value = null } = operation;
       const entry = entryOfValue(operation);
       if (!isList(value))
-        throw new HistoryError(entry, said`${operation.f} needs a list of [send, key, value] and [poll]`);
+        throw new HistoryError(entry, msg`${operation.f} needs a list of [send, key, value] and [poll]`);
       const sent: Message[] = [];
       const polled: Message[] = [];
       let polls = false;
@@ -67,7 +67,7 @@ export function logOperations(operations: readonly Operation[]): LogOperation[] 
           polls = true;
           if (operation.outcome === "ok") polled.push(...polledMessages(operation, key));
         } else {
-          throw new HistoryError(entry, said`${JSON.stringify(step)} is neither [send, key, value] nor [poll]`);
+          throw new HistoryError(entry, msg`${JSON.stringify(step)} is neither [send, key, value] nor [poll]`);
         }
       }
       return { operation, sent, polled, polls };
@@ -87,7 +87,7 @@ function sentMessage({ outcome, input }: Operation, key: HistoryValue, content: 
 function polledMessages({ end }: Operation, found: HistoryValue | undefined): Message[] {
   if (found === undefined || found === null) return [];
   const wrong = (): HistoryError =>
-    new HistoryError(end, said`${JSON.stringify(found)} is not what a poll returns: {key: [[offset, value], ...]}`);
+    new HistoryError(end, msg`${JSON.stringify(found)} is not what a poll returns: {key: [[offset, value], ...]}`);
   if (typeof found !== "object" || isList(found)) throw wrong();
   return Object.entries(found).flatMap(([key, messages]) => {
     if (!isList(messages)) throw wrong();

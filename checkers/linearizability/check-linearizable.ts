@@ -173,10 +173,10 @@ class Check {
     let fitting = whole.completed;
     let failing = completions.length;
     // Spend at most a few times the work of the verdict itself.
-    const most = this.steps + 8 * (whole.steps + FIRST_BUDGET);
+    const max = this.steps + 8 * (whole.steps + FIRST_BUDGET);
     for (let stride = 1; failing - fitting > 1;) {
       const probe = Math.min(fitting + stride, (fitting + failing) >>> 1);
-      const attempt = this.attempt(partition, (completions[probe - 1] as Operation).end, most - this.steps);
+      const attempt = this.attempt(partition, (completions[probe - 1] as Operation).end, max - this.steps);
       if (attempt.answer === "linearizable") {
         before = attempt;
         fitting = probe;

@@ -1,5 +1,5 @@
 import type { HistoryValue, Operation } from "../history.ts";
-import { said, spoken, type Said } from "../said.ts";
+import { msg, formatMessage, type Translatable } from "../translatable.ts";
 import type { Machine } from "./machine.ts";
 
 /** The sequential objects to check a history against, named as in Jepsen, Knossos and Porcupine. */
@@ -26,14 +26,14 @@ export class ModelError extends Error {
   readonly operation: number | undefined;
 
   /** The message as a sentence that can be translated. */
-  readonly said: Said;
+  readonly said: Translatable;
 
-  constructor(model: LinearizabilityModel, operation: Operation | undefined, problem: Said) {
+  constructor(model: LinearizabilityModel, operation: Operation | undefined, problem: Translatable) {
     const reason =
       operation === undefined
-        ? said`${model}: ${problem}`
-        : said`${model}: operation ${operation.index} (${operation.f}): ${problem}`;
-    super(spoken(reason));
+        ? msg`${model}: ${problem}`
+        : msg`${model}: operation ${operation.index} (${operation.f}): ${problem}`;
+    super(formatMessage(reason));
     this.said = reason;
     this.model = model;
     this.operation = operation?.index;

@@ -33,18 +33,18 @@ export function cycleMessage(kind: string, cycle: readonly CycleStep[], operatio
     params: {
       cycle: describeCycle(cycle),
       processes: operations.map(({ process }) => process).join(", "),
-      from: times.reduce((least, time) => Math.min(least, time), Infinity),
-      to: times.reduce((most, time) => Math.max(most, time), -Infinity),
+      from: times.reduce((min, time) => Math.min(min, time), Infinity),
+      to: times.reduce((max, time) => Math.max(max, time), -Infinity),
     },
   };
 }
 
 function startingWithLeast(steps: readonly DependencyStep[]): DependencyStep[] {
-  let least = 0;
+  let min = 0;
   steps.forEach(({ from }, at) => {
-    if (from < (steps[least]?.from ?? Infinity)) least = at;
+    if (from < (steps[min]?.from ?? Infinity)) min = at;
   });
-  return [...steps.slice(least), ...steps.slice(0, least)];
+  return [...steps.slice(min), ...steps.slice(0, min)];
 }
 
 /** Explains why one transaction must follow another one, if the reason is the order of a process or real time. */

@@ -6,7 +6,7 @@ import type { ListPrefix } from "../shared-prefixes.ts";
 import { ElementTable } from "./element-table.ts";
 import { microOperationsOf } from "./micro-operation.ts";
 import { StepTable } from "./step-table.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 
 /** The maximum number of elements in all lists together. Lists that begin alike count once. */
 const MAX_READ_ELEMENTS = 50_000_000;
@@ -69,14 +69,14 @@ class Reader {
       if (f === "write")
         throw new HistoryError(
           entryOfValue(transaction),
-          said`a list is appended to and read, never written; the model rw-register is for registers`,
+          msg`a list is appended to and read, never written; the model rw-register is for registers`,
         );
       if (f !== "append") continue;
       const key = this.keyOf(name);
       if (this.elements.find(key, value) !== -1) {
         throw new HistoryError(
           transaction.start,
-          said`${JSON.stringify(value)} is appended to ${JSON.stringify(name)} twice, so reads cannot show which append they saw`,
+          msg`${JSON.stringify(value)} is appended to ${JSON.stringify(name)} twice, so reads cannot show which append they saw`,
         );
       }
       const previous = this.lastAppended[key];
@@ -155,6 +155,6 @@ function listIn(transaction: Operation, value: HistoryValue): ListPrefix<History
   if (isList(value)) return { whole: value, length: value.length };
   throw new HistoryError(
     entryOfValue(transaction),
-    said`a read of a list returned ${JSON.stringify(value)}, which is not a list`,
+    msg`a read of a list returned ${JSON.stringify(value)}, which is not a list`,
   );
 }

@@ -1,6 +1,6 @@
 import { entryOfValue, HistoryError, type HistoryValue, type Operation } from "../history.ts";
 import { isList } from "../identity.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 
 /** One step of a transaction, written as [f, key, value]. */
 export interface MicroOperation {
@@ -18,14 +18,14 @@ export interface MicroOperation {
  */
 export function microOperationsOf(operation: Operation, value = operation.value): MicroOperation[] {
   if (!isList(value))
-    throw new HistoryError(entryOfValue(operation), said`a transaction needs a list of [f, key, value]`);
+    throw new HistoryError(entryOfValue(operation), msg`a transaction needs a list of [f, key, value]`);
   return value.map((step) => {
     const [f, key, content] = isList(step) ? step : [];
     const name = stepName(f);
     if (name === undefined || key === undefined) {
       throw new HistoryError(
         entryOfValue(operation),
-        said`${JSON.stringify(step)} is not a step [f, key, value] of a transaction`,
+        msg`${JSON.stringify(step)} is not a step [f, key, value] of a transaction`,
       );
     }
     return { f: name, key, value: content ?? null };

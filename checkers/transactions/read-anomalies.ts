@@ -227,8 +227,8 @@ export class ReadAnomalies {
             processes: someOf(operations.map(({ process }) => String(process))),
             key: describeValue(keys[key]),
             last: state >= elements.length ? "[]" : describeValue(elements.at(state)?.value),
-            from: operations.reduce((least, { invoked }) => Math.min(least, invoked), Infinity),
-            to: operations.reduce((most, { completed }) => Math.max(most, completed), -Infinity),
+            from: operations.reduce((min, { invoked }) => Math.min(min, invoked), Infinity),
+            to: operations.reduce((max, { completed }) => Math.max(max, completed), -Infinity),
           },
         },
       }));

@@ -4,7 +4,7 @@ import { identityOf, type Identity } from "../identity.ts";
 import { refuseOtherType } from "../same-but-for-type.ts";
 import { MAX_TRANSACTIONS } from "./list-append-history.ts";
 import { microOperationsOf } from "./micro-operation.ts";
-import { said } from "../said.ts";
+import { msg } from "../translatable.ts";
 
 /** A value that a register had, or that a read claims it had. */
 export interface Version {
@@ -76,7 +76,7 @@ class Reader {
     const last = new Map<number, Version>();
     for (const [step, { f, key: name, value }] of microOperationsOf(transaction).entries()) {
       if (f === "append")
-        throw new HistoryError(entryOfValue(transaction), said`a register is written and read, never appended to`);
+        throw new HistoryError(entryOfValue(transaction), msg`a register is written and read, never appended to`);
       if (f !== "write") continue;
       const key = this.keyOf(name);
       const version = this.versionOf(key, value);
@@ -85,7 +85,7 @@ class Reader {
         if (!this.mayHaveHappened(writer)) continue;
         throw new HistoryError(
           transaction.start,
-          said`${JSON.stringify(value)} is written to ${JSON.stringify(name)} twice, so reads cannot show which write they saw`,
+          msg`${JSON.stringify(value)} is written to ${JSON.stringify(name)} twice, so reads cannot show which write they saw`,
         );
       }
       const earlier = last.get(key);

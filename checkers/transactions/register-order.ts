@@ -19,7 +19,7 @@ import type { RegisterHistory, Version } from "./register-history.ts";
  * The maximum number of versions that may directly precede another one in real time. There are as many as transactions
  * that wrote the same key at once. Leaving out the oldest of them can only hide an anomaly, never invent one.
  */
-const MOST_PRECEDING = 100;
+const MAX_PRECEDING = 100;
 
 /** The transactions that wrote or read each version, and their order. */
 export class RegisterOrder {
@@ -203,7 +203,7 @@ export class RegisterOrder {
           if (!both || its < own) this.linkInTime(builder, other, version);
         };
         link(closest);
-        const from = Math.max(countBelow(ends, begun[closest] as number), before - MOST_PRECEDING);
+        const from = Math.max(countBelow(ends, begun[closest] as number), before - MAX_PRECEDING);
         for (let at = from; at < before; at++) {
           const other = byEnd[at] as number;
           if (other !== closest && other !== version) link(other);

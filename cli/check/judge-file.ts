@@ -9,7 +9,7 @@ import {
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { ParsedHistory } from "../../checkers/formats/history-reader.ts";
 import { entryOfValue, HistoryError, type Operation } from "../../checkers/history.ts";
-import { said } from "../../checkers/said.ts";
+import { msg } from "../../checkers/translatable.ts";
 import { ModelError } from "../../checkers/linearizability/model.ts";
 import { OptionError } from "../../checkers/option-error.ts";
 import type { Violation } from "../../checkers/verdict.ts";
@@ -18,10 +18,10 @@ import { readHistoryFile } from "./read-history-file.ts";
 import { UsageError } from "../terminal/usage-error.ts";
 
 /** The maximum number of violations to report. All of them are counted. */
-const VIOLATIONS_TOLD = 100;
+const MAX_VIOLATIONS = 100;
 
 /** The maximum number of operations to report for one violation. The first ones matter most. */
-const WITNESSES_TOLD = 100;
+const MAX_WITNESSES = 100;
 
 /**
  * Reads and judges a history.
@@ -53,7 +53,7 @@ export async function judgeFile(
       return { type: "unusable", problem: { line: history?.lines[error.entry], reason: error.said } };
     }
     if (error instanceof OptionError) {
-      return { type: "unusable", problem: { line: undefined, reason: said`--${error.option}: ${error.said}` } };
+      return { type: "unusable", problem: { line: undefined, reason: msg`--${error.option}: ${error.said}` } };
     }
     if (error instanceof ModelError) {
       const operation = history?.operations[error.operation ?? -1];
@@ -71,18 +71,18 @@ export async function judgeFile(
  *   told objects apart, or which operations had an effect
  */
 async function requireCertain(history: ParsedHistory, model: HistoryModel, request: CheckRequest): Promise<void> {
-  const { doubt, possibleKey: key, possibleSuccess: success, lines } = history;
-  if (doubt !== undefined && request.options.init === undefined) throw doubt;
+  const { suspectedError, possibleKey: key, possibleSuccess: success, lines } = history;
+  if (suspectedError !== undefined && request.options.init === undefined) throw suspectedError;
   if (key !== undefined && (await mayBeValid(model, request, { key }))) {
     throw new HistoryFormatError(
       lines[0] ?? 1,
-      said`the history is invalid if all operations are of one object, but ${key} may tell several apart: if so, add --columns key=${key}, and otherwise --columns key=none`,
+      msg`the history is invalid if all operations are of one object, but ${key} may tell several apart: if so, add --columns key=${key}, and otherwise --columns key=none`,
     );
   }
   if (success !== undefined && (await mayBeValid(model, request, { success }))) {
     throw new HistoryFormatError(
       lines[0] ?? 1,
-      said`the history is invalid if all operations took effect, but ${success} may say that some did not: if so, add --columns success=${success}, and otherwise --columns success=none`,
+      msg`the history is invalid if all operations took effect, but ${success} may say that some did not: if so, add --columns success=${success}, and otherwise --columns success=none`,
     );
   }
 }
@@ -105,12 +105,12 @@ function judgementOf(history: ParsedHistory, model: HistoryModel, request: Check
   const { operations, format, clients, timed, ignored, outOfOrder, orderedByTime, skipped, uninvoked, possibleKey } =
     history;
   if (history.anonymous && model.needsProcesses === true) {
-    throw new HistoryFormatError(history.lines[0] ?? 1, said`no entry names its process, which ${model.name} needs`);
+    throw new HistoryFormatError(history.lines[0] ?? 1, msg`no entry names its process, which ${model.name} needs`);
   }
   const { verdict, violations, unknown, count, brokenModels } = judgeWithinBounds(model, operations, request.options);
   const keys = new Set<string>();
   for (const { key } of operations) if (key !== undefined) keys.add(key);
-  const witnesses = violations.slice(0, VIOLATIONS_TOLD).map((violation) => witness(violation, history));
+  const witnesses = violations.slice(0, MAX_VIOLATIONS).map((violation) => witness(violation, history));
   return {
     format,
     operations: operations.length,
@@ -155,7 +155,7 @@ function witness({ kind, operations, message, cycle }: Violation, history: Parse
     kind,
     message,
     cycle,
-    operations: operations.slice(0, WITNESSES_TOLD).flatMap((index) => {
+    operations: operations.slice(0, MAX_WITNESSES).flatMap((index) => {
       const operation = history.operations[index];
       return operation === undefined ? [] : [witnessOperation(operation, history)];
     }),

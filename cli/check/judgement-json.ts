@@ -36,8 +36,8 @@ export function judgementJson(
       });
     }
     case "unusable": {
-      const { line, reason: said } = outcome.problem;
-      return JSON.stringify({ ...subject, verdict: "unusable", error: { line, reason: wordsOf(said, language) } });
+      const { line, reason: sentence } = outcome.problem;
+      return JSON.stringify({ ...subject, verdict: "unusable", error: { line, reason: wordsOf(sentence, language) } });
     }
     case "too-large":
       return JSON.stringify({

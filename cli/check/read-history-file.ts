@@ -12,7 +12,7 @@ import { UserTextDecoder } from "../files/user-text-decoder.ts";
 const PIECE_BYTES = 65_536;
 
 /** The maximum size of a history's text. Memory would not suffice for more, and a damaged archive may never end. */
-const MOST_HISTORY_MEBIBYTES = 4_096;
+const MAX_HISTORY_MEBIBYTES = 4_096;
 
 /**
  * Reads a history from a file in pieces, so that its text need not fit in memory. The file may have any encoding that
@@ -35,8 +35,8 @@ export async function readHistoryFile(
   try {
     for await (const bytes of readable(source)) {
       size += bytes.length;
-      if (size > MOST_HISTORY_MEBIBYTES * MEBIBYTE) {
-        throw new UsageError(text("file-too-large", { most: MOST_HISTORY_MEBIBYTES }));
+      if (size > MAX_HISTORY_MEBIBYTES * MEBIBYTE) {
+        throw new UsageError(text("file-too-large", { most: MAX_HISTORY_MEBIBYTES }));
       }
       reader.push(decoder.decode(bytes));
       onProgress(reader.size);

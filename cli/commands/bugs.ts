@@ -66,7 +66,7 @@ async function hunt(
   const results = new Map<string, CrashJobResult>();
   const waiting = chosen.map((bug) => bug.id);
   // Print results in the order of the list, each as soon as all earlier ones are printed.
-  const tell = (): void => {
+  const printProgress = (): void => {
     for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
       const result = results.get(next);
       const bug = allBugs.get(next);
@@ -81,7 +81,7 @@ async function hunt(
   await pool.run(jobs[Symbol.iterator](), {
     result: (result) => {
       results.set(result.job.bug ?? "", result);
-      tell();
+      printProgress();
     },
     progress: () => undefined,
   });

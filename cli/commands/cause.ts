@@ -36,7 +36,7 @@ import type { Command, CommandContext } from "../terminal/command.ts";
 import { subjectOf, violationOf } from "../replay/subject.ts";
 
 const DEFAULT_FUTURES = 20;
-const MOST_FUTURES = 10_000;
+const MAX_FUTURES = 10_000;
 const BAR_WIDTH = 40;
 /** The number of events to show before the moment that made the difference. */
 const EVENTS_SHOWN = 8;
@@ -70,7 +70,7 @@ export const cause: Command = {
     const { finding: kind, futures, workers } = parsed.values as Record<string, string | undefined>;
     const subject = await subjectOf("cause", parsed.words[0], parsed.values, context);
     const threads = numberOfWorkers(workers);
-    const many = futures === undefined ? DEFAULT_FUTURES : wholeNumber("futures", futures, 1, MOST_FUTURES);
+    const many = futures === undefined ? DEFAULT_FUTURES : wholeNumber("futures", futures, 1, MAX_FUTURES);
     const { out } = context;
     const { scenario, topology } = subject.plan;
     const name = wordsOf(subject.name, out.language);
@@ -171,11 +171,11 @@ function printCurve(out: Terminal, cause: Cause, faults: readonly FaultReport[])
     out.write(`${moment === turn?.[1] ? out.red(line) : line}\n`);
   }
   // The moments that are missing may have made the difference.
-  const said = [
+  const reason = [
     ...(turn === undefined && cutShort ? [] : [out.render(describeCause(cause))]),
     ...(cutShort ? [out.say(curve.length === 0 ? "console-interrupted" : "cause-cut-short")] : []),
   ];
-  for (const sentence of said) out.write(`\n${wrap(sentence, out.width, "").join("\n")}\n`);
+  for (const sentence of reason) out.write(`\n${wrap(sentence, out.width, "").join("\n")}\n`);
 }
 
 /** Names the fault right before or after a moment. */

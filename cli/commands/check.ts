@@ -19,9 +19,9 @@ import type { Command, CommandContext, HelpLine } from "../terminal/command.ts";
 const MEBIBYTE = 1_048_576;
 
 /** The upper limit of the default for --memory, in MiB. */
-const MOST_MEMORY = 4_096;
+const MAX_MEMORY = 4_096;
 
-const LEAST_MEMORY = 64;
+const MIN_MEMORY = 64;
 
 /** The fields of operations that --columns can name. */
 const COLUMNS = ["process", "type", "f", "key", "value", "result", "start", "end", "time", "error", "success"];
@@ -129,7 +129,7 @@ function parseRequest(words: readonly string[]): Request {
       options,
     })),
     json: parsed.values["json"] === true,
-    memory: memory === undefined ? defaultMemory() : wholeNumber("memory", memory, LEAST_MEMORY, 1_048_576),
+    memory: memory === undefined ? defaultMemory() : wholeNumber("memory", memory, MIN_MEMORY, 1_048_576),
   };
 }
 
@@ -183,7 +183,7 @@ function eitherOf(
 function defaultMemory(): number {
   const limit = process.constrainedMemory();
   const available = limit > 0 ? Math.min(limit, totalmem()) : totalmem();
-  return Math.max(LEAST_MEMORY, Math.min(MOST_MEMORY, Math.floor(available / 2 / MEBIBYTE)));
+  return Math.max(MIN_MEMORY, Math.min(MAX_MEMORY, Math.floor(available / 2 / MEBIBYTE)));
 }
 
 function initialValue(given: string): HistoryValue {

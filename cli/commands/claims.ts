@@ -6,7 +6,7 @@ import { numberOfWorkers, oneOf, parseArguments, wholeNumber } from "../terminal
 import { exitCodeOf, ExitCode } from "../terminal/exit-code.ts";
 import { printClaims, printNeeds, printSaved } from "../reporters/print-claims.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
-import { MOST_SEEDS, requestSuite } from "../run/run-options.ts";
+import { MAX_SEEDS, requestSuite } from "../run/run-options.ts";
 import { findingsDocument } from "../../report/findings-document.ts";
 import { changesOf, OUTCOMES_FILE, recordOutcomes, withRecorded } from "../run/review-outcomes.ts";
 import { fileError } from "../files/read-text-file.ts";
@@ -71,7 +71,7 @@ export const claims: Command = {
       return ExitCode.AS_EXPECTED;
     }
     const reporters = new ReporterSet(parsed.lists["reporter"] ?? [], context.out);
-    const count = seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MOST_SEEDS);
+    const count = seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS);
     const lanes = numberOfWorkers(workers);
     const request = requestClaims(asked, count);
     const report = await runSuite(

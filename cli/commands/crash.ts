@@ -207,7 +207,7 @@ async function replay(
     failures.push(...report.failures);
   } else if (state === undefined) {
     const call = wholeNumber("point", point ?? "", 1);
-    const options = { drain, model, seed, bound: 100_000, nestedEvery: 0, nestedBound: 0, mostFailures: 3, ...plant };
+    const options = { drain, model, seed, bound: 100_000, nestedEvery: 0, nestedBound: 0, maxFailures: 3, ...plant };
     const report = await new Explorer(known(workload), { ...options, onlyCall: call }).explore();
     if (report.points === 0) throw new UsageError(text("error-crash-call", { call, calls: report.calls }));
     out.write(`  ${out.say("crash-states-after", { states: report.distinct, call })}\n`);
@@ -215,14 +215,14 @@ async function replay(
   } else {
     const deaths = [{ call: wholeNumber("point", point ?? "", 1), outcome: parseState("state", state) }];
     if (then !== undefined) deaths.push(parseThen(then));
-    return retell(workload, model, seed, deaths, bug, out, plant);
+    return replayFailure(workload, model, seed, deaths, bug, out, plant);
   }
   for (const failure of failures) printFailure(out, failure);
   if (failures.length === 0) out.write(`  ${out.say("crash-recovered")} ${out.green("✔")}\n`);
   return failures.length === 0 ? ExitCode.AS_EXPECTED : ExitCode.VIOLATION;
 }
 
-async function retell(
+async function replayFailure(
   workload: string,
   model: ExploredModel,
   seed: number,

@@ -101,7 +101,7 @@ function print(out: Terminal, { suites, scenarios, topologies }: Listed): void {
     const [first = "", ...rest] = wrap(indent + summary, out.width, indent);
     out.write(`${[`  ${name.padEnd(width)}  ${first.trimStart()}`, ...rest].join("\n")}\n`);
   };
-  const remark = (said: string): void => out.write(out.dim(`${" ".repeat(width + 4)}${said}\n`));
+  const remark = (sentence: string): void => out.write(out.dim(`${" ".repeat(width + 4)}${sentence}\n`));
   let printed = false;
   const head = (title: string): void => {
     out.write(`${printed ? "\n" : ""}${out.bold(title)}\n`);

@@ -21,7 +21,7 @@ import { subjectOf, violationOf } from "../replay/subject.ts";
 import { databases } from "../workers/prepared-databases.ts";
 
 const DEFAULT_TRIES = 20_000;
-const MOST_TRIES = 10_000_000;
+const MAX_TRIES = 10_000_000;
 const REDRAW_EVERY = 100;
 const LINE_EVERY = 30_000;
 
@@ -53,7 +53,7 @@ export const shrink: Command = {
     );
     const { finding, out: path, tries } = parsed.values as Record<string, string | undefined>;
     const subject = await subjectOf("shrink", parsed.words[0], parsed.values, context);
-    const budget = tries === undefined ? DEFAULT_TRIES : wholeNumber("tries", tries, 1, MOST_TRIES);
+    const budget = tries === undefined ? DEFAULT_TRIES : wholeNumber("tries", tries, 1, MAX_TRIES);
     const { out } = context;
     const { plan } = subject;
     const name = wordsOf(subject.name, out.language);

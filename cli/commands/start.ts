@@ -22,7 +22,7 @@ import { printDesigns } from "../compare/print-designs.ts";
 import { Progress } from "../terminal/progress.ts";
 import { reportPage } from "../files/report-page.ts";
 import { counted, entryName, problemText, replayOf, worstSeed } from "../reporters/wording.ts";
-import { MOST_SEEDS, requestSuite } from "../run/run-options.ts";
+import { MAX_SEEDS, requestSuite } from "../run/run-options.ts";
 import { findMeasurements, MEASUREMENTS_JSON } from "../compare/saved-measurements.ts";
 import { REPORT_FOLDER, REPORT_HTML, REPORT_JSON } from "../files/saved-report.ts";
 import { seedsToRun, SuiteRun, type SuiteRequest } from "../run/suite-runner.ts";
@@ -51,7 +51,7 @@ export const start: Command = {
     const { seeds, workers, out: folder = REPORT_FOLDER } = values as Record<string, string | undefined>;
     checkWritable(folder);
     const options = {
-      seeds: seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MOST_SEEDS),
+      seeds: seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS),
       firstSeed: 1,
       time: null,
       bail: false,

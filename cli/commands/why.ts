@@ -3,7 +3,7 @@ import { COLUMN_IDS, type ColumnId } from "../../report/comparison/columns.ts";
 import { comparisonsOf, type Cell, type ComparedMode, type Comparison } from "../../report/comparison/compare.ts";
 import { describeFormula } from "../../report/comparison/describe-formula.ts";
 import { formatCellWithUnit } from "../../report/comparison/format-cell.ts";
-import { unseenShare } from "../../report/comparison/unseen.ts";
+import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { seedReplay } from "../../report/replay-command.ts";
 import { oneOf, parseArguments } from "../terminal/arguments.ts";
@@ -22,7 +22,7 @@ const METRICS: ReadonlyMap<string, MetricName> = new Map(
 );
 
 /** The maximum number of seeds to print. */
-const MOST_SEEDS = 12;
+const MAX_SEEDS = 12;
 
 export const why: Command = {
   name: "why",
@@ -114,7 +114,7 @@ function aboutConsistency(out: Terminal, { consistency, entry }: ComparedMode): 
   const runs = counted("run", all, out);
   const open = entry.problems.map((problem) => problemText(problem, out.language));
   const kept: Line = held
-    ? ["why-kept", out.say("why-kept-always", { share: unseenShare(all) }), out.green]
+    ? ["why-kept", out.say("why-kept-always", { share: zeroFailureUpperBound(all) }), out.green]
     : verdicts.violated === 0
       ? ["why-kept", `${out.say("verdict-undecided")}${out.colon}${out.list(open)}`, out.yellow]
       : ["why-kept", out.say("why-not-kept", { violated: verdicts.violated, runs }), out.red];
@@ -151,8 +151,8 @@ function aboutCell(out: Terminal, { column, value, spread, seeds }: Cell): About
     (a, b) => (better === "lower" ? b.value - a.value : a.value - b.value) || a.seed - b.seed,
   );
   if (worst.length > 0) {
-    const listed = worst.slice(0, MOST_SEEDS).map((each) => `${each.seed}: ${shown(each.value)}`);
-    if (worst.length > MOST_SEEDS) listed.push(out.say("why-more-seeds", { count: worst.length - MOST_SEEDS }));
+    const listed = worst.slice(0, MAX_SEEDS).map((each) => `${each.seed}: ${shown(each.value)}`);
+    if (worst.length > MAX_SEEDS) listed.push(out.say("why-more-seeds", { count: worst.length - MAX_SEEDS }));
     lines.push(["why-worst", listed.join(", ")]);
   }
   return { lines, seed: worst[0]?.seed };

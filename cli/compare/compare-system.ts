@@ -10,7 +10,7 @@ import {
 import { LIVE, measuredPart, NEEDED_EXPERIMENTS, planOfWitness } from "../../evaluation/choice/measured-part.ts";
 import { nearestChanges } from "../../evaluation/choice/nearest-changes.ts";
 import { chooseWithoutDefaults } from "../../evaluation/choice/open-needs.ts";
-import { LEAST_SEEDS } from "../../evaluation/figures/figures.ts";
+import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { System } from "../../evaluation/system.ts";
 import { noMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import { fileReplay } from "../../report/replay-command.ts";
@@ -26,7 +26,7 @@ import { readSweep, sweepSystem } from "./sweep-system.ts";
 import { readSystemFile } from "./system-file.ts";
 
 /** The fewest seeds that tell designs apart, because a reader waits for them. */
-export const LIVE_SEEDS = LEAST_SEEDS;
+export const LIVE_SEEDS = MIN_SEEDS;
 
 /** Adds what is missing to measurements, and saves them at a path. */
 export type Measure = (

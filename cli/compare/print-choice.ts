@@ -1,5 +1,5 @@
 import type { Candidate, Choice, Judgement } from "../../evaluation/choice/judge-needs.ts";
-import { MOST_KEYS } from "../../evaluation/choice/measured-part.ts";
+import { MAX_KEYS } from "../../evaluation/choice/measured-part.ts";
 import type { NearestChange } from "../../evaluation/choice/nearest-changes.ts";
 import type { OpenChoice } from "../../evaluation/choice/open-needs.ts";
 import { namesWithin, valueOf, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
@@ -7,7 +7,7 @@ import { compareFigures } from "../../evaluation/figures/figures.ts";
 import type { System } from "../../evaluation/system.ts";
 import { reasonText } from "../../report/choice/reason.ts";
 import { format } from "../../report/designs/format-figure.ts";
-import { unseenShare } from "../../report/comparison/unseen.ts";
+import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
 
 export interface Replay {
@@ -152,11 +152,15 @@ function printSureness(out: Terminal, { system, seeds }: Answer, chosen: Candida
   out.write(`\n${out.say("choice-how-sure")}\n`);
   if (chosen !== undefined) {
     const runs = chosen.failureRuns;
-    line(out, "  ", out.say("choice-sure-losses", { design: chosen.topology.id, runs, share: unseenShare(runs) }));
+    line(
+      out,
+      "  ",
+      out.say("choice-sure-losses", { design: chosen.topology.id, runs, share: zeroFailureUpperBound(runs) }),
+    );
   }
   line(out, "  ", out.say("choice-sure-estimates", { seeds }));
   const { keys } = system.load;
-  if (keys > MOST_KEYS) line(out, "  ", out.say("choice-sure-keys", { used: MOST_KEYS, keys }));
+  if (keys > MAX_KEYS) line(out, "  ", out.say("choice-sure-keys", { used: MAX_KEYS, keys }));
 }
 
 function printDefaults(out: Terminal, { system, defaults }: Answer): void {

@@ -32,8 +32,8 @@ export function readSweep(given: string): Sweep {
   const { field, setting } = findSwept(name);
   const [from, to] = [first, last].map((end) => parseValue(field, numberOr(end ?? "")));
   if (from === undefined || to === undefined || from >= to) {
-    const [least, most] = [valueText(field, field.least), valueText(field, field.most)];
-    throw new UsageError(text("error-sweep-range", { name, least, most }));
+    const [min, max] = [valueText(field, field.least), valueText(field, field.most)];
+    throw new UsageError(text("error-sweep-range", { name, least: min, most: max }));
   }
   return { field, setting, from, to };
 }

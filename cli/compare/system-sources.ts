@@ -7,7 +7,7 @@ import { fileError, readTextFile } from "../files/read-text-file.ts";
 import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 
 /** More operations of a trace would not fit into memory. */
-const MOST_TRACED = 2_000_000;
+const MAX_TRACED = 2_000_000;
 
 /**
  * What a system file can name instead of numbers, by its place. Each returns the numbers of its group, or throws an error in
@@ -61,7 +61,7 @@ function ofYcsb(letter: unknown): object {
 
 function traced(name: unknown, folder: string): object {
   const content = readTextFile("trace", fileIn(folder, name));
-  return loadOfTrace(readOperationTrace(content, { most: MOST_TRACED }));
+  return loadOfTrace(readOperationTrace(content, { most: MAX_TRACED }));
 }
 
 /** Returns the source for the output of a measuring tool. @param unusable says how to get a usable one */

@@ -6,7 +6,7 @@ export interface CrashPoolOptions {
   readonly workers: number;
   readonly program: URL;
   /** Milliseconds without a report after which a worker is assumed to be in an endless loop. Default: one minute. */
-  readonly patience?: number;
+  readonly timeout?: number;
   /** Stops the pool when the user interrupts the command. */
   readonly interrupted?: AbortSignal;
 }
@@ -17,7 +17,7 @@ export interface CrashPoolListener {
   progress(tried: number): void;
 }
 
-const DEFAULT_PATIENCE = 60_000;
+const DEFAULT_TIMEOUT = 60_000;
 
 /** A worker thread exited, hung, or failed to carry out its job. */
 export class CrashWorkerError extends Error {
@@ -29,12 +29,12 @@ class CrashThread extends WatchedThread<CrashJob, CrashJobResult, CrashNote> {
   /** The number of cases that the current job has reported so far. */
   tried = 0;
 
-  constructor(program: URL, patience: number, onProgress: () => void) {
+  constructor(program: URL, timeout: number, onProgress: () => void) {
     const onNote = ({ tried }: CrashNote): void => {
       this.tried = tried;
       onProgress();
     };
-    super({ program, patience, onNote });
+    super({ program, timeout, onNote });
   }
 
   override async run(job: CrashJob): ReturnType<WatchedThread<CrashJob, CrashJobResult, CrashNote>["run"]> {
@@ -48,17 +48,17 @@ class CrashThread extends WatchedThread<CrashJob, CrashJobResult, CrashNote> {
 
 /** Runs the jobs of a crash exploration on worker threads. */
 export class CrashPool {
-  private readonly patience: number;
+  private readonly timeout: number;
   private readonly pool: ThreadPool<CrashJob, CrashJobResult, CrashThread>;
   private readonly threads: CrashThread[] = [];
   private onProgress: () => void = () => undefined;
 
-  constructor({ workers, program, patience = DEFAULT_PATIENCE, interrupted }: CrashPoolOptions) {
-    this.patience = patience;
+  constructor({ workers, program, timeout = DEFAULT_TIMEOUT, interrupted }: CrashPoolOptions) {
+    this.timeout = timeout;
     this.pool = new ThreadPool(
       workers,
       () => {
-        const thread = new CrashThread(program, patience, () => this.onProgress());
+        const thread = new CrashThread(program, timeout, () => this.onProgress());
         this.threads.push(thread);
         return thread;
       },
@@ -77,7 +77,7 @@ export class CrashPool {
       { [Symbol.iterator]: () => jobs },
       (result) => listener.result(result),
       (job, { outcome }) => {
-        const hung = `nothing done for ${this.patience / 1000} s: an endless loop`;
+        const hung = `nothing done for ${this.timeout / 1000} s: an endless loop`;
         const reason = outcome.kind === "hung" ? hung : outcome.reason;
         throw new CrashWorkerError(`${job.workload}, seed ${job.seed} (${job.kind}): ${reason}`);
       },

@@ -180,13 +180,13 @@ export class CrashTally {
     const { out, sums, byFault } = this;
     const total = { faults: formatCount(sums.errors), recoveries: formatCount(sums.recoveries) };
     out.write(`  ${out.say("crash-faults", total)}\n`);
-    const told: string[] = [];
+    const lines: string[] = [];
     for (const [name, { claim }] of CALL_FAULTS) {
       const counts = byFault.get(name);
       if (counts !== undefined && (claim === "told" || claim === "harmless"))
-        told.push(`${name} ${formatCount(counts.struck)}`);
+        lines.push(`${name} ${formatCount(counts.struck)}`);
     }
-    if (told.length > 0) writeIndented(out, told.join(", "), INDENT);
+    if (lines.length > 0) writeIndented(out, lines.join(", "), INDENT);
     for (const [name, { claim }] of CALL_FAULTS) {
       const counts = byFault.get(name);
       if (counts === undefined || claim === "told" || claim === "harmless") continue;

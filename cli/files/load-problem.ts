@@ -3,7 +3,7 @@ import { thrownAt } from "./thrown-at.ts";
 import { text, type Sentence } from "../terminal/usage-error.ts";
 
 /** Milliseconds that Node may take to check a file. */
-const PATIENCE = 10_000;
+const TIMEOUT = 10_000;
 
 /** Says why a user's module could not be imported, and at which line if that is known. */
 export function loadProblem(path: string, error: unknown): Sentence {
@@ -15,7 +15,7 @@ export function loadProblem(path: string, error: unknown): Sentence {
 
 /** Returns the line of a syntax error. Node hides it from whoever imports the module, but prints it when it checks the file. */
 function syntaxErrorAt(path: string): string | undefined {
-  const { stderr } = spawnSync(process.execPath, ["--check", path], { encoding: "utf8", timeout: PATIENCE });
+  const { stderr } = spawnSync(process.execPath, ["--check", path], { encoding: "utf8", timeout: TIMEOUT });
   const [, line] = /^[^\n]*(:\d+)\r?\n/.exec(stderr) ?? [];
   return line === undefined ? undefined : path + line;
 }

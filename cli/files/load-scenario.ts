@@ -124,12 +124,12 @@ function cannotLoad(word: string, path: string, error: unknown): UsageError {
 }
 
 /** The number of problems to print. More would hide the first ones. */
-const MOST_PROBLEMS = 12;
+const MAX_PROBLEMS = 12;
 
 function notAScenario(word: string, problems: readonly Sentence[]): UsageError {
   const [only = text("scenario-export")] = problems;
   if (problems.length <= 1) return scenarioError(word, only, text("scenario-example"));
-  const listed = problems.slice(0, MOST_PROBLEMS).map((problem) => text("scenario-problem", {}, { problem }));
+  const listed = problems.slice(0, MAX_PROBLEMS).map((problem) => text("scenario-problem", {}, { problem }));
   const more = problems.length - listed.length;
   const count = { count: problems.length };
   const rest = more > 0 ? [text("event-more", { count: more })] : [];

@@ -1,10 +1,10 @@
 import { mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { isMessageId } from "../../report/messages/english.ts";
-import { SaidError, text, type Text } from "../terminal/usage-error.ts";
+import { MessageError, text, type Text } from "../terminal/usage-error.ts";
 
 /** A requested file could not be written. */
-export class OutputError extends SaidError {
+export class OutputError extends MessageError {
   override readonly name = "OutputError";
 
   constructor(path: string, cause: unknown) {

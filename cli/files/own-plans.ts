@@ -7,7 +7,7 @@ import { labelled, type Terminal } from "../terminal/terminal.ts";
 import { UsageError, wordsOf } from "../terminal/usage-error.ts";
 
 /** The maximum size of all plans as JSON. The page contains them compressed, in about a tenth of the space. */
-const MOST = 5_000_000;
+const MAX_PLAN_BYTES = 5_000_000;
 /** How many seeds of an entry to include besides those with findings, if the report does not list them. */
 const FEW = 20;
 
@@ -28,7 +28,7 @@ export async function ownPlans({ options, entries }: SuiteReport, err: Terminal)
       // All designs get the same plan.
       const plan = drawPlan(scenario, entries[0]?.topology ?? "", seed);
       size += JSON.stringify(plan).length;
-      if (size > MOST) break;
+      if (size > MAX_PLAN_BYTES) break;
       plans.push(plan);
     }
   } catch (error) {

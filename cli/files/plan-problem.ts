@@ -15,8 +15,8 @@ const TYPES: ReadonlyMap<string, MessageId> = new Map([
 ]);
 
 /** Says in plain words what is wrong with a plan. */
-export function planProblemText({ said, mismatch }: PlanShapeError): Text {
-  if (mismatch === undefined) return said;
+export function planProblemText({ said: sentence, mismatch }: PlanShapeError): Text {
+  if (mismatch === undefined) return sentence;
   const { place, expected, received } = mismatch;
   // A strict object expects no other fields than its own.
   if (expected === "never") {

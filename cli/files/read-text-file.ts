@@ -2,7 +2,7 @@ import { gunzipSync } from "node:zlib";
 import { INVALID_BYTE } from "../../checkers/formats/syntax/invalid-byte.ts";
 import type { Message } from "../../checkers/message.ts";
 import { isGzip, unreadableFormat } from "./file-signature.ts";
-import { MEBIBYTE, MOST_MEBIBYTES, readablePath, readBytes } from "./user-file.ts";
+import { MEBIBYTE, MAX_MEBIBYTES, readablePath, readBytes } from "./user-file.ts";
 import { UserTextDecoder } from "./user-text-decoder.ts";
 import { text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
 
@@ -10,7 +10,7 @@ const REASONS: ReadonlyMap<string, Message> = new Map([
   ["ENOENT", text("file-missing")],
   ["EISDIR", text("file-directory")],
   ["EACCES", text("file-forbidden")],
-  ["ERR_BUFFER_TOO_LARGE", text("file-too-large", { most: MOST_MEBIBYTES })],
+  ["ERR_BUFFER_TOO_LARGE", text("file-too-large", { most: MAX_MEBIBYTES })],
 ]);
 
 /** The kinds of files that users name, as the catalogues call them. */
@@ -46,9 +46,9 @@ export function readTextFile(what: FileKind, path: string, ...hints: Sentence[])
     if (own !== undefined && own !== what) throw new UsageError(text(`file-is-${own}`));
     return content;
   } catch (error) {
-    const { said } = error instanceof UsageError ? error : { said: readError(error) };
-    if (said === undefined) throw error;
-    throw fileError(what, path, said, ...hints);
+    const { said: sentence } = error instanceof UsageError ? error : { said: readError(error) };
+    if (sentence === undefined) throw error;
+    throw fileError(what, path, sentence, ...hints);
   }
 }
 
@@ -70,7 +70,7 @@ function ownKind(content: string): keyof typeof OWN_FORMATS | undefined {
 function decodeWhole(bytes: Uint8Array): string {
   const problem = unreadableFormat(bytes);
   if (problem !== undefined) throw new UsageError(problem);
-  if (isGzip(bytes)) return decodeWhole(gunzipSync(bytes, { maxOutputLength: MOST_MEBIBYTES * MEBIBYTE }));
+  if (isGzip(bytes)) return decodeWhole(gunzipSync(bytes, { maxOutputLength: MAX_MEBIBYTES * MEBIBYTE }));
   const decoder = new UserTextDecoder();
   const content = decoder.decode(bytes) + decoder.end();
   const invalid = content.indexOf(INVALID_BYTE);

@@ -6,7 +6,7 @@ import type { Plan } from "../../runs/plan.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { build } from "../build.ts";
 import { changedSince } from "../changed-since.js";
-import { SaidError, text } from "../terminal/usage-error.ts";
+import { MessageError, text } from "../terminal/usage-error.ts";
 
 /** The page without a report, next to the bundle of the command line. */
 const TEMPLATE = new URL("../page/report.html", import.meta.url);
@@ -22,7 +22,7 @@ function place(id: "report" | "plans", packed = ""): string {
 }
 
 /** The report page could not be built. */
-export class PageError extends SaidError {
+export class PageError extends MessageError {
   override readonly name = "PageError";
 }
 

@@ -66,10 +66,10 @@ const FIELDS = Object.keys(scenarioSchema.entries);
 /** Lists everything that keeps a module's default export from being a scenario. */
 export function problemsOf(exported: unknown): Sentence[] {
   const parsed = v.safeParse(scenarioSchema, exported);
-  return [...(parsed.issues ?? []).flatMap(saidOf), ...mistypedFields(exported)];
+  return [...(parsed.issues ?? []).flatMap(describeIssue), ...mistypedFields(exported)];
 }
 
-function saidOf(issue: v.BaseIssue<unknown>): Sentence[] {
+function describeIssue(issue: v.BaseIssue<unknown>): Sentence[] {
   const { message, expected, received, input } = issue;
   const place = v.getDotPath(issue) ?? "";
   if (!isMessageId(message)) {

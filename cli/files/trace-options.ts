@@ -20,7 +20,7 @@ export const TRACE_OPTION_NAMES = NAMES.map((name) => `--${name}`).join(", ");
 const OPTION = new RegExp(` (?=--(?:${NAMES.join("|")})=)`);
 
 /** The most operations of a trace. More would not fit into memory. */
-const MOST_OPERATIONS = 10_000_000;
+const MAX_OPERATIONS = 10_000_000;
 
 const UNITS = new Map((["ns", "us", "ms", "s"] as const).map((unit) => [unit as string, unit]));
 const COLUMNS = ["time", "operation", "key", "size", "client"];
@@ -53,15 +53,15 @@ export function parseTraceOptions(options: readonly string[]): TraceScenarioOpti
     const value = values.get(name);
     return value === undefined ? undefined : wholeNumber(name, value, 1, max);
   };
-  const [most, speedUp, clients] = [
-    number("most", MOST_OPERATIONS),
+  const [maximum, speedUp, clients] = [
+    number("most", MAX_OPERATIONS),
     number("speed-up", Number.MAX_SAFE_INTEGER),
     number("clients", 1_000),
   ];
   return {
     ...(unit === undefined ? {} : { unit: oneOf("unit", unit, UNITS) }),
     ...(columns === undefined ? {} : { columns: parseColumns(columns, COLUMNS) }),
-    ...(most === undefined ? {} : { most }),
+    ...(maximum === undefined ? {} : { most: maximum }),
     ...(speedUp === undefined ? {} : { speedUp }),
     ...(clients === undefined ? {} : { clients }),
   };

@@ -6,7 +6,7 @@ import { text, UsageError } from "../terminal/usage-error.ts";
 export const MEBIBYTE = 1_048_576;
 
 /** Files that are read whole have at most this much text. A longer one would exceed the length of a JavaScript string. */
-export const MOST_MEBIBYTES = 256;
+export const MAX_MEBIBYTES = 256;
 
 /** The paths of the copies, by the path of the pipe as typed. */
 const copies = new Map<string, string>();
@@ -47,7 +47,7 @@ export function readBytes(path: string): Uint8Array {
       if (read === 0) return Buffer.concat(pieces);
       pieces.push(piece.subarray(0, read));
       size += read;
-      if (size > MOST_MEBIBYTES * MEBIBYTE) throw new UsageError(text("file-too-large", { most: MOST_MEBIBYTES }));
+      if (size > MAX_MEBIBYTES * MEBIBYTE) throw new UsageError(text("file-too-large", { most: MAX_MEBIBYTES }));
     }
   } finally {
     if (file !== 0) closeSync(file);

@@ -1,4 +1,4 @@
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { formatMoment } from "../../report/format.ts";
@@ -8,22 +8,22 @@ import { StepLog, type Step } from "../../sim/step-log.ts";
 import { databases } from "../workers/prepared-databases.ts";
 
 /** Runs a plan twice and describes in one line where the runs diverge. @param draw returns a new plan for each run */
-export async function describeDivergence(draw: () => Plan): Promise<Said> {
+export async function describeDivergence(draw: () => Plan): Promise<Translatable> {
   const [left, right] = [new StepLog(), new StepLog()];
   const plans = [draw(), draw()] as const;
   if (JSON.stringify(plans[0]) !== JSON.stringify(plans[1])) {
-    return said`the scenario draws another plan each time: it must use nothing but its random streams`;
+    return msg`the scenario draws another plan each time: it must use nothing but its random streams`;
   }
   await runPlan(plans[0], { drain: new NodeDrain(), databases, steps: left });
   await runPlan(plans[1], { drain: new NodeDrain(), databases, steps: right });
   const divergence = firstDivergence(left, right);
   if (divergence === undefined) {
-    return said`two more runs on one thread were the same: look for what differs between threads`;
+    return msg`two more runs on one thread were the same: look for what differs between threads`;
   }
-  return said`two runs part at event ${divergence.event}: ${tell(divergence.left)} | ${tell(divergence.right)}`;
+  return msg`two runs part at event ${divergence.event}: ${describe(divergence.left)} | ${describe(divergence.right)}`;
 }
 
-function tell(step: Step | undefined): string {
+function describe(step: Step | undefined): string {
   if (step === undefined) return "–";
   return `${step.kind}, ${step.host === "" ? "world" : `${step.host} (${step.task})`}, ${formatMoment(step.time)}`;
 }

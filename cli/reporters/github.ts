@@ -21,7 +21,7 @@ import {
 } from "./wording.ts";
 
 /** GitHub shows at most ten errors and ten warnings of each step. */
-const MOST_OF_A_LEVEL = 10;
+const MAX_OF_A_LEVEL = 10;
 
 /** A message that GitHub shows next to a job's results. */
 interface Annotation {
@@ -61,11 +61,11 @@ export class GitHubReporter implements Reporter {
       })),
     ];
     const levels = (["error", "warning"] as const).map((level) => all.filter((each) => each.level === level));
-    const shown = levels.flatMap((annotations) => annotations.slice(0, MOST_OF_A_LEVEL));
+    const shown = levels.flatMap((annotations) => annotations.slice(0, MAX_OF_A_LEVEL));
     for (const { level, title, message } of shown) {
       this.out.command(`::${level} title=${escapeProperty(title)}::${escapeData(message)}`);
     }
-    const rest = levels.flatMap((annotations) => annotations.slice(MOST_OF_A_LEVEL));
+    const rest = levels.flatMap((annotations) => annotations.slice(MAX_OF_A_LEVEL));
     if (this.summaryFile === undefined || this.summaryFile === "") {
       if (rest.length > 0) this.out.write(`${this.out.say("github-more", { count: rest.length })}\n`);
       return;

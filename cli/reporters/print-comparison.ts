@@ -2,7 +2,7 @@ import { KIBIBYTE, type ColumnId } from "../../report/comparison/columns.ts";
 import type { Cell, ComparedMode, Comparison } from "../../report/comparison/compare.ts";
 import { digits, formatCell } from "../../report/comparison/format-cell.ts";
 import { designOf } from "../../report/comparison/grades.ts";
-import { unseenShare } from "../../report/comparison/unseen.ts";
+import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { counted, problemText } from "./wording.ts";
@@ -49,15 +49,15 @@ export function printComparison(out: Terminal, { modes }: Comparison): void {
   const sure = modes.some(({ cells }) => cells.some(({ spread }) => spread?.interval !== undefined));
   const below = out.say(sure ? "compare-below-interval" : "compare-below-range");
   out.write(`\n${wrap(below, out.width, "  ").map(out.dim).join("\n")}\n`);
-  printDoubt(out, modes);
+  printSuspectedError(out, modes);
 }
 
 /** Says how many runs may still break a promise that none of these broke. */
-function printDoubt(out: Terminal, modes: readonly ComparedMode[]): void {
+function printSuspectedError(out: Terminal, modes: readonly ComparedMode[]): void {
   const runs = modes.filter(({ consistency }) => consistency.held).map(({ entry }) => entry.counts.seeds);
   if (runs.length === 0) return;
   const fewest = Math.min(...runs);
-  const doubt = out.say("compare-kept", { runs: counted("run", fewest, out), share: unseenShare(fewest) });
+  const doubt = out.say("compare-kept", { runs: counted("run", fewest, out), share: zeroFailureUpperBound(fewest) });
   out.write(`${wrap(doubt, out.width, "  ").map(out.dim).join("\n")}\n`);
 }
 
@@ -76,7 +76,7 @@ export function printConsistency(out: Terminal, { modes }: Comparison): void {
     out.write(`${fit(nameInDesign(mode.topology), width)}${paint(first)}\n`);
     for (const line of more) out.write(`${" ".repeat(width)}${paint(line)}\n`);
   }
-  printDoubt(out, modes);
+  printSuspectedError(out, modes);
 }
 
 /** Groups the columns that fit side by side. The first group shares its lines with the consistency. */

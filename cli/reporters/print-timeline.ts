@@ -24,8 +24,8 @@ export function printTimeline(out: Terminal, shown: Timeline, lanes: readonly st
   const room = out.width - momentWidth;
   const used = new Set(shown.rows.map((row) => row.host));
   const machines = [...new Set([...lanes.filter((lane) => used.has(lane)), ...used])];
-  const most = 1 + Math.max(1, Math.floor((room - LAST_LANE) / (NARROWEST_LANE + GAP)));
-  const own = machines.length <= most ? machines : chosen(shown.rows, machines, most - 1);
+  const max = 1 + Math.max(1, Math.floor((room - LAST_LANE) / (NARROWEST_LANE + GAP)));
+  const own = machines.length <= max ? machines : chosen(shown.rows, machines, max - 1);
   const shared = own.length < machines.length ? [out.say("replay-others")] : [];
   const columns = [...shared, ...own];
   const even = Math.floor(room / Math.max(1, columns.length));

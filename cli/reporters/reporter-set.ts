@@ -29,7 +29,7 @@ interface Placed {
   readonly name: string;
   readonly reporter: Reporter;
   /** The file that its output is written to at the end; undefined if it prints to the terminal. */
-  readonly file: { readonly path: string; readonly paper: { readonly text: string } } | undefined;
+  readonly file: { readonly path: string; readonly buffer: { readonly text: string } } | undefined;
 }
 
 /** The reporters that write the whole report, with its metrics. */
@@ -58,8 +58,8 @@ export class ReporterSet {
         );
       if (paths.has(path)) throw new UsageError(text("error-reporter-twice", { path }));
       paths.add(path);
-      const paper = textTerminal(out.language);
-      return { name, reporter: make(paper), file: { path, paper } };
+      const buffer = textTerminal(out.language);
+      return { name, reporter: make(buffer), file: { path, buffer } };
     });
   }
 
@@ -95,7 +95,7 @@ export class ReporterSet {
     for (const { reporter, file } of [...this.placed].sort((a, b) => readLast(a) - readLast(b))) {
       try {
         reporter.end(report, extras);
-        if (file !== undefined) writeOutput(file.path, file.paper.text);
+        if (file !== undefined) writeOutput(file.path, file.buffer.text);
       } catch (error) {
         if (!(error instanceof OutputError)) throw error;
         errors.push(error);

@@ -3,14 +3,14 @@ import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Shard } from "../../runs/suite.ts";
 import { text, type Text } from "../terminal/usage-error.ts";
 
-/** Thrown if a saved run had other options or ran other modes. `said` names the difference. */
+/** Thrown if a saved run had other options or ran other modes. `sentence` names the difference. */
 export class OtherRunError extends Error {
   override readonly name = "OtherRunError";
   readonly said: Text;
 
-  constructor(said: Text) {
+  constructor(sentence: Text) {
     super("the saved run is another one");
-    this.said = said;
+    this.said = sentence;
   }
 }
 

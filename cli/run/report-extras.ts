@@ -11,7 +11,7 @@ import type { CommandContext } from "../terminal/command.ts";
 import { DEFAULT_VIEW, replayPlan, type Subject } from "../replay/replay-plan.ts";
 
 /** The maximum number of violations to explain. Each needs two more runs. */
-const MOST_EXPLAINED = 3;
+const MAX_EXPLAINED = 3;
 
 /** Collects what the chosen reporters show besides the report itself. */
 export async function extrasFor(
@@ -31,17 +31,17 @@ async function explainViolations(report: SuiteReport, context: CommandContext): 
   for (const entry of report.entries) {
     const violation = entry.unexpected.find(({ verdict }) => verdict === "violated");
     if (violation === undefined || entry.nondeterministic.length > 0) continue;
-    if (explained.length === MOST_EXPLAINED || context.interrupted.aborted) break;
+    if (explained.length === MAX_EXPLAINED || context.interrupted.aborted) break;
     const { seed } = violation;
-    const paper = textTerminal(context.out.language);
+    const buffer = textTerminal(context.out.language);
     try {
-      await replayPlan(await subjectOf(report, entry, seed), DEFAULT_VIEW, { ...context, out: paper, err: paper });
+      await replayPlan(await subjectOf(report, entry, seed), DEFAULT_VIEW, { ...context, out: buffer, err: buffer });
     } catch (error) {
       // A machine that only merges reports may lack the user's own scenario.
       if (error instanceof UsageError) continue;
       throw error;
     }
-    explained.push({ entry, seed, text: paper.text });
+    explained.push({ entry, seed, text: buffer.text });
   }
   return explained;
 }

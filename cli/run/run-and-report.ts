@@ -103,8 +103,8 @@ function begin(request: SuiteRequest, file: RunFile | undefined, options: SuiteR
 
 /** Prints which files could not be written, and returns the exit code that follows. */
 export function conclude(errors: readonly OutputError[], exitCode: number, { err }: CommandContext): number {
-  for (const { said } of errors) {
-    err.write(`${labelled(err.say("error-label"), err.red, wordsOf(said, err.language))}\n`);
+  for (const { said: sentence } of errors) {
+    err.write(`${labelled(err.say("error-label"), err.red, wordsOf(sentence, err.language))}\n`);
   }
   return errors.length > 0 ? ExitCode.INTERNAL : exitCode;
 }

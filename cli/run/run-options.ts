@@ -17,9 +17,9 @@ import { text, UsageError } from "../terminal/usage-error.ts";
 
 const DEFAULT_SEEDS = 100;
 /** The maximum number of seeds per mode in one run. */
-export const MOST_SEEDS = 1_000_000_000;
+export const MAX_SEEDS = 1_000_000_000;
 /** The number of seeds per mode up to which a comparison lists every run, so that its figures have a spread. */
-const MOST_LISTED = 1_000;
+const MAX_LISTED = 1_000;
 /** Joins the chosen topologies in a report. */
 const TOPOLOGY_SEPARATOR = ",";
 
@@ -105,8 +105,8 @@ function seedOptions(
   const base = values["seed-base"];
   if (seed !== undefined) return { seeds: 1, firstSeed: wholeNumber("seed", seed, 0, MAX_SEED), time: null };
   return {
-    seeds: seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MOST_SEEDS),
-    firstSeed: base === undefined ? 1 : wholeNumber("seed-base", base, 0, MAX_SEED - MOST_SEEDS),
+    seeds: seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS),
+    firstSeed: base === undefined ? 1 : wholeNumber("seed-base", base, 0, MAX_SEED - MAX_SEEDS),
     time: time === undefined ? null : parseDuration("time", time),
   };
 }
@@ -137,7 +137,7 @@ export async function requestScenario(
     shard,
     workers: availableParallelism(),
     // The same seeds are listed with and without a time limit, so that a saved run can be continued without it.
-    listed: modes.length > 1 && (options.seeds ?? (options.time === null ? 0 : Infinity)) <= MOST_LISTED,
+    listed: modes.length > 1 && (options.seeds ?? (options.time === null ? 0 : Infinity)) <= MAX_LISTED,
   };
 }
 

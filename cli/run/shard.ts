@@ -1,7 +1,7 @@
 import type { Shard } from "../../runs/suite.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
-const MOST_SHARDS = 10_000;
+const MAX_SHARDS = 10_000;
 
 /** The variables in which machines that run the same job find their number, and how many they are. */
 const NUMBERED: readonly { readonly index: string; readonly from: 0 | 1; readonly of?: string }[] = [
@@ -21,7 +21,7 @@ const NUMBERED: readonly { readonly index: string; readonly from: 0 | 1; readonl
 export function parseShard(given: string, environment: Readonly<Record<string, string | undefined>>): Shard {
   const [, index = "", of = ""] = /^(auto|\d{1,5})(?:\/(\d{1,5}))?$/.exec(given) ?? [];
   const shard = index === "auto" ? numbered(given, of, environment) : { index: Number(index), of: Number(of) };
-  if (index === "" || shard.index < 1 || shard.index > shard.of || shard.of > MOST_SHARDS) {
+  if (index === "" || shard.index < 1 || shard.index > shard.of || shard.of > MAX_SHARDS) {
     throw new UsageError(text("error-shard", { text: given }), text("error-shard-example"));
   }
   return shard;

@@ -3,7 +3,7 @@ import { parseArgs, type ParseArgsConfig } from "node:util";
 import { text, UsageError, type Sentence } from "./usage-error.ts";
 
 /** More suggestions would be no help. */
-const MOST_SUGGESTIONS = 4;
+const MAX_SUGGESTIONS = 4;
 /** A longer list of scenarios would push the error itself off the screen. */
 const LISTED_SCENARIOS = 12;
 
@@ -116,9 +116,9 @@ export function someScenarios(names: Iterable<string>): string {
 export function didYouMean(name: string, known: readonly string[]): Sentence[] {
   const longer = name.length < 3 ? [] : known.filter((each) => each.toLowerCase().startsWith(name.toLowerCase()));
   const distances = new Map(known.map((each) => [each, editDistance(each.toLowerCase(), name.toLowerCase())]));
-  const least = Math.min(...distances.values());
-  const similar = least > Math.max(2, name.length / 3) ? [] : known.filter((each) => distances.get(each) === least);
-  const meant = [...new Set([...similar, ...longer])].slice(0, MOST_SUGGESTIONS);
+  const min = Math.min(...distances.values());
+  const similar = min > Math.max(2, name.length / 3) ? [] : known.filter((each) => distances.get(each) === min);
+  const meant = [...new Set([...similar, ...longer])].slice(0, MAX_SUGGESTIONS);
   if (meant.length === 0) return [];
   return [text("error-did-you-mean", { names: meant.map((each) => `'${each}'`).join(", ") })];
 }

@@ -35,9 +35,9 @@ type Paint = (text: string) => string;
 /** The width of lines in files and pipes, so that they do not depend on who writes them. */
 export const DEFAULT_WIDTH = 100;
 /** Narrower windows break lines themselves: words and figures would not fit any more. */
-const LEAST_WIDTH = 50;
+const MIN_WIDTH = 50;
 /** Longer lines are hard to read. */
-const MOST_WIDTH = 160;
+const MAX_WIDTH = 160;
 
 /** Control characters, characters that change the direction of text, and halves of characters. */
 const INVISIBLE = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/gu;
@@ -84,9 +84,9 @@ export function withoutCommand(line: string): string {
 }
 
 /** Returns the same terminal with another language. */
-export function speaking(out: Terminal, language: Language): Terminal {
+export function withLanguage(out: Terminal, language: Language): Terminal {
   // Inherit from it rather than copy it, because its width may change.
-  return Object.assign(Object.create(out) as Terminal, voice(language));
+  return Object.assign(Object.create(out) as Terminal, localised(language));
 }
 
 /** Prefixes a sentence with a coloured label: "error: …", or in Chinese, with a full-width colon, "错误：…". */
@@ -99,7 +99,7 @@ export function highlighted(text: string, word: string, paint: (text: string) =>
   return text.replace(word, () => paint(word));
 }
 
-function voice(language: Language): Pick<Terminal, "language" | "say" | "render" | "list" | "colon"> {
+function localised(language: Language): Pick<Terminal, "language" | "say" | "render" | "list" | "colon"> {
   return {
     language,
     say: (id, params = {}) => render({ id, params: printableParams(params) }, language),
@@ -123,7 +123,7 @@ export function terminal(stream: NodeJS.WriteStream, language: Language): Termin
   const refused = (no !== undefined && no !== "") || force === "0" || force === "false";
   const colours = forced || (!refused && stream.isTTY && process.env["TERM"] !== "dumb");
   const interactive = stream.isTTY && process.env["CI"] === undefined;
-  return paper(
+  return createTerminal(
     (text) => stream.write(text),
     colours,
     interactive,
@@ -135,7 +135,7 @@ export function terminal(stream: NodeJS.WriteStream, language: Language): Termin
 function widthOf({ isTTY, columns }: NodeJS.WriteStream): number {
   // Some terminals, such as those of editors, report no columns or none yet.
   if (!isTTY || !(columns > 0)) return DEFAULT_WIDTH;
-  return Math.max(LEAST_WIDTH, Math.min(columns, MOST_WIDTH));
+  return Math.max(MIN_WIDTH, Math.min(columns, MAX_WIDTH));
 }
 
 /** Creates a terminal that collects its output as text, to be written to a file. */
@@ -146,7 +146,7 @@ export function textTerminal(
 ): Terminal & { readonly text: string } {
   const parts: string[] = [];
   return Object.defineProperty(
-    paper(
+    createTerminal(
       (text) => parts.push(text),
       colours,
       false,
@@ -158,7 +158,7 @@ export function textTerminal(
   ) as Terminal & { readonly text: string };
 }
 
-function paper(
+function createTerminal(
   write: (text: string) => unknown,
   colours: boolean,
   interactive: boolean,
@@ -173,7 +173,7 @@ function paper(
   return {
     colours,
     interactive,
-    ...voice(language),
+    ...localised(language),
     get width() {
       return width();
     },

@@ -1,11 +1,11 @@
 import type { Message } from "../../checkers/message.ts";
-import type { Said } from "../../checkers/said.ts";
+import type { Translatable } from "../../checkers/translatable.ts";
 import { translated } from "../../report/messages/translated.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, type Language } from "../../report/messages/render.ts";
 
 /** A text for the user: a message of the catalogues, or a string from elsewhere, such as an error of Node. */
-export type Text = string | Sentence | Said;
+export type Text = string | Sentence | Translatable;
 
 /** A message whose parameters may themselves be texts to translate. */
 export interface Sentence extends Message {
@@ -18,32 +18,32 @@ export function text(id: MessageId, params: Message["params"] = {}, parts: Sente
 }
 
 /** Returns a text in the given language. */
-export function wordsOf(said: Text, language: Language): string {
-  if (typeof said === "string") return said;
-  if ("template" in said) return translated(said, language);
-  const parts = Object.entries(said.parts ?? {}).map(([name, part]) => [name, wordsOf(part, language)] as const);
-  return render({ id: said.id, params: { ...said.params, ...Object.fromEntries(parts) } }, language);
+export function wordsOf(sentence: Text, language: Language): string {
+  if (typeof sentence === "string") return sentence;
+  if ("template" in sentence) return translated(sentence, language);
+  const parts = Object.entries(sentence.parts ?? {}).map(([name, part]) => [name, wordsOf(part, language)] as const);
+  return render({ id: sentence.id, params: { ...sentence.params, ...Object.fromEntries(parts) } }, language);
 }
 
 /** An error that is printed in one line in the user's language. Its `message` is the English text. */
-export class SaidError extends Error {
+export class MessageError extends Error {
   readonly said: Sentence;
 
-  constructor(said: Sentence, options?: ErrorOptions) {
-    super(wordsOf(said, "en"), options);
-    this.said = said;
+  constructor(sentence: Sentence, options?: ErrorOptions) {
+    super(wordsOf(sentence, "en"), options);
+    this.said = sentence;
   }
 }
 
 /** Invalid arguments or input. Prints one line with the error and how to correct it. Exit code 254. */
-export class UsageError extends SaidError {
+export class UsageError extends MessageError {
   override readonly name = "UsageError";
   /** Remedies, one per line. */
   readonly hints: readonly Sentence[];
 
   /** Takes only messages of the catalogues, so that no error exists in one language alone. */
-  constructor(said: Sentence, ...hints: Sentence[]) {
-    super(said);
+  constructor(sentence: Sentence, ...hints: Sentence[]) {
+    super(sentence);
     this.hints = hints;
   }
 }

@@ -28,7 +28,7 @@ export type FromThread<Result, Note> = ResultMessage<Result> | ErrorMessage | No
 export interface WatchedThreadOptions<Note> {
   readonly program: URL;
   /** Milliseconds without progress after which the thread is considered hung. */
-  readonly patience: number;
+  readonly timeout: number;
   /** The thread's `workerData`. */
   readonly shared?: SharedArrayBuffer;
   /** The space for new objects in mebibytes. By default it is small, which suits many short jobs. */
@@ -37,7 +37,7 @@ export interface WatchedThreadOptions<Note> {
    * Returns a value that changes while the thread makes progress, or undefined while it may take any amount of time. Default:
    * the number of messages that the thread has sent.
    */
-  readonly signOfLife?: () => number | undefined;
+  readonly heartbeat?: () => number | undefined;
   readonly onNote?: (note: Note) => void;
 }
 
@@ -77,21 +77,21 @@ export class WatchedThread<Job, Result, Note extends { readonly type: string }> 
   }
 
   /**
-   * Runs a job. The thread is considered hung if it makes no progress for as long as `patience` says. The watchdog counts its own
+   * Runs a job. The thread is considered hung if it makes no progress for as long as `timeout` says. The watchdog counts its own
    * checks instead of comparing times, so that time during which the whole machine sleeps does not count.
    */
   async run(job: Job): Promise<ThreadOutcome<Result>> {
     if (this.ended !== undefined) return this.ended;
-    const { patience, signOfLife = () => this.messages } = this.options;
-    const every = Math.min(WATCH_EVERY, patience / 4);
+    const { timeout, heartbeat = () => this.messages } = this.options;
+    const every = Math.min(WATCH_EVERY, timeout / 4);
     let seen: number | undefined;
-    let looks = 0;
+    let polls = 0;
     const watch = setInterval(() => {
-      const sign = signOfLife();
+      const sign = heartbeat();
       if (sign === undefined || sign !== seen) {
         seen = sign;
-        looks = 0;
-      } else if (++looks * every >= patience) {
+        polls = 0;
+      } else if (++polls * every >= timeout) {
         this.finish({ kind: "hung" });
       }
     }, every);

@@ -7,7 +7,7 @@ import { Heartbeat, type SeedJob, type SeedResult, type WorkerNote } from "./wor
 export interface WorkerPoolOptions {
   readonly workers: number;
   /** Milliseconds without a completed event after which a worker is considered hung and is ended. Default: 20 s. */
-  readonly patience?: number;
+  readonly timeout?: number;
   /** The worker's bundled program. */
   readonly program: URL;
   /** Stops the pool when the user interrupts the command. */
@@ -16,7 +16,7 @@ export interface WorkerPoolOptions {
   readonly started?: SeedThread | undefined;
 }
 
-const DEFAULT_PATIENCE = 20_000;
+const DEFAULT_TIMEOUT = 20_000;
 
 /**
  * The space for new objects of a thread that replays a trace. It keeps most of what it creates, and each collection of a smaller
@@ -42,20 +42,20 @@ export class SeedThread extends WatchedThread<SeedJob, SeedResult, WorkerNote> {
 
   /** Starts a thread for a long replay. It loads its program while the main thread still reads the user's files. */
   static early(program: URL): SeedThread {
-    const thread = new SeedThread(program, DEFAULT_PATIENCE, REPLAY_MEBIBYTES);
+    const thread = new SeedThread(program, DEFAULT_TIMEOUT, REPLAY_MEBIBYTES);
     thread.early = true;
     thread.unref();
     return thread;
   }
 
-  constructor(program: URL, patience = DEFAULT_PATIENCE, youngMebibytes?: number) {
+  constructor(program: URL, timeout = DEFAULT_TIMEOUT, youngMebibytes?: number) {
     const shared = new SharedArrayBuffer(Heartbeat.LENGTH * Int32Array.BYTES_PER_ELEMENT);
     const heartbeat = new Int32Array(shared);
-    const signOfLife = (): number | undefined => {
+    const onHeartbeat = (): number | undefined => {
       const { RUNNING, EVENTS, PREPARING } = Heartbeat;
       return heartbeat[RUNNING] === 0 ? undefined : (heartbeat[EVENTS] ?? 0) + (heartbeat[PREPARING] ?? 0);
     };
-    super({ program, patience, shared, signOfLife, youngMebibytes });
+    super({ program, timeout, shared, heartbeat: onHeartbeat, youngMebibytes });
     this.heartbeat = heartbeat;
   }
 
@@ -83,10 +83,10 @@ export class SeedThread extends WatchedThread<SeedJob, SeedResult, WorkerNote> {
 export class WorkerPool {
   private readonly pool: ThreadPool<SeedJob, SeedResult, SeedThread>;
 
-  constructor({ workers, program, patience, interrupted, started }: WorkerPoolOptions) {
+  constructor({ workers, program, timeout, interrupted, started }: WorkerPoolOptions) {
     let next = started;
     const open = (): SeedThread => {
-      const thread = next ?? new SeedThread(program, patience);
+      const thread = next ?? new SeedThread(program, timeout);
       next = undefined;
       return thread;
     };
@@ -101,7 +101,7 @@ export class WorkerPool {
    */
   async run<Job extends SeedJob>(jobs: Iterable<Job>, onResult: (result: SeedResult, job: Job) => void): Promise<void> {
     await this.pool.run(jobs, onResult, async (job, { outcome, thread }: LostJob<SeedThread>) => {
-      if (outcome.kind === "hung") return this.lookAgain(job, thread.events);
+      if (outcome.kind === "hung") return this.pollAgain(job, thread.events);
       if (!thread.ready) throw new WorkerStartError(outcome.reason);
       return broken(job, outcome.reason);
     });
@@ -135,7 +135,7 @@ export class WorkerPool {
    *
    * @returns undefined if the pool was stopped
    */
-  private async lookAgain(job: SeedJob, events: number): Promise<SeedResult | undefined> {
+  private async pollAgain(job: SeedJob, events: number): Promise<SeedResult | undefined> {
     const { outcome, thread } = await this.pool.runApart(job);
     switch (outcome.kind) {
       case "stopped":

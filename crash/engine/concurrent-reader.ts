@@ -8,7 +8,7 @@ import { problemOf, type Problem } from "./problem.ts";
 const PAUSE = 10_000;
 
 /** Reads a database while writes, flushes and compactions may be under way, and compares what it sees with the ledger. */
-export class Onlooker {
+export class ConcurrentReader {
   private readonly host: Host;
   private readonly database: Database;
   private readonly ledger: Ledger;
@@ -30,7 +30,7 @@ export class Onlooker {
   }
 
   /** Reads everything. @param held whether to read a snapshot, and that twice */
-  async look(held: boolean): Promise<void> {
+  async sample(held: boolean): Promise<void> {
     const snapshot = held ? this.database.snapshot() : undefined;
     try {
       await this.compare(snapshot);

@@ -8,7 +8,7 @@ import { SlabPool } from "../../sim/fs/slab.ts";
 import { Volume } from "../../sim/fs/volume.ts";
 import { CallCounts } from "./call-counts.ts";
 import { problemOf, type Problem } from "./problem.ts";
-import { RecoveryLine, type Life } from "./recovery-line.ts";
+import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 
 /** The name under which users repeat this check. */
 export const COSTS = "costs";
@@ -42,13 +42,13 @@ const OPTIONS = {
 } satisfies Partial<EngineOptions>;
 
 /** Bytes that flushes and compactions write for each byte of keys and values, in this small database. */
-const MOST_AMPLIFICATION = 2.5;
+const MAX_AMPLIFICATION = 2.5;
 /** How much larger than it should be a table of a compaction may get, with its index and filter. */
-const MOST_TABLE_BYTES = 1.3;
+const MAX_TABLE_BYTES = 1.3;
 /** Bytes of memory that an entry takes at least, besides its key and value. */
 const ENTRY_OVERHEAD = 24;
 /** The share of tables without a key that a filter of 10 bits per key does not rule out. */
-const MOST_FALSE_POSITIVES = 0.02;
+const MAX_FALSE_POSITIVES = 0.02;
 /** A table takes up to two calls to open: for its end, and for an index or filter that does not fit in there. */
 const CALLS_TO_OPEN = 2;
 /** Bytes that the log adds to a group, at most. */
@@ -56,7 +56,7 @@ const GROUP_OVERHEAD = 100;
 /** Options with which a log is synced while it fills. */
 const SYNCED_BESIDE = { writeBufferBytes: 200_000, walBytesPerSync: 5_000 };
 /** A group may be written before a sync begins, and others until it ends. */
-const MOST_UNSYNCED = 3 * OPTIONS.groupCommitBytes;
+const MAX_UNSYNCED = 3 * OPTIONS.groupCommitBytes;
 /** Too little for a tenth of the blocks and half of the tables, but enough for those that two reads need. */
 const SMALL_CACHES = { blockCacheBytes: 10 * OPTIONS.blockBytes, maxOpenTables: 8 };
 
@@ -87,7 +87,7 @@ export async function checkCosts(drain: Drain, parts: EngineParts): Promise<Prob
       problem = problemOf("baseless", { error: describeError(error) });
     }
   };
-  const life: Life = {
+  const incarnation: SimulatedProcess = {
     volume: new Volume(line.kernel, line.volume.options, slabs),
     run,
     listener: (call) => calls.add(call),
@@ -96,13 +96,13 @@ export async function checkCosts(drain: Drain, parts: EngineParts): Promise<Prob
       return undefined;
     },
   };
-  await line.run([life][Symbol.iterator]());
+  await line.run([incarnation][Symbol.iterator]());
   return problem;
 }
 
 /** Returns a problem if a count is higher than it should be. Also finds what is no number. */
-function exceeds(what: string, found: number, most: number): Problem | undefined {
-  return found <= most ? undefined : problemOf(`cost-${what}`, { found, most });
+function exceeds(what: string, found: number, max: number): Problem | undefined {
+  return found <= max ? undefined : problemOf(`cost-${what}`, { found, most: max });
 }
 
 /** Returns a problem if the engine counts something else than the disk. */
@@ -164,8 +164,8 @@ class CostCheck {
       exceeds("writes", found.logWrites, WRITES) ??
       exceeds("syncs", found.logSyncs, WRITES / SYNC_EVERY + flushes) ??
       exceeds("memory", Math.floor(WRITES / (flushes + 1)), room) ??
-      exceeds("tables", found.tableBytes, MOST_AMPLIFICATION * WRITES * bytes) ??
-      exceeds("table-size", largest, MOST_TABLE_BYTES * OPTIONS.tableBytes) ??
+      exceeds("tables", found.tableBytes, MAX_AMPLIFICATION * WRITES * bytes) ??
+      exceeds("table-size", largest, MAX_TABLE_BYTES * OPTIONS.tableBytes) ??
       exceeds("table-writes", found.tableWrites, transfersOf(found.tableBytes) + found.tablesOpened) ??
       exceeds("table-reads", found.reads, transfersOf(compactedFrom) + CALLS_TO_OPEN * found.tablesOpened) ??
       differs("logSyncs", logSyncs, found.logSyncs) ??
@@ -189,7 +189,7 @@ class CostCheck {
     const probes = ENTRIES * database.version.levels.filter((files) => files.length > 0).length;
     const found = await this.lookUp(database, absentKey);
     await database.close();
-    return exceeds("absent", found, probes * MOST_FALSE_POSITIVES + CALLS_TO_OPEN * tables);
+    return exceeds("absent", found, probes * MAX_FALSE_POSITIVES + CALLS_TO_OPEN * tables);
   }
 
   /** Reads one key between many others. */
@@ -227,7 +227,7 @@ class CostCheck {
     await database.close();
     return (
       exceeds("group", longestLogWrite, OPTIONS.groupCommitBytes + GROUP_OVERHEAD) ??
-      exceeds("unsynced", Math.floor((AT_ONCE * LONG_VALUE.length) / logSyncs), MOST_UNSYNCED) ??
+      exceeds("unsynced", Math.floor((AT_ONCE * LONG_VALUE.length) / logSyncs), MAX_UNSYNCED) ??
       exceeds("entries", entries, ENTRIES - ENTRIES / DELETE_EVERY) ??
       split ??
       exceeds("space", left, 0)
@@ -236,12 +236,12 @@ class CostCheck {
 
   private async writeCompressed(): Promise<Problem | undefined> {
     const database = await this.open({ compression: "deflate" });
-    const most = (OPTIONS.writeBufferBytes / 2) | 0;
-    for (let written = 0; written < most; written += LONG_VALUE.length) await database.put(keyOf(written), LONG_VALUE);
+    const max = (OPTIONS.writeBufferBytes / 2) | 0;
+    for (let written = 0; written < max; written += LONG_VALUE.length) await database.put(keyOf(written), LONG_VALUE);
     await database.flush();
     const found = sum(database.version.files().map(({ size }) => size));
     await database.close();
-    return exceeds("compressed", found, most / 2);
+    return exceeds("compressed", found, max / 2);
   }
 
   /** Writes a few entries above all others, on a level whose tables would overlap everything if none ended early. */
@@ -256,11 +256,11 @@ class CostCheck {
     const overlaps = version.level(1).map(({ smallest, largest }) => {
       return sum(version.overlapping(2, smallest.userKey, largest.userKey).map(({ size }) => size));
     });
-    const most = GRANDPARENT_TABLES * OPTIONS.tableBytes;
+    const max = GRANDPARENT_TABLES * OPTIONS.tableBytes;
     return (
       // Its first key and its last may each lie in the middle of another table.
-      exceeds("overlap", Math.max(...overlaps), most + 2 * MOST_TABLE_BYTES * OPTIONS.tableBytes) ??
-      exceeds("split", overlaps.length, Math.ceil(below / most))
+      exceeds("overlap", Math.max(...overlaps), max + 2 * MAX_TABLE_BYTES * OPTIONS.tableBytes) ??
+      exceeds("split", overlaps.length, Math.ceil(below / max))
     );
   }
 }

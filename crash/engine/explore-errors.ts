@@ -13,7 +13,7 @@ import { judgeAfterFault, judgeStruckRun } from "./judge-fault.ts";
 import type { Problem } from "./problem.ts";
 import { recordWorkload, type CrashPoint, type Recording } from "./record-workload.ts";
 import { RecoveryCheck } from "./recovery.ts";
-import { RecoveryLine, type Life } from "./recovery-line.ts";
+import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 import type { CrashWorkload } from "./workload.ts";
 
 export interface ErrorOptions {
@@ -27,7 +27,7 @@ export interface ErrorOptions {
   readonly bound: number;
   /** Whether an error that the engine does not report counts as a failure, even if it did no harm. Default: true. */
   readonly mustReport?: boolean;
-  readonly mostFailures?: number;
+  readonly maxFailures?: number;
   /** Called after each fault. Return true to stop. */
   readonly onProgress?: (report: ErrorReport) => boolean;
 }
@@ -93,7 +93,7 @@ export class ErrorExplorer {
     const { calls } = await this.run(undefined);
     for (const struck of this.chosen(calls.flatMap(strikesOf))) {
       await this.strike(struck);
-      if (report.failures.length >= (options.mostFailures ?? 1)) break;
+      if (report.failures.length >= (options.maxFailures ?? 1)) break;
       if (options.onProgress?.(report) === true) break;
     }
     return report;
@@ -114,7 +114,7 @@ export class ErrorExplorer {
     // Each fault has its own random stream, so that it leads to the same cases when tried alone.
     const random = this.streamOf(`${struck.call}:${struck.fault}`);
     const points = keptPoints(struck, recording.points, random);
-    for (const point of points) await this.line.run(this.livesAfter(point, recording, struck, random));
+    for (const point of points) await this.line.run(this.incarnationsAfter(point, recording, struck, random));
     return report;
   }
 
@@ -140,19 +140,19 @@ export class ErrorExplorer {
     return recordWorkload(workload, { ...common, points: showsLater(struck), strike });
   }
 
-  private *livesAfter(
+  private *incarnationsAfter(
     point: CrashPoint,
     { ledger, promisedBefore: before }: Recording,
     struck: StruckCall,
     random: RandomStream,
-  ): Generator<Life> {
+  ): Generator<SimulatedProcess> {
     const { call, text, promised, volume } = point;
     const { claim } = callFault(struck.fault);
-    const tried = (outcome: readonly number[] | undefined): Life => {
+    const tried = (outcome: readonly number[] | undefined): SimulatedProcess => {
       const copy = copyVolume(volume, this.line.kernel);
       const powerLost = outcome !== undefined;
       if (powerLost) applyCrash(copy, crashChoices(copy), outcome);
-      return this.check.life(copy, (recovered) => {
+      return this.check.incarnation(copy, (recovered) => {
         this.report.recoveries++;
         const verdict = judgeAfterFault(claim, recovered, ledger, { promised, before, powerLost });
         if (verdict.kind === "wrong") this.fail(struck, [{ call, text, outcome }], verdict.problem);

@@ -7,7 +7,7 @@ import { filesOf, hasTable, judgeRot, rotten, type Rot } from "./bit-rot.ts";
 import type { CrashFailure } from "./explore.ts";
 import { recordWorkload, type CrashPoint, type Recording } from "./record-workload.ts";
 import { RecoveryCheck } from "./recovery.ts";
-import { RecoveryLine, type Life } from "./recovery-line.ts";
+import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 import type { CrashWorkload } from "./workload.ts";
 
 export interface RotOptions {
@@ -18,7 +18,7 @@ export interface RotOptions {
   readonly moments: number;
   /** The number of bits to flip in each file, one per run. */
   readonly bits: number;
-  readonly mostFailures?: number;
+  readonly maxFailures?: number;
   /** Called after each bit. Return true to stop. */
   readonly onProgress?: (report: RotReport) => boolean;
 }
@@ -58,16 +58,16 @@ export class RotExplorer {
   async explore(): Promise<RotReport> {
     const recording = await this.run();
     const { options, report } = this;
-    const lives = function* (self: RotExplorer): Generator<Life> {
+    const incarnations = function* (self: RotExplorer): Generator<SimulatedProcess> {
       for (const point of self.momentsOf(recording.points)) {
         for (const rot of self.rotsOf(point)) {
-          yield* self.lifeOf(rot, point, recording);
-          if (report.failures.length >= (options.mostFailures ?? 1)) return;
+          yield* self.incarnationOf(rot, point, recording);
+          if (report.failures.length >= (options.maxFailures ?? 1)) return;
           if (options.onProgress?.(report) === true) return;
         }
       }
     };
-    await this.line.run(lives(this));
+    await this.line.run(incarnations(this));
     return report;
   }
 
@@ -75,7 +75,7 @@ export class RotExplorer {
   async tryOne(call: number, rot: Rot): Promise<RotReport> {
     const recording = await this.run();
     const point = recording.points.findLast((each) => each.call <= call);
-    if (point !== undefined) await this.line.run(this.lifeOf(rot, point, recording));
+    if (point !== undefined) await this.line.run(this.incarnationOf(rot, point, recording));
     return this.report;
   }
 
@@ -90,8 +90,8 @@ export class RotExplorer {
     const { random, options } = this;
     const logs = (point: CrashPoint): number =>
       filesOf(point.volume).filter(({ path }) => path.endsWith(".log")).length;
-    const most = Math.max(0, ...points.map(logs));
-    const crowded = points.filter((point) => logs(point) === most);
+    const max = Math.max(0, ...points.map(logs));
+    const crowded = points.filter((point) => logs(point) === max);
     const chosen = new Set<CrashPoint>([points.at(-1), crowded.at(-1)].filter((point) => point !== undefined));
     while (chosen.size < Math.min(options.moments, points.length)) {
       chosen.add(random.pick(random.chance(1, 2) && crowded.some((point) => !chosen.has(point)) ? crowded : points));
@@ -110,12 +110,12 @@ export class RotExplorer {
     }
   }
 
-  private *lifeOf(rot: Rot, point: CrashPoint, recording: Recording): Generator<Life> {
+  private *incarnationOf(rot: Rot, point: CrashPoint, recording: Recording): Generator<SimulatedProcess> {
     const { report, workload, options } = this;
     const volume = rotten(point.volume, rot, this.line.kernel);
     if (volume === undefined) return;
     report.bits++;
-    yield this.check.life(volume, (recovered) => {
+    yield this.check.incarnation(volume, (recovered) => {
       const verdict = judgeRot(recovered, point, recording, hasTable(this.line.volume, rot.path));
       if (verdict.kind !== "wrong") {
         report[verdict.kind]++;

@@ -15,7 +15,7 @@ import { Ledger, type Promised } from "./ledger.ts";
 import { problemOf, type Problem } from "./problem.ts";
 import { recordWorkload, type CrashPoint } from "./record-workload.ts";
 import { judge, RecoveryCheck, type Recovered } from "./recovery.ts";
-import { RecoveryLine, type Life } from "./recovery-line.ts";
+import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 import type { CrashWorkload } from "./workload.ts";
 
 /** The crash models in which a power loss can have several outcomes. */
@@ -37,7 +37,7 @@ export interface ExploreOptions {
   /** Try only the states after this call. */
   readonly onlyCall?: number;
   /** Stop after this many failures. Default: 1. */
-  readonly mostFailures?: number;
+  readonly maxFailures?: number;
   /** Called during the exploration. Return true to stop. */
   readonly onProgress?: (progress: ExploreProgress) => boolean;
 }
@@ -126,12 +126,12 @@ export class Explorer {
     for (const problem of recording.problems) this.fail([], problem);
     for (const error of recording.errors) this.fail([], problemOf("baseless", { error: describeError(error) }));
     const cache = new VariantCache(this.random);
-    await this.line.run(this.livesOf(recording.points, cache));
+    await this.line.run(this.incarnationsOf(recording.points, cache));
     return { ...this.progress, failures: this.failures, hashes: this.hashes, interrupted: this.interrupted };
   }
 
   /** Yields the recoveries to run, one after the other. */
-  private *livesOf(points: readonly CrashPoint[], cache: VariantCache): Generator<Life> {
+  private *incarnationsOf(points: readonly CrashPoint[], cache: VariantCache): Generator<SimulatedProcess> {
     for (const point of points) {
       if (this.enough()) return;
       const { call, text } = point;
@@ -146,9 +146,9 @@ export class Explorer {
     }
   }
 
-  private *afterKill(point: CrashPoint, death: CrashSite): Generator<Life> {
+  private *afterKill(point: CrashPoint, death: CrashSite): Generator<SimulatedProcess> {
     const { promised } = point;
-    yield this.check.life(copyVolume(point.volume, this.line.kernel), (recovered) => {
+    yield this.check.incarnation(copyVolume(point.volume, this.line.kernel), (recovered) => {
       this.judge([death], recovered, promised, promised.acknowledged);
     });
     this.progress.states++;
@@ -157,7 +157,7 @@ export class Explorer {
     }
   }
 
-  private *afterPowerLoss(point: CrashPoint, state: CrashState, death: CrashSite): Generator<Life> {
+  private *afterPowerLoss(point: CrashPoint, state: CrashState, death: CrashSite): Generator<SimulatedProcess> {
     const { promised } = point;
     const fresh = yield* this.settle(point.volume, state, [death], promised);
     const { nestedEvery } = this.options;
@@ -172,7 +172,7 @@ export class Explorer {
     state: CrashState,
     deaths: readonly CrashSite[],
     promised: Promised,
-  ): Generator<Life, boolean> {
+  ): Generator<SimulatedProcess, boolean> {
     const { recovered, hashes, progress } = this;
     const { hash } = state;
     progress.states++;
@@ -185,7 +185,7 @@ export class Explorer {
       hashes.add(hash);
       progress.distinct++;
     }
-    yield this.check.life(this.crashed(volume, state), (found) => {
+    yield this.check.incarnation(this.crashed(volume, state), (found) => {
       recovered.set(hash, found);
       this.judge(deaths, found, promised, promised.durable);
     });
@@ -193,11 +193,11 @@ export class Explorer {
   }
 
   /** Repeats a recovery, and crashes it after each of its disk calls. */
-  private *nested(point: CrashPoint, volume: Volume, first: CrashSite): Generator<Life> {
+  private *nested(point: CrashPoint, volume: Volume, first: CrashSite): Generator<SimulatedProcess> {
     const inner: CrashPoint[] = [];
     const { promised } = point;
     const cache = new VariantCache(this.random);
-    yield this.check.life(
+    yield this.check.incarnation(
       volume,
       () => undefined,
       (call) => {
@@ -223,8 +223,8 @@ export class Explorer {
     return copy;
   }
 
-  private judge(deaths: readonly CrashSite[], recovered: Recovered, promised: Promised, least: number): void {
-    const problem = judge(recovered, this.ledger, promised, least);
+  private judge(deaths: readonly CrashSite[], recovered: Recovered, promised: Promised, min: number): void {
+    const problem = judge(recovered, this.ledger, promised, min);
     if (problem !== undefined) this.fail(deaths, problem);
   }
 
@@ -233,7 +233,7 @@ export class Explorer {
   }
 
   private enough(): boolean {
-    if (this.failures.length >= (this.options.mostFailures ?? 1)) return true;
+    if (this.failures.length >= (this.options.maxFailures ?? 1)) return true;
     this.interrupted ||= this.options.onProgress?.(this.progress) ?? false;
     return this.interrupted;
   }

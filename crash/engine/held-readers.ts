@@ -2,7 +2,7 @@ import type { Database, DatabaseIterator } from "../../engine/index.ts";
 import { encodeKey, entryOf, inOrder, releaseSnapshot, type Held } from "./database-content.ts";
 import type { OpenReaders } from "./housekeeping.ts";
 import { problemOf, type Problem } from "./problem.ts";
-import { encodeBounds, strayed } from "./iterator-check.ts";
+import { encodeBounds, firstWrongPosition } from "./iterator-check.ts";
 import type { Step } from "./workload.ts";
 
 /** An iterator in progress, with the entries that it must still return. */
@@ -84,7 +84,7 @@ export class HeldReaders {
   ): Promise<void> {
     const { content, ...options } = (held ? this.snapshots.at(-1) : undefined) ?? { content: current };
     const iterator = database.iterator({ ...encodeBounds(bounds), reverse, ...options });
-    const wrong = await strayed(iterator, content, { ...bounds, reverse }, moves);
+    const wrong = await firstWrongPosition(iterator, content, { ...bounds, reverse }, moves);
     if (wrong !== undefined) this.complain(problemOf("strayed", wrong));
     // A loop that is left early closes the iterator like this.
     await iterator[Symbol.asyncIterator]().return?.();

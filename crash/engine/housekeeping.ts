@@ -40,10 +40,10 @@ export function excessOf(
     room *= options.levelSizeMultiplier;
   }
   // Also finds what is no number.
-  const exceeded = limits.find(([, found, most]) => !(found <= most));
+  const exceeded = limits.find(([, found, max]) => !(found <= max));
   if (exceeded === undefined) return undefined;
-  const [what, found, most] = exceeded;
-  return problemOf("excess", { what, found, most });
+  const [what, found, max] = exceeded;
+  return problemOf("excess", { what, found, most: max });
 }
 
 /**
@@ -51,13 +51,14 @@ export function excessOf(
  * was slowed down if level 0 had too many all the while.
  */
 export function expectDelay(database: Database, given: Partial<EngineOptions>): () => Problem | undefined {
-  const { level0SlowdownTrigger: most } = { ...DEFAULT_OPTIONS, ...given };
+  const { level0SlowdownTrigger: max } = { ...DEFAULT_OPTIONS, ...given };
   const { version } = database;
   const found = version.level(0).length;
-  if (found < most) return () => undefined;
+  if (found < max) return () => undefined;
   const delays = (): number => database.metrics().stalls["level0-slowdown"].count;
   const before = delays();
-  return () => (database.version !== version || delays() > before ? undefined : problemOf("hasty", { found, most }));
+  return () =>
+    database.version !== version || delays() > before ? undefined : problemOf("hasty", { found, most: max });
 }
 
 /** Checks that a compaction of a range has left its keys on one level. */

@@ -26,7 +26,7 @@ type Entry = readonly [key: string, value: string];
  *
  * @returns the first wrong position, or undefined
  */
-export async function strayed(
+export async function firstWrongPosition(
   iterator: DatabaseIterator,
   content: ReadonlyMap<string, string>,
   { reverse, ...bounds }: TextBounds & { readonly reverse: boolean },

@@ -63,8 +63,8 @@ export function judgeAfterFault(
   ledger: Ledger,
   { promised, before, powerLost }: AfterStrike,
 ): FaultVerdict {
-  const least = powerLost ? promised.durable : promised.acknowledged;
-  const problem = judge(recovered, ledger, promised, least);
+  const min = powerLost ? promised.durable : promised.acknowledged;
+  const problem = judge(recovered, ledger, promised, min);
   if (problem === undefined) return { kind: "kept" };
   if (claim === "told" || claim === "harmless") return { kind: "wrong", problem };
   const { content, later, checkpoints, error } = recovered;

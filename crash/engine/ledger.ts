@@ -71,13 +71,13 @@ export class Ledger {
   }
 
   /**
-   * Records what a reader saw after at least `least` writes. What can be seen counts like an acknowledged write: it is
+   * Records what a reader saw after at least `min` writes. What can be seen counts like an acknowledged write: it is
    * in the log, and durable if it asked for that.
    *
    * @param durable whether the reader sees only what is durable
    */
-  see(content: ReadonlyMap<string, string>, least: number, durable = false): void {
-    const seen = this.prefixesWith(content).find((count) => count >= least) ?? 0;
+  see(content: ReadonlyMap<string, string>, min: number, durable = false): void {
+    const seen = this.prefixesWith(content).find((count) => count >= min) ?? 0;
     this.acknowledge(seen, durable);
     this.acknowledge(this.synced.findLast((place) => place <= seen) ?? 0, true);
   }
@@ -137,17 +137,17 @@ export class Ledger {
   }
 
   /**
-   * Checks that the content is that after at least `least` and at most `most` writes.
+   * Checks that the content is that after at least `min` and at most `max` writes.
    *
    * @returns the problem, or undefined
    */
-  judge(content: ReadonlyMap<string, string>, least: number, most: number): Problem | undefined {
+  judge(content: ReadonlyMap<string, string>, min: number, max: number): Problem | undefined {
     const prefixes = this.prefixesWith(content);
-    if (prefixes.some((count) => count >= least && count <= most)) return undefined;
+    if (prefixes.some((count) => count >= min && count <= max)) return undefined;
     const found = prefixes[0];
-    if (found !== undefined && found < least) return problemOf("lost", { least, found: prefixes.at(-1) ?? found });
-    if (found !== undefined) return problemOf("surplus", { most, found });
-    return this.closest(content, least, most);
+    if (found !== undefined && found < min) return problemOf("lost", { least: min, found: prefixes.at(-1) ?? found });
+    if (found !== undefined) return problemOf("surplus", { most: max, found });
+    return this.closest(content, min, max);
   }
 
   private index(count: number): void {
@@ -159,10 +159,10 @@ export class Ledger {
   }
 
   /** Compares a content that matches no prefix of the writes with the closest one. */
-  private closest(content: ReadonlyMap<string, string>, least: number, most: number): Problem {
+  private closest(content: ReadonlyMap<string, string>, min: number, max: number): Problem {
     let nearest: string[] | undefined;
-    let at = least;
-    for (let count = least; count <= most; count++) {
+    let at = min;
+    for (let count = min; count <= max; count++) {
       const found = differences(content, this.contentAfter(count));
       if (nearest !== undefined && found.length >= nearest.length) continue;
       nearest = found;

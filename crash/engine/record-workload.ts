@@ -11,7 +11,7 @@ import type { TraceRecord, TraceSink } from "../../sim/trace.ts";
 import { wrongCallsOf } from "./check-calls.ts";
 import { Ledger, NOTHING_PROMISED, type Promised } from "./ledger.ts";
 import { problemOf, type Problem } from "./problem.ts";
-import { RecoveryLine, type Life } from "./recovery-line.ts";
+import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 import type { RecordedCall } from "./recording-disk.ts";
 import { StepRunner } from "./run-steps.ts";
 import { AGE } from "./workload-database.ts";
@@ -82,7 +82,7 @@ export async function recordWorkload(workload: CrashWorkload, options: RecordOpt
     armed.push(active);
     promisedBefore = ledger.promised;
   };
-  const life: Life = {
+  const incarnation: SimulatedProcess = {
     volume: new Volume(line.kernel, line.volume.options, slabs),
     run: (host) => {
       const runner = new StepRunner(host, workload, ledger, parts, {
@@ -95,7 +95,7 @@ export async function recordWorkload(workload: CrashWorkload, options: RecordOpt
     },
     listener: (call) => {
       calls.push(call);
-      runners.at(-1)?.look();
+      runners.at(-1)?.sample();
       // Remove the fault after its call, because each kind of fault counts calls differently. A lost device stays lost.
       if (active !== undefined && active.rule.fault.kind !== "device-lost") line.faults.remove(active);
       active = undefined;
@@ -111,7 +111,7 @@ export async function recordWorkload(workload: CrashWorkload, options: RecordOpt
     },
   };
   arm(1);
-  await line.run([life][Symbol.iterator]());
+  await line.run([incarnation][Symbol.iterator]());
   const last = calls.at(-1);
   if (options.points === false && last !== undefined) take(last);
   const end = points.at(-1);

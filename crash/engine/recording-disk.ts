@@ -1,7 +1,7 @@
 import type { FileHandle, FileLock, FileStat, FileSystem, FileSystemStat, Watcher } from "../../host/file-system.ts";
 import { OpenFlag, type WatchEvent } from "../../host/file-system.ts";
 import type { MountableDisk, Wait } from "../../sim/device.ts";
-import type { EndOfLife, Incarnation } from "../../sim/incarnation.ts";
+import type { IncarnationEnded, Incarnation } from "../../sim/incarnation.ts";
 import type { VirtualDisk } from "../../sim/fs/virtual-disk.ts";
 
 /** A disk call that has taken effect. */
@@ -40,7 +40,7 @@ export class RecordingDisk implements MountableDisk {
     return this.listener === undefined ? mounted : new RecordingFileSystem(this, mounted);
   }
 
-  ended(incarnation: Incarnation, how: EndOfLife): void {
+  ended(incarnation: Incarnation, how: IncarnationEnded): void {
     this.disk.ended(incarnation, how);
   }
 

@@ -14,24 +14,24 @@ import type { TraceSink } from "../../sim/trace.ts";
 import { NO_NETWORK } from "./no-network.ts";
 import { problemOf, type Problem } from "./problem.ts";
 import { RecordingDisk, type CallListener } from "./recording-disk.ts";
-import { EVEN, EVEN_SCHEDULER, StillDisk } from "../states/no-write-back-disk.ts";
+import { EVEN, EVEN_SCHEDULER, NoWriteBackDisk } from "../states/no-write-back-disk.ts";
 
 /** How a life ended: normally, or because the program failed. */
-export type LifeEnd = { readonly kind: "done" } | { readonly kind: "failed"; readonly problem: Problem };
+export type ProcessEnd = { readonly kind: "done" } | { readonly kind: "failed"; readonly problem: Problem };
 
 /** One life of the machine: from its start on a given disk until its program ends. */
-export interface Life {
+export interface SimulatedProcess {
   /** The disk to start from, which this life may modify. Undefined to continue with the disk of the previous life. */
   readonly volume: Volume | undefined;
   readonly run: (host: Host) => Promise<void>;
   /** Receives every disk call. */
   readonly listener?: CallListener;
   /** Called when the life has ended. Calls still in progress had no effect. @returns the life to run next, if any */
-  readonly ended: (end: LifeEnd) => Life | undefined;
+  readonly ended: (end: ProcessEnd) => SimulatedProcess | undefined;
 }
 
 /** After this many events, a life is considered stuck. */
-const MOST_EVENTS = 100_000;
+const MAX_EVENTS = 100_000;
 
 /**
  * One machine that is restarted again and again, each time on a given disk. All lives share one simulation, because
@@ -40,11 +40,11 @@ const MOST_EVENTS = 100_000;
  */
 export class RecoveryLine {
   private readonly world: Simulation;
-  private readonly disk: StillDisk;
+  private readonly disk: NoWriteBackDisk;
   private readonly recorder: RecordingDisk;
   private readonly machine: Machine;
   private readonly drain: Drain;
-  private life: Life | undefined;
+  private incarnation: SimulatedProcess | undefined;
   private begunAt = 0;
   private finished = false;
 
@@ -58,7 +58,7 @@ export class RecoveryLine {
     const scheduler = seed === undefined ? EVEN_SCHEDULER : new RandomScheduler(new NamedStream(`${seed}/scheduler`));
     this.world = new Simulation({ seed: seed ?? "recovery", network: () => NO_NETWORK, scheduler, trace });
     const profile = seed === undefined ? EVEN : NVME;
-    this.disk = new StillDisk(this.world.kernel, "disk", profile, crashModel, slabs);
+    this.disk = new NoWriteBackDisk(this.world.kernel, "disk", profile, crashModel, slabs);
     this.recorder = new RecordingDisk(this.disk);
     const run = (host: Host): Promise<void> => this.live(host);
     this.machine = this.world.host("machine", run, { mounts: { local: this.recorder } });
@@ -80,11 +80,11 @@ export class RecoveryLine {
   }
 
   /** Runs lives one after the other. Each one is requested when the previous one has ended. */
-  async run(lives: Iterator<Life>): Promise<void> {
-    const begin = (life: Life | undefined): boolean => {
-      let next = life;
+  async run(incarnations: Iterator<SimulatedProcess>): Promise<void> {
+    const begin = (incarnation: SimulatedProcess | undefined): boolean => {
+      let next = incarnation;
       if (next === undefined) {
-        const asked = lives.next();
+        const asked = incarnations.next();
         if (asked.done === true) return false;
         next = asked.value;
       }
@@ -105,38 +105,39 @@ export class RecoveryLine {
     }
   }
 
-  private begin(life: Life): void {
-    this.life = life;
+  private begin(incarnation: SimulatedProcess): void {
+    this.incarnation = incarnation;
     this.begunAt = this.kernel.event;
     this.finished = false;
-    if (life.volume !== undefined) this.disk.volume = life.volume;
-    this.recorder.listen(life.listener);
+    if (incarnation.volume !== undefined) this.disk.volume = incarnation.volume;
+    this.recorder.listen(incarnation.listener);
     this.machine.restart();
   }
 
   private async live(host: Host): Promise<void> {
-    await this.life?.run(host);
+    await this.incarnation?.run(host);
     this.finished = true;
   }
 
   private get over(): boolean {
-    return this.finished || !this.machine.running || this.kernel.event - this.begunAt > MOST_EVENTS;
+    return this.finished || !this.machine.running || this.kernel.event - this.begunAt > MAX_EVENTS;
   }
 
   /** Ends the current life. @returns the life to run next, if any */
-  private end(failure?: string): Life | undefined {
-    const { life, machine } = this;
-    this.life = undefined;
+  private end(failure?: string): SimulatedProcess | undefined {
+    const { incarnation, machine } = this;
+    this.incarnation = undefined;
     const died = !machine.running;
     machine.kill();
     this.recorder.listen(undefined);
     this.disk.faults.clear();
-    if (failure !== undefined) return life?.ended({ kind: "failed", problem: problemOf("error", { error: failure }) });
+    if (failure !== undefined)
+      return incarnation?.ended({ kind: "failed", problem: problemOf("error", { error: failure }) });
     if (died) {
       const error = describeError(machine.crashes.at(-1)?.error);
-      return life?.ended({ kind: "failed", problem: problemOf("error", { error }) });
+      return incarnation?.ended({ kind: "failed", problem: problemOf("error", { error }) });
     }
-    if (this.finished) return life?.ended({ kind: "done" });
-    return life?.ended({ kind: "failed", problem: problemOf("endless", { events: MOST_EVENTS }) });
+    if (this.finished) return incarnation?.ended({ kind: "done" });
+    return incarnation?.ended({ kind: "failed", problem: problemOf("endless", { events: MAX_EVENTS }) });
   }
 }

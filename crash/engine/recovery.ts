@@ -10,7 +10,7 @@ import { contentOf, disagreement, encodeKey } from "./database-content.ts";
 import type { Ledger, Promised } from "./ledger.ts";
 import { problemOf, type Problem } from "./problem.ts";
 import type { CallListener } from "./recording-disk.ts";
-import type { Life, LifeEnd, RecoveryLine } from "./recovery-line.ts";
+import type { SimulatedProcess, ProcessEnd, RecoveryLine } from "./recovery-line.ts";
 import { DIRECTORY, isTypedError, keysOf, openOn } from "./workload-database.ts";
 import type { CrashWorkload } from "./workload.ts";
 
@@ -55,7 +55,7 @@ export class RecoveryCheck {
   }
 
   /** Returns the lives that test the recovery from a disk. They modify `volume`. */
-  life(volume: Volume, done: (recovered: Recovered) => void, listener?: CallListener): Life {
+  incarnation(volume: Volume, done: (recovered: Recovered) => void, listener?: CallListener): SimulatedProcess {
     let content: Map<string, string> | undefined;
     let later: Map<string, string> | undefined;
     let checkpoints = new Map<string, ReadonlyMap<string, string> | string>();
@@ -145,12 +145,12 @@ export class RecoveryCheck {
 /**
  * Compares the result of a recovery with what had been promised.
  *
- * @param least the number of writes that must have survived
+ * @param min the number of writes that must have survived
  * @returns the problem, or undefined
  */
-export function judge(recovered: Recovered, ledger: Ledger, promised: Promised, least: number): Problem | undefined {
+export function judge(recovered: Recovered, ledger: Ledger, promised: Promised, min: number): Problem | undefined {
   const { problem, content, checkpoints } = recovered;
-  const lost = content === undefined ? undefined : ledger.judge(content, least, promised.begun);
+  const lost = content === undefined ? undefined : ledger.judge(content, min, promised.begun);
   if (lost !== undefined) return lost;
   if (problem !== undefined) return problem;
   for (const { directory, writes, acknowledged } of promised.checkpoints) {
@@ -175,7 +175,7 @@ function loseEverythingUnsynced(volume: Volume): void {
   );
 }
 
-function failureOf(end: LifeEnd): Problem | undefined {
+function failureOf(end: ProcessEnd): Problem | undefined {
   return end.kind === "done" ? undefined : end.problem;
 }
 

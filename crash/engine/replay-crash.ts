@@ -12,7 +12,7 @@ import { problemOf, type Problem } from "./problem.ts";
 import { recordWorkload, type CrashPoint } from "./record-workload.ts";
 import type { RecordedCall } from "./recording-disk.ts";
 import { judge, RecoveryCheck, type Recovered } from "./recovery.ts";
-import { RecoveryLine, type Life } from "./recovery-line.ts";
+import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 import type { CrashWorkload } from "./workload.ts";
 
 export interface ReplayOptions {
@@ -72,20 +72,20 @@ export async function replayCrash(workload: CrashWorkload, options: ReplayOption
       calls = index;
       inner.push({ call: index, text, volume: copyVolume(line.volume, line.kernel), promised });
     };
-    await line.run(only(check.life(volume, () => undefined, listener)));
+    await line.run(only(check.incarnation(volume, () => undefined, listener)));
     const at = pointAt(inner, death.call, calls);
     deaths.push(died(at, death.outcome, calls));
     volume = afterDeath(at.volume, death.outcome, line);
   }
   const found: Recovered[] = [];
-  await line.run(only(check.life(volume, (recovered) => found.push(recovered))));
-  const least = first.outcome === undefined && further.length === 0 ? promised.acknowledged : promised.durable;
-  const problem = found[0] === undefined ? problemOf("no-end") : judge(found[0], recording.ledger, promised, least);
-  return { deaths, promised: { begun: promised.begun, least }, problem };
+  await line.run(only(check.incarnation(volume, (recovered) => found.push(recovered))));
+  const min = first.outcome === undefined && further.length === 0 ? promised.acknowledged : promised.durable;
+  const problem = found[0] === undefined ? problemOf("no-end") : judge(found[0], recording.ledger, promised, min);
+  return { deaths, promised: { begun: promised.begun, least: min }, problem };
 }
 
-function only(life: Life): Iterator<Life> {
-  return [life][Symbol.iterator]();
+function only(incarnation: SimulatedProcess): Iterator<SimulatedProcess> {
+  return [incarnation][Symbol.iterator]();
 }
 
 function pointAt(points: readonly CrashPoint[], call: number, calls: number): CrashPoint {

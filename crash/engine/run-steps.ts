@@ -16,7 +16,7 @@ import { contentOf, disagreement, encodeKey } from "./database-content.ts";
 import { HeldReaders } from "./held-readers.ts";
 import { excessOf, expectDelay, leftoverOf, openFileOf, uncompactedOf } from "./housekeeping.ts";
 import type { Change, Ledger } from "./ledger.ts";
-import { Onlooker } from "./concurrent-reader.ts";
+import { ConcurrentReader } from "./concurrent-reader.ts";
 import { problemOf, type Problem } from "./problem.ts";
 import type { RecordedCall } from "./recording-disk.ts";
 import { acceptedByClosed, acceptedByFailed } from "./refusals.ts";
@@ -57,7 +57,7 @@ export class StepRunner {
   /** Whether an error has ended the steps. */
   private broken = false;
   /** The tables that level 0 may have. */
-  private mostInLevel0 = Infinity;
+  private maxInLevel0 = Infinity;
   /** The number of writes that are in tables for certain. */
   private flushed = 0;
 
@@ -95,16 +95,16 @@ export class StepRunner {
     const database = await openOn(this.host, this.workload, this.parts);
     // A recovery may add more tables than writes may.
     const { level0StopTrigger } = { ...DEFAULT_OPTIONS, ...this.workload.options };
-    this.mostInLevel0 = Math.max(level0StopTrigger, database.version.level(0).length);
+    this.maxInLevel0 = Math.max(level0StopTrigger, database.version.level(0).length);
     return database;
   }
 
   /** Called after each call on the disk: writes must stop before level 0 has too many tables. */
-  look(): void {
+  sample(): void {
     const found = this.database?.version.level(0).length ?? 0;
-    if (found <= this.mostInLevel0) return;
-    this.complain(problemOf("excess", { what: "levels[0].files", found, most: this.mostInLevel0 }));
-    this.mostInLevel0 = Infinity;
+    if (found <= this.maxInLevel0) return;
+    this.complain(problemOf("excess", { what: "levels[0].files", found, most: this.maxInLevel0 }));
+    this.maxInLevel0 = Infinity;
   }
 
   /** Carries out a step. When the disk was full, it waits until there is room again, and goes on like the engine. */
@@ -144,9 +144,9 @@ export class StepRunner {
     this.complain(await acceptedByClosed(database));
     // After other faults, only the next instance knows which files are needed.
     const fault = strike?.fault;
-    const isPassing =
+    const isRetryable =
       fault === undefined || fault.kind === "short" || (fault.kind === "error" && fault.code === "ENOSPC");
-    if (!isPassing || !isClean) return;
+    if (!isRetryable || !isClean) return;
     // An iterator that failed stays open until the end, like those that the workload has not ended.
     const { snapshots, iterators } = this.readers.open;
     const readers = { snapshots, iterators: iterators + this.errors.length };
@@ -209,11 +209,11 @@ export class StepRunner {
       }
       case "follow": {
         const seesAll = this.workload.options.followLog === "all";
-        this.complain(await this.second.follow(this.least(seesAll ? this.logged : this.flushed)));
+        this.complain(await this.second.follow(this.min(seesAll ? this.logged : this.flushed)));
         return;
       }
       case "copy":
-        this.complain(await this.second.copy(this.least(this.logged)));
+        this.complain(await this.second.copy(this.min(this.logged)));
         return;
       case "hold":
         return this.readers.hold(database, this.expected());
@@ -288,7 +288,7 @@ export class StepRunner {
   }
 
   /** Returns the number of writes that another instance must see. A fault may have damaged what it reads. */
-  private least(writes: number): number {
+  private min(writes: number): number {
     return this.disk.strike === undefined ? writes : 0;
   }
 
@@ -325,10 +325,10 @@ export class StepRunner {
       }
     };
     const read = async (): Promise<void> => {
-      if (copies) this.complain(await this.second.copy(this.least(this.ledger.promised.acknowledged), database));
+      if (copies) this.complain(await this.second.copy(this.min(this.ledger.promised.acknowledged), database));
       const complain = (problem: Problem | undefined): void => this.complain(problem);
-      const onlooker = new Onlooker(this.host, database, this.ledger, this.keys, complain);
-      for (let held = true; working; held = !held) await onlooker.look(held);
+      const concurrentReader = new ConcurrentReader(this.host, database, this.ledger, this.keys, complain);
+      for (let held = true; working; held = !held) await concurrentReader.sample(held);
     };
     await allDone([work(), read()]);
   }

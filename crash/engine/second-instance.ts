@@ -35,18 +35,18 @@ export class SecondInstance {
   /**
    * Catches up, and checks that it sees the first writes, without a gap.
    *
-   * @param least the number of writes that it must see
+   * @param min the number of writes that it must see
    */
-  async follow(least: number): Promise<Problem | undefined> {
+  async follow(min: number): Promise<Problem | undefined> {
     try {
       this.reader ??= await openReadOnlyDatabase(this.settings);
       await this.reader.refresh();
       const content = await contentOf(this.reader);
       const wrong =
-        this.judge(content, least) ??
-        this.misplaced(content, least) ??
+        this.judge(content, min) ??
+        this.misplaced(content, min) ??
         (await disagreement(this.reader, content, this.keys));
-      this.ledger.see(content, least, this.settings.options?.followLog === "synced");
+      this.ledger.see(content, min, this.settings.options?.followLog === "synced");
       return wrong === undefined ? undefined : [...problemOf("follower"), ...wrong];
     } catch (error) {
       if (!isOvertaken(error)) throw error;
@@ -57,10 +57,10 @@ export class SecondInstance {
   /**
    * Copies the database, and checks the copy.
    *
-   * @param least the number of writes that it must have
+   * @param min the number of writes that it must have
    * @param writer the instance that makes the copy. By default, it is made from the files alone.
    */
-  async copy(least: number, writer?: Database): Promise<Problem | undefined> {
+  async copy(min: number, writer?: Database): Promise<Problem | undefined> {
     const directory = `/copy-${++this.copies}`;
     // Two checkpoints of the same name must not disturb each other: the second is refused.
     const [position, refused] = await Promise.all([
@@ -68,10 +68,10 @@ export class SecondInstance {
       writer === undefined || isRefused(writer.checkpoint(directory), CheckpointTargetError),
     ]);
     if (!refused) return problemOf("not-refused", { directory, reason: CheckpointTargetError.name });
-    const most = position === undefined ? undefined : this.ledger.writesUpTo(position);
+    const max = position === undefined ? undefined : this.ledger.writesUpTo(position);
     const database = await openDatabase({ ...this.settings, directory });
     try {
-      const wrong = this.judge(await contentOf(database), least, most);
+      const wrong = this.judge(await contentOf(database), min, max);
       if (wrong !== undefined) return [...problemOf("checkpoint", { directory }), ...wrong];
     } finally {
       await database.close();
@@ -101,19 +101,19 @@ export class SecondInstance {
   }
 
   /** Checks that the reader sees exactly the writes up to the position that it gives, unless it does not read the logs. */
-  private misplaced(content: ReadonlyMap<string, string>, least: number): Problem | undefined {
+  private misplaced(content: ReadonlyMap<string, string>, min: number): Problem | undefined {
     const { followLog = "no" } = this.settings.options ?? {};
-    if (least === 0 || followLog === "no" || this.reader === undefined) return undefined;
+    if (min === 0 || followLog === "no" || this.reader === undefined) return undefined;
     const writes = this.ledger.writesUpTo(this.reader.lastSequence);
     return this.judge(content, writes, writes);
   }
 
   private judge(
     content: ReadonlyMap<string, string>,
-    least: number,
-    most = this.ledger.promised.begun,
+    min: number,
+    max = this.ledger.promised.begun,
   ): Problem | undefined {
-    return this.ledger.judge(content, least, most);
+    return this.ledger.judge(content, min, max);
   }
 }
 

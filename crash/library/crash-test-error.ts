@@ -1,4 +1,4 @@
-import { spoken, type Said } from "../../checkers/said.ts";
+import { formatMessage, type Translatable } from "../../checkers/translatable.ts";
 import { outcomeInEnglish, type OutcomeLine } from "../states/outcome-texts.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -15,7 +15,7 @@ export class CrashTestError extends Error {
 }
 
 /** A part of a line: a sentence that can be translated, or text that is the same in every language. */
-export type Piece = string | Said | OutcomeLine;
+export type Piece = string | Translatable | OutcomeLine;
 
 export type Line = readonly Piece[];
 
@@ -54,15 +54,15 @@ function joined(lines: readonly Line[], say: (piece: Piece) => string): string {
 
 function inEnglish(piece: Piece): string {
   if (typeof piece === "string") return piece;
-  return "template" in piece ? spoken(piece) : outcomeInEnglish(piece);
+  return "template" in piece ? formatMessage(piece) : outcomeInEnglish(piece);
 }
 
 /** Thrown for options that a program in JavaScript got wrong. */
 export class OptionError extends TypeError {
-  readonly said: Said;
+  readonly said: Translatable;
 
-  constructor(said: Said) {
-    super(`crashTest: ${spoken(said)}`);
-    this.said = said;
+  constructor(sentence: Translatable) {
+    super(`crashTest: ${formatMessage(sentence)}`);
+    this.said = sentence;
   }
 }

@@ -1,4 +1,4 @@
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 import { caseCode, parseCase } from "./case-code.ts";
 import { Checks } from "./checks.ts";
 import { CrashTestError, explained, type Line } from "./crash-test-error.ts";
@@ -9,7 +9,7 @@ import { FaultExplorer } from "./faults.ts";
 import { Judge } from "./judge.ts";
 import { describeFailure } from "./message.ts";
 import { replaceFunctions } from "./node-fs/replace-functions.ts";
-import { endLives } from "./node-fs/scope.ts";
+import { endIncarnations } from "./node-fs/scope.ts";
 import { settingsOf, type CrashTestOptions, type CrashTestReport, type Settings } from "./options.ts";
 import { describeTimeline } from "./timeline.ts";
 import { describeError, describeValue, sameOutcome, type Outcome } from "./outcome.ts";
@@ -43,7 +43,7 @@ export async function crashTest<T>(options: CrashTestOptions<T>): Promise<CrashT
       throw error;
     } finally {
       stopCatching();
-      endLives();
+      endIncarnations();
     }
   };
   const result = previous.then(run);
@@ -54,7 +54,7 @@ export async function crashTest<T>(options: CrashTestOptions<T>): Promise<CrashT
 async function test(settings: Settings): Promise<CrashTestReport> {
   const stage = new Stage(settings);
   const prepared = await stage.prepare();
-  if ("error" in prepared) throw broken(said`the setup failed`, prepared);
+  if ("error" in prepared) throw broken(msg`the setup failed`, prepared);
   const untouched = await stage.checkUntouched();
   const recording = await stage.record();
   await verify(stage, recording, untouched);
@@ -78,30 +78,30 @@ async function test(settings: Settings): Promise<CrashTestReport> {
 
 /** Makes sure that the test can tell something. @throws CrashTestError if it cannot */
 async function verify(stage: Stage, recording: Recording, untouched: Outcome): Promise<void> {
-  const { calls, saved, outcome, life } = recording;
+  const { calls, saved, outcome, incarnation } = recording;
   if ("error" in outcome) {
-    const reasons = explainEscapes(life, codeOf(outcome.error) === "ENOENT");
-    throw broken(said`the workload failed, although nothing was wrong with the disk`, outcome, reasons);
+    const reasons = explainEscapes(incarnation, codeOf(outcome.error) === "ENOENT");
+    throw broken(msg`the workload failed, although nothing was wrong with the disk`, outcome, reasons);
   }
   if (calls.length === 0) {
-    const inMemory = said`it may keep data in memory when NODE_ENV is "test", as lowdb's presets do`;
-    const reasons = reasonLines([...explainEscapes(life, true), inMemory]);
-    throw explained([[said`the workload changed nothing in its folder`], ...reasons]);
+    const inMemory = msg`it may keep data in memory when NODE_ENV is "test", as lowdb's presets do`;
+    const reasons = reasonLines([...explainEscapes(incarnation, true), inMemory]);
+    throw explained([[msg`the workload changed nothing in its folder`], ...reasons]);
   }
   if (saved.length === 0) {
-    throw explained([[said`the workload never called saved(): call it with the saved value after each save`]]);
+    throw explained([[msg`the workload never called saved(): call it with the saved value after each save`]]);
   }
   const last = { value: saved.at(-1) };
   const { outcome: found } = await stage.check(stage.copy((recording.points.at(-1) as CrashPoint).volume));
   if (!sameOutcome(found, last)) {
-    const wanted = said`the workload ended with saved(${describeValue(last.value)})`;
-    if ("error" in found) throw broken(said`${wanted}, but check failed, without any crash`, found);
-    throw explained([[said`${wanted}, but check returned ${describeValue(found.value)}, without any crash`]]);
+    const wanted = msg`the workload ended with saved(${describeValue(last.value)})`;
+    if ("error" in found) throw broken(msg`${wanted}, but check failed, without any crash`, found);
+    throw explained([[msg`${wanted}, but check returned ${describeValue(found.value)}, without any crash`]]);
   }
   if (!sameOutcome(await stage.checkUntouched(), untouched)) {
     throw explained([
-      [said`check found saved data in the untouched folder: the library keeps it in memory.`],
-      [said`Load the library anew in check, for example with vi.resetModules() and import().`],
+      [msg`check found saved data in the untouched folder: the library keeps it in memory.`],
+      [msg`Load the library anew in check, for example with vi.resetModules() and import().`],
     ]);
   }
 }
@@ -114,22 +114,25 @@ async function repeat(
   faults: FaultExplorer,
 ): Promise<Failure | undefined> {
   const wanted = parseCase(code);
-  if (wanted === undefined)
-    throw explained([[said`only: "${code}" is no case; copy it from the message of a failure`]]);
+  if (wanted === undefined) throw explained([[msg`only: "${code}" is no case; copy it from the message of a failure`]]);
   if (wanted.fault !== undefined) return faults.strike(wanted.fault.call, wanted.fault.name);
   const failure = await explorer.repeat(wanted);
   if (failure === "missing") {
     const { length } = recording.calls;
-    throw explained([[said`only: "${code}" does not exist: the workload makes ${length} calls, and may have changed`]]);
+    throw explained([[msg`only: "${code}" does not exist: the workload makes ${length} calls, and may have changed`]]);
   }
   return failure;
 }
 
-function broken(what: Said, { error }: { readonly error: unknown }, reasons: readonly Said[] = []): CrashTestError {
+function broken(
+  what: Translatable,
+  { error }: { readonly error: unknown },
+  reasons: readonly Translatable[] = [],
+): CrashTestError {
   const more = reasons.length === 0 ? [] : reasonLines(reasons);
-  return explained([[said`${what}: ${describeError(error)}`], ...more], { cause: error });
+  return explained([[msg`${what}: ${describeError(error)}`], ...more], { cause: error });
 }
 
-function reasonLines(reasons: readonly Said[]): Line[] {
-  return [[said`Possible reasons:`], ...reasons.map((reason) => ["- ", reason])];
+function reasonLines(reasons: readonly Translatable[]): Line[] {
+  return [[msg`Possible reasons:`], ...reasons.map((reason) => ["- ", reason])];
 }

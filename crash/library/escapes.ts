@@ -2,8 +2,8 @@ import childProcess from "node:child_process";
 import { createRequire, syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import workerThreads from "node:worker_threads";
-import { said, type Said } from "../../checkers/said.ts";
-import { certainLife, noteEscape, type Life } from "./node-fs/scope.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
+import { callingProcess, noteEscape, type SimulatedProcess } from "./node-fs/scope.ts";
 
 const WATCHED = Symbol.for("faultline.watched");
 
@@ -14,19 +14,19 @@ type Watched = (() => unknown) & { readonly [WATCHED]?: unknown };
  * missing.
  */
 export function watchEscapes(): void {
-  watch(workerThreads, "Worker", said`it started a worker thread, whose files are not simulated`);
+  watch(workerThreads, "Worker", msg`it started a worker thread, whose files are not simulated`);
   for (const name of ["exec", "execFile", "execFileSync", "execSync", "fork", "spawn", "spawnSync"]) {
-    watch(childProcess, name, said`it started another program, whose files are not simulated`);
+    watch(childProcess, name, msg`it started another program, whose files are not simulated`);
   }
   syncBuiltinESMExports();
 }
 
-function watch(module: object, name: string, escape: Said): void {
+function watch(module: object, name: string, escape: Translatable): void {
   const functions = module as Record<string, Watched>;
   const present = functions[name] as Watched;
   const original = (present[WATCHED] ?? present) as Watched;
   const note = (): void => {
-    noteEscape(certainLife(), escape);
+    noteEscape(callingProcess(), escape);
   };
   functions[name] = new Proxy(original, {
     apply(target, self, args) {
@@ -49,13 +49,13 @@ const TOOLS = /[\\/](@?rollup|@?rolldown|@?esbuild|@?swc|@?lightningcss|fsevents
  *
  * @param isMissing whether the library found no folder, or left none of its files there
  */
-export function explainEscapes({ escapes }: Life, isMissing: boolean): Said[] {
+export function explainEscapes({ escapes }: SimulatedProcess, isMissing: boolean): Translatable[] {
   const loaded = Object.keys(createRequire(join(process.cwd(), "any.js")).cache);
   const native = loaded.filter((file) => file.endsWith(".node") && !TOOLS.test(file));
   if (escapes.size > 0) return [...escapes.values()];
-  const copied = said`it may have copied functions of node:fs before they were replaced: import faultline/crash first`;
+  const copied = msg`it may have copied functions of node:fs before they were replaced: import faultline/crash first`;
   return [
-    ...native.map((file) => said`it may use native code, whose files are not simulated: ${file}`),
+    ...native.map((file) => msg`it may use native code, whose files are not simulated: ${file}`),
     ...(isMissing ? [copied] : []),
   ];
 }

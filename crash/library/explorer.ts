@@ -33,12 +33,12 @@ export function afterPowerLoss(volume: Volume, state: readonly number[]): Volume
 }
 
 /** At least this many states are tried after each call, however many calls there are. */
-const LEAST_STATES = 4;
+const MIN_STATES = 4;
 /** After a failure, the search for a simpler or worse one ends after this many states. */
 const STATES_AFTER_FAILURE = 200;
 /** After this many new states, the recovery from one of them is crashed as well. */
 const NESTED_EVERY = 16;
-const MOST_NESTED_POINTS = 20;
+const MAX_NESTED_POINTS = 20;
 const NESTED_STATES = 4;
 
 /** Crashes a recorded workload after each of its calls, and judges what the library finds. */
@@ -109,18 +109,18 @@ export class Explorer {
   private async cutPowerEverywhere(): Promise<void> {
     const { points } = this.recording;
     const cache = new VariantCache(this.random);
-    const bound = Math.max(LEAST_STATES, Math.floor(this.settings.states / points.length));
+    const bound = Math.max(MIN_STATES, Math.floor(this.settings.states / points.length));
     let safe = 0;
     for (const point of points) {
       const states = new CrashStates(point.volume, cache, this.random);
-      let least = Infinity;
+      let min = Infinity;
       for (const state of states.states(bound, this.random)) {
         const crash = { calls: point.calls, state: state.outcome };
         const found = (): Volume => this.after(point.volume, crash);
         const known = this.checks.report.checks;
         const outcome = await this.checks.afterPowerLoss(state.hash, found);
         this.note(point, crash, outcome, safe, found);
-        least = Math.min(least, this.judge.find(outcome));
+        min = Math.min(min, this.judge.find(outcome));
         const { checks } = this.checks.report;
         if (checks > known && checks % NESTED_EVERY === 0 && this.failures.length === 0) {
           await this.crashRecovery(point, crash, found(), safe);
@@ -128,7 +128,7 @@ export class Explorer {
         if (this.failures.length > 0 && (++this.sinceFailure > STATES_AFTER_FAILURE || this.checks.hangs)) return;
       }
       // A sample may have missed the state in which the value is lost.
-      if (states.count <= bound) safe = Math.max(safe, least);
+      if (states.count <= bound) safe = Math.max(safe, min);
     }
   }
 
@@ -136,7 +136,7 @@ export class Explorer {
   private async crashRecovery(point: CrashPoint, first: Crash, volume: Volume, safe: number): Promise<void> {
     const cache = new VariantCache(this.random);
     const repairs = await this.stage.recordCheck(volume);
-    for (const repair of repairs.slice(0, MOST_NESTED_POINTS)) {
+    for (const repair of repairs.slice(0, MAX_NESTED_POINTS)) {
       const states = new CrashStates(repair.volume, cache, this.random);
       for (const state of states.states(NESTED_STATES, this.random)) {
         const second = { calls: repair.calls, state: state.outcome };

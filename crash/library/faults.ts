@@ -12,13 +12,13 @@ import type { RecordedCall, Recording, Stage } from "./recording.ts";
 import { HangingError } from "./run-program.ts";
 
 /** Faults strike at most this many calls, spread over the workload. */
-const MOST_CALLS = 60;
+const MAX_CALLS = 60;
 
 /** After a failed sync, the power fails in at most this many ways. */
 const STATES_AFTER_SYNC = 16;
 
 /** After this many workloads that never end, no more are tried: each takes seconds. */
-const MOST_HANGING = 3;
+const MAX_HANGING = 3;
 
 /** ext4 fills a disk in blocks of this size. */
 const BLOCK_BYTES = 4_096;
@@ -92,8 +92,8 @@ export class FaultExplorer {
 
   async explore(): Promise<Failure | undefined> {
     const { calls } = this.recording;
-    const step = Math.max(1, Math.ceil(calls.length / MOST_CALLS));
-    for (let at = 0; at < calls.length && this.hanging < MOST_HANGING; at += step) {
+    const step = Math.max(1, Math.ceil(calls.length / MAX_CALLS));
+    for (let at = 0; at < calls.length && this.hanging < MAX_HANGING; at += step) {
       for (const fault of faultsOf(calls[at] as RecordedCall, this.posix)) {
         const failure = await this.strike(at + 1, fault);
         if (failure !== undefined) return failure;

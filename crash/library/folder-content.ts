@@ -1,11 +1,11 @@
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 import type { DirectoryInode, FileInode } from "../../sim/fs/inode.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
 import { FOLDER } from "./recording.ts";
 
 /** Returns the name to show for a path: the part below the test's folder. */
-export function nameOf(path: string): string | Said {
-  if (path === FOLDER) return said`the folder`;
+export function nameOf(path: string): string | Translatable {
+  if (path === FOLDER) return msg`the folder`;
   return path.startsWith(`${FOLDER}/`) ? path.slice(FOLDER.length + 1) : path;
 }
 

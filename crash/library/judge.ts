@@ -1,4 +1,4 @@
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 import type { SavePromise } from "./options.ts";
 import { describeError, describeValue, sameOutcome, type Outcome } from "./outcome.ts";
 
@@ -8,7 +8,7 @@ export interface Problem {
    * "damaged": the library cannot be opened, or found a value that was never saved. "lost": it found an earlier value.
    */
   readonly kind: "damaged" | "lost";
-  readonly text: Said;
+  readonly text: Translatable;
 }
 
 /** Compares what a library found after a crash with the values that were saved. */
@@ -36,22 +36,22 @@ export class Judge {
    */
   judge(outcome: Outcome, acknowledged: number, safe: number): Problem | undefined {
     const found = this.find(outcome);
-    const least = this.promise === "durable" ? acknowledged : safe;
-    if (found >= least) return undefined;
-    const wanted = describeOutcome(this.values[least] as Outcome);
+    const min = this.promise === "durable" ? acknowledged : safe;
+    if (found >= min) return undefined;
+    const wanted = describeOutcome(this.values[min] as Outcome);
     if (found >= 0) {
       const left = describeOutcome(outcome);
       const text =
         this.promise === "durable"
-          ? said`${wanted} had been saved, but the library found ${left}`
-          : said`${wanted} had been safe before, but the library found ${left}`;
+          ? msg`${wanted} had been saved, but the library found ${left}`
+          : msg`${wanted} had been safe before, but the library found ${left}`;
       return { kind: "lost", text };
     }
-    if ("error" in outcome) return { kind: "damaged", text: said`the library failed: ${describeError(outcome.error)}` };
-    return { kind: "damaged", text: said`the library found ${describeOutcome(outcome)}, which was never saved` };
+    if ("error" in outcome) return { kind: "damaged", text: msg`the library failed: ${describeError(outcome.error)}` };
+    return { kind: "damaged", text: msg`the library found ${describeOutcome(outcome)}, which was never saved` };
   }
 }
 
-function describeOutcome(outcome: Outcome): string | Said {
-  return "value" in outcome ? describeValue(outcome.value) : said`the error "${describeError(outcome.error)}"`;
+function describeOutcome(outcome: Outcome): string | Translatable {
+  return "value" in outcome ? describeValue(outcome.value) : msg`the error "${describeError(outcome.error)}"`;
 }

@@ -1,4 +1,4 @@
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 import { describeOutcome } from "../states/describe-outcome.ts";
 import { crashChoices } from "../../sim/fs/crash-choice.ts";
 import type { FileInode } from "../../sim/fs/inode.ts";
@@ -24,7 +24,7 @@ export function remainsOf(before: Volume, after: Volume, state: readonly number[
   for (const file of before.dirtyFiles) {
     const left = after.inodes.get(file.number);
     const difference = left?.type === "file" ? differenceOf(before, file, after, left) : undefined;
-    if (difference !== undefined) lost.push(said`${nameOf(pathOfInode(before, file))}: ${difference}`);
+    if (difference !== undefined) lost.push(msg`${nameOf(pathOfInode(before, file))}: ${difference}`);
   }
   crashChoices(before).forEach((choice, at) => {
     // What became of the data depends on several choices together, so it was compared above.
@@ -36,11 +36,11 @@ export function remainsOf(before: Volume, after: Volume, state: readonly number[
   return { lost, kept };
 }
 
-function differenceOf(before: Volume, file: FileInode, after: Volume, left: FileInode): Said | undefined {
-  if (left.size !== file.size) return said`${left.size} of ${file.size} bytes long`;
+function differenceOf(before: Volume, file: FileInode, after: Volume, left: FileInode): Translatable | undefined {
+  if (left.size !== file.size) return msg`${left.size} of ${file.size} bytes long`;
   const [written, found] = [contentOf(before, file), contentOf(after, left)];
   const differs = (byte: number, at: number): boolean => byte !== found[at];
   const first = written.findIndex(differs);
   if (first === -1) return undefined;
-  return said`bytes ${first} to ${written.findLastIndex(differs)} are not what was written`;
+  return msg`bytes ${first} to ${written.findLastIndex(differs)} are not what was written`;
 }

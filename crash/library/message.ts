@@ -1,4 +1,4 @@
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 import { adviceFor } from "./advice.ts";
 import { caseCode } from "./case-code.ts";
 import type { Line, Piece } from "./crash-test-error.ts";
@@ -8,8 +8,8 @@ import { filesOf } from "./folder-content.ts";
 import { remainsOf } from "./lost-changes.ts";
 import type { CrashTestReport } from "./options.ts";
 
-const MOST_LINES = 16;
-const MOST_KEPT = 4;
+const MAX_LINES = 16;
+const MAX_KEPT = 4;
 
 /** Describes a failure: the calls, what the disk had kept, what the library found, and how to fix it. */
 export function describeFailure(failure: Failure, report: CrashTestReport): Line[] {
@@ -17,33 +17,33 @@ export function describeFailure(failure: Failure, report: CrashTestReport): Line
   const { crashes } = where;
   const last = crashes.at(-1);
   const advice = adviceFor(failure);
-  const what = problem.kind === "lost" ? said`saved data is lost` : said`data is damaged`;
+  const what = problem.kind === "lost" ? msg`saved data is lost` : msg`data is damaged`;
   return [
-    [said`after ${causeOf(failure)}, ${what}: ${problem.text}`],
+    [msg`after ${causeOf(failure)}, ${what}: ${problem.text}`],
     [],
     ...eventLines(failure),
     [],
     ...(last?.state === undefined ? [] : remainsLines(failure, last.state)),
-    [said`The library found:`],
+    [msg`The library found:`],
     ...shortened(fileLines(failure)),
     [],
-    ...(advice === undefined ? [] : [[said`To fix this, ${advice}`]]),
-    [said`To repeat only this case, add the option only: "${caseCode(where)}".`],
-    [said`(${report.calls} calls, ${report.states} disk states, ${report.checks} of them different)`],
+    ...(advice === undefined ? [] : [[msg`To fix this, ${advice}`]]),
+    [msg`To repeat only this case, add the option only: "${caseCode(where)}".`],
+    [msg`(${report.calls} calls, ${report.states} disk states, ${report.checks} of them different)`],
   ];
 }
 
-function causeOf({ where: { crashes, fault }, powerLost }: Failure): Said {
+function causeOf({ where: { crashes, fault }, powerLost }: Failure): Translatable {
   if (fault === undefined) {
-    return crashes.at(-1)?.state === undefined ? said`the process was killed` : said`a power loss`;
+    return crashes.at(-1)?.state === undefined ? msg`the process was killed` : msg`a power loss`;
   }
-  const struck = fault.name === "io-error" ? said`an I/O error` : said`the disk was full`;
-  return powerLost === true ? said`${struck} and a power loss` : struck;
+  const struck = fault.name === "io-error" ? msg`an I/O error` : msg`the disk was full`;
+  return powerLost === true ? msg`${struck} and a power loss` : struck;
 }
 
 function fileLines({ found }: Failure): Line[] {
   const files = [...filesOf(found())];
-  if (files.length === 0) return [["  ", said`an empty folder`]];
+  if (files.length === 0) return [["  ", msg`an empty folder`]];
   return files.map(([name, content]) => [`  ${name}  `, content === undefined ? "" : describeContent(content)]);
 }
 
@@ -59,21 +59,21 @@ function eventLines(failure: Failure): Line[] {
 /** Lists what a power loss left of the unsynced changes, starting with what is missing, because that explains the failure. */
 function remainsLines({ before, found }: Failure, state: readonly number[]): Line[] {
   const { lost, kept } = remainsOf(before, found(), state);
-  const more = kept.length - MOST_KEPT;
-  const pieces: Piece[] = [...lost, ...kept.slice(-MOST_KEPT), ...(more > 0 ? [said`kept: ${more} more`] : [])];
-  return [[said`Of what was not synced, the disk had:`], ...shortened(pieces.map((piece) => ["  ", piece])), []];
+  const more = kept.length - MAX_KEPT;
+  const pieces: Piece[] = [...lost, ...kept.slice(-MAX_KEPT), ...(more > 0 ? [msg`kept: ${more} more`] : [])];
+  return [[msg`Of what was not synced, the disk had:`], ...shortened(pieces.map((piece) => ["  ", piece])), []];
 }
 
-const MOST_CONTENT = 60;
+const MAX_CONTENT = 60;
 
-function describeContent(content: Uint8Array): Said {
-  if (content.length === 0) return said`0 bytes`;
-  const start = Buffer.from(content.subarray(0, MOST_CONTENT)).toString("utf8");
+function describeContent(content: Uint8Array): Translatable {
+  if (content.length === 0) return msg`0 bytes`;
+  const start = Buffer.from(content.subarray(0, MAX_CONTENT)).toString("utf8");
   const text = JSON.stringify(start).replaceAll("\\u0000", "\\0");
-  return said`${content.length} bytes: ${text + (content.length > MOST_CONTENT ? "…" : "")}`;
+  return msg`${content.length} bytes: ${text + (content.length > MAX_CONTENT ? "…" : "")}`;
 }
 
 function shortened(lines: readonly Line[]): Line[] {
-  if (lines.length <= MOST_LINES) return [...lines];
-  return [...lines.slice(0, MOST_LINES - 1), ["  ", said`… and ${lines.length - MOST_LINES + 1} more`]];
+  if (lines.length <= MAX_LINES) return [...lines];
+  return [...lines.slice(0, MAX_LINES - 1), ["  ", msg`… and ${lines.length - MAX_LINES + 1} more`]];
 }

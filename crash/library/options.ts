@@ -1,4 +1,4 @@
-import { said } from "../../checkers/said.ts";
+import { msg } from "../../checkers/translatable.ts";
 import { OptionError } from "./crash-test-error.ts";
 
 /** What a workload gets. */
@@ -88,20 +88,20 @@ const NAMES: ReadonlySet<string> = new Set<keyof CrashTestOptions<unknown>>([
 export function settingsOf<T>(options: CrashTestOptions<T>): Settings {
   const given = options as unknown as Readonly<Record<string, unknown>> | undefined;
   for (const name of ["workload", "check"]) {
-    if (typeof given?.[name] !== "function") throw new OptionError(said`'${name}' must be a function`);
+    if (typeof given?.[name] !== "function") throw new OptionError(msg`'${name}' must be a function`);
   }
   for (const name of Object.keys(options)) {
-    if (!NAMES.has(name)) throw new OptionError(said`unknown option '${name}'; valid: ${[...NAMES].join(", ")}`);
+    if (!NAMES.has(name)) throw new OptionError(msg`unknown option '${name}'; valid: ${[...NAMES].join(", ")}`);
   }
   for (const [name, valid] of Object.entries(CHOICES)) {
     const value = given?.[name];
     if (value === undefined || (valid as readonly unknown[]).includes(value)) continue;
     const [one = "", other = ""] = valid.map((each) => `"${each}"`);
-    throw new OptionError(said`'${name}' must be ${one} or ${other}`);
+    throw new OptionError(msg`'${name}' must be ${one} or ${other}`);
   }
   const { states = 2_000 } = options;
   if (!Number.isSafeInteger(states) || states < 1) {
-    throw new OptionError(said`'${"states"}' must be a whole number from 1`);
+    throw new OptionError(msg`'${"states"}' must be a whole number from 1`);
   }
   const defaults = { setup: () => undefined, promise: "durable", fileSystem: "ext4", faults: true } as const;
   const present = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));

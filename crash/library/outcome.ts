@@ -1,5 +1,5 @@
 import { inspect, isDeepStrictEqual } from "node:util";
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 import { codeOf } from "./disk/system-error.ts";
 import { HangingError } from "./run-program.ts";
 
@@ -26,14 +26,14 @@ function signature(error: unknown): string {
   return error instanceof Error ? `${error.name} ${codeOf(error) ?? ""} ${error.message}` : String(error);
 }
 
-const MOST_TEXT = 200;
+const MAX_TEXT = 200;
 
 export function describeValue(value: unknown): string {
   return shorten(inspect(value, { depth: 3, breakLength: Infinity, maxStringLength: 100, maxArrayLength: 10 }));
 }
 
-export function describeError(error: unknown): string | Said {
-  if (error instanceof HangingError) return said`it never ends`;
+export function describeError(error: unknown): string | Translatable {
+  if (error instanceof HangingError) return msg`it never ends`;
   if (typeof error !== "object" || error === null || !("message" in error)) return describeValue(error);
   const { name, message } = error as Error;
   return shorten(`${name}: ${message}`);
@@ -41,5 +41,5 @@ export function describeError(error: unknown): string | Said {
 
 function shorten(text: string): string {
   const line = text.replaceAll(/\s*\n\s*/g, " ");
-  return line.length <= MOST_TEXT ? line : `${line.slice(0, MOST_TEXT)}…`;
+  return line.length <= MAX_TEXT ? line : `${line.slice(0, MAX_TEXT)}…`;
 }

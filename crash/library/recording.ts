@@ -5,7 +5,7 @@ import type { DiskCall, Strike } from "./disk/disk-call.ts";
 import { SimulatedDisk } from "./disk/simulated-disk.ts";
 import { createWorld, emptyVolume, type World } from "./disk/world.ts";
 import { ROOT } from "./node-fs/replace-functions.ts";
-import { beginLife, type Life } from "./node-fs/scope.ts";
+import { beginIncarnation, type SimulatedProcess } from "./node-fs/scope.ts";
 import type { Settings } from "./options.ts";
 import { keep, type Outcome } from "./outcome.ts";
 import { runProgram } from "./run-program.ts";
@@ -39,7 +39,7 @@ export interface Recording {
   /** The saved values, in order. */
   readonly saved: readonly unknown[];
   readonly outcome: Outcome;
-  readonly life: Life;
+  readonly incarnation: SimulatedProcess;
 }
 
 /** Makes everything on a disk durable, and returns its content. */
@@ -69,7 +69,11 @@ export class Stage {
   /** Prepares the folder. @returns what `setup` returned or threw */
   async prepare(): Promise<Outcome> {
     const disk = new SimulatedDisk(this.world, this.copy(this.start));
-    const outcome = await runProgram(beginLife(disk, false), () => this.settings.setup({ folder: FOLDER }), true);
+    const outcome = await runProgram(
+      beginIncarnation(disk, false),
+      () => this.settings.setup({ folder: FOLDER }),
+      true,
+    );
     this.start = settled(disk);
     return outcome;
   }
@@ -78,7 +82,7 @@ export class Stage {
   async record(strikes?: (call: DiskCall, number: number) => Strike | undefined): Promise<Recording> {
     let strike: Strike | undefined;
     const disk = new SimulatedDisk(this.world, this.copy(this.start));
-    const life = beginLife(disk, true);
+    const incarnation = beginIncarnation(disk, true);
     const calls: RecordedCall[] = [];
     const saved: unknown[] = [];
     const points: CrashPoint[] = [{ calls: 0, volume: disk.snapshot(), acknowledged: 0 }];
@@ -90,11 +94,11 @@ export class Stage {
     disk.strikes = (call) => {
       strike = strikes?.(call, calls.length + 1);
       if (strike !== undefined && "error" in strike)
-        calls.push({ call, caller: life.caller, strike, saved: saved.length });
+        calls.push({ call, caller: incarnation.caller, strike, saved: saved.length });
       return strike;
     };
     disk.onCall = (call) => {
-      calls.push({ call, caller: life.caller, strike, saved: saved.length });
+      calls.push({ call, caller: incarnation.caller, strike, saved: saved.length });
       if (strikes === undefined) point();
     };
     let running = true;
@@ -108,18 +112,18 @@ export class Stage {
         else (points.at(-1) as CrashPoint).acknowledged = saved.length;
       },
     };
-    const outcome = await runProgram(life, () => this.settings.workload(context), strikes === undefined);
+    const outcome = await runProgram(incarnation, () => this.settings.workload(context), strikes === undefined);
     running = false;
     disk.onCall = undefined;
     disk.strikes = undefined;
     if (strikes !== undefined) point();
-    return { calls, points, saved, outcome, life };
+    return { calls, points, saved, outcome, incarnation };
   }
 
   /** Opens the library on a disk, which it may change. */
-  async check(volume: Volume): Promise<{ readonly outcome: Outcome; readonly life: Life }> {
-    const life = beginLife(new SimulatedDisk(this.world, volume), false);
-    return { outcome: await this.open(life), life };
+  async check(volume: Volume): Promise<{ readonly outcome: Outcome; readonly incarnation: SimulatedProcess }> {
+    const incarnation = beginIncarnation(new SimulatedDisk(this.world, volume), false);
+    return { outcome: await this.open(incarnation), incarnation };
   }
 
   /** Opens the library on the untouched folder. */
@@ -132,13 +136,13 @@ export class Stage {
     const disk = new SimulatedDisk(this.world, volume);
     const points: CrashPoint[] = [];
     disk.onCall = () => points.push({ calls: points.length + 1, volume: disk.snapshot(), acknowledged: 0 });
-    await this.open(beginLife(disk, false));
+    await this.open(beginIncarnation(disk, false));
     disk.onCall = undefined;
     return points;
   }
 
-  private async open(life: Life): Promise<Outcome> {
-    const outcome = await runProgram(life, () => this.settings.check({ folder: FOLDER }));
+  private async open(incarnation: SimulatedProcess): Promise<Outcome> {
+    const outcome = await runProgram(incarnation, () => this.settings.check({ folder: FOLDER }));
     return "value" in outcome ? { value: keep(outcome.value) } : outcome;
   }
 

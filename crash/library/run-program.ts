@@ -1,5 +1,5 @@
 import { clearInterval, setInterval } from "node:timers";
-import { currentLife, live, type Life } from "./node-fs/scope.ts";
+import { currentIncarnation, live, type SimulatedProcess } from "./node-fs/scope.ts";
 import type { Outcome } from "./outcome.ts";
 
 // Fake timers must not stop the clock that notices a hanging program.
@@ -7,7 +7,7 @@ const startClock = setInterval;
 const stopClock = clearInterval;
 
 /** A program that has not ended after this many ticks hangs. On a busy machine, ticks take longer. */
-const MOST_TICKS = 40;
+const MAX_TICKS = 40;
 const TICK_MILLISECONDS = 100;
 
 /** Thrown for a program that never ends. */
@@ -18,28 +18,32 @@ export class HangingError extends Error {
 type Listener = (error: unknown) => void;
 const EVENTS = ["unhandledRejection", "uncaughtException"] as const;
 
-const failed = new WeakMap<Life, Listener>();
+const failed = new WeakMap<SimulatedProcess, Listener>();
 
 /**
  * Runs a program until it ends, as a process of its own would: an error that nobody handles ends it too.
  *
  * @param patient whether the program may take as long as it likes
  */
-export async function runProgram(life: Life, program: () => unknown, patient = false): Promise<Outcome> {
+export async function runProgram(
+  incarnation: SimulatedProcess,
+  program: () => unknown,
+  patient = false,
+): Promise<Outcome> {
   let clock: NodeJS.Timeout | undefined;
   const ended = new Promise<Outcome>((resolve) => {
-    failed.set(life, (error) => {
+    failed.set(incarnation, (error) => {
       resolve({ error });
     });
     if (patient) return;
     let ticks = 0;
     clock = startClock(() => {
-      if (++ticks === MOST_TICKS) resolve({ error: new HangingError("it never ends") });
+      if (++ticks === MAX_TICKS) resolve({ error: new HangingError("it never ends") });
     }, TICK_MILLISECONDS);
   });
   const run = async (): Promise<Outcome> => {
     try {
-      return { value: await live(life, async () => program()) };
+      return { value: await live(incarnation, async () => program()) };
     } catch (error) {
       return { error };
     }
@@ -55,8 +59,8 @@ export function catchUnhandled(): () => void {
     const before = process.rawListeners(event) as Listener[];
     process.removeAllListeners(event);
     const own = (error: unknown, ...rest: readonly unknown[]): void => {
-      const life = currentLife();
-      if (life !== undefined) failed.get(life)?.(error);
+      const incarnation = currentIncarnation();
+      if (incarnation !== undefined) failed.get(incarnation)?.(error);
       // No program is running, so the error comes from elsewhere.
       else for (const listener of before) Reflect.apply(listener, process, [error, ...rest]);
     };

@@ -24,7 +24,7 @@ export interface Timeline {
 }
 
 /** A table with more columns is too wide to read. The files that changed last explain a failure best. */
-const MOST_FILES = 6;
+const MAX_FILES = 6;
 
 type Files = ReadonlyMap<string, Uint8Array | undefined>;
 
@@ -74,7 +74,7 @@ function changedFiles(moments: readonly Files[]): string[] {
       if (!name.endsWith("/") && !isSame(before.get(name), files.get(name))) changed.add(name);
     }
   }
-  return [...changed].slice(-MOST_FILES);
+  return [...changed].slice(-MAX_FILES);
 }
 
 function isSame(left: Uint8Array | undefined, right: Uint8Array | undefined): boolean {

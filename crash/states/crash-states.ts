@@ -16,7 +16,7 @@ export interface CrashState {
 }
 
 /** If directory changes can survive in more ways than this, a random sample is tried. */
-const MOST_TREES = 4_096;
+const MAX_TREES = 4_096;
 
 /** The only variant of a file without unsynced data. */
 const SETTLED: readonly FileVariant[] = [{ options: [], hash: 0 }];
@@ -104,8 +104,8 @@ export class CrashStates {
       seen.add(state.hash);
       yield state;
     };
-    const [least, most] = [this.trees[0] as Tree, this.trees.at(-1) as Tree];
-    for (const tree of [least, most]) {
+    const [min, max] = [this.trees[0] as Tree, this.trees.at(-1) as Tree];
+    for (const tree of [min, max]) {
       yield* fresh(this.stateOf(tree, (variants) => variants[0] as FileVariant));
       yield* fresh(this.stateOf(tree, (variants) => variants.at(-1) as FileVariant));
     }
@@ -186,10 +186,10 @@ export class CrashStates {
       if (!trees.has(tree.identity)) trees.set(tree.identity, tree);
     };
     add(lists.map(() => 0));
-    if (total <= MOST_TREES) {
+    if (total <= MAX_TREES) {
       for (let number = 1; number < total - 1; number++) add(digits(number, lists));
     } else {
-      for (let draw = 0; draw < MOST_TREES; draw++) add(lists.map((options) => random.below(options)));
+      for (let draw = 0; draw < MAX_TREES; draw++) add(lists.map((options) => random.below(options)));
     }
     const last = this.treeAfter(lists.map((options) => options - 1));
     trees.delete(last.identity);

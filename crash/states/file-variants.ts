@@ -30,7 +30,7 @@ export interface DirtyFile {
 }
 
 /** If there are more combinations than this, a random sample is tried. */
-const MOST_COMBINATIONS = 3_000;
+const MAX_COMBINATIONS = 3_000;
 /**
  * For writes of at most this many sectors, every torn combination is tried. For longer writes, only those with a single
  * cut.
@@ -79,7 +79,7 @@ export function fileVariants(
   const all = pages.map(({ choice }) => choice.touching.length - choice.floor);
   add(0, none);
   const combinations = lists.reduce((product, list) => product * list.length, sizes);
-  if (combinations <= MOST_COMBINATIONS) {
+  if (combinations <= MAX_COMBINATIONS) {
     for (let option = 0; option < sizes; option++) {
       for (const options of product(lists)) add(option, options);
     }
@@ -88,7 +88,7 @@ export function fileVariants(
       add(option, none);
       add(option, all);
     }
-    for (let draw = 0; draw < MOST_COMBINATIONS; draw++) {
+    for (let draw = 0; draw < MAX_COMBINATIONS; draw++) {
       const drawn = lists.map((list) => random.pick(list));
       add(random.below(sizes), drawn);
     }

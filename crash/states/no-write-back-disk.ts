@@ -28,7 +28,7 @@ const NEVER = 1e15;
  * A disk whose behaviour is not random, apart from its timing: it has no background write-back, and a call still in
  * progress when its caller dies has no effect. The explorer tries these possibilities one after the other instead.
  */
-export class StillDisk extends VirtualDisk {
+export class NoWriteBackDisk extends VirtualDisk {
   constructor(kernel: Kernel, name: string, profile: DiskProfile, crashModel: CrashModel, slabs: SlabPool) {
     super(kernel, name, { profile, crashModel, slabs, writeBack: { least: NEVER, most: NEVER } });
   }

@@ -8,7 +8,7 @@ export const NO_BYTES: Uint8Array = new Uint8Array(0);
 const SHORT_COPY = 40;
 
 /** The size of a new buffer. It is one of which engines can create views without giving it another buffer first. */
-const LEAST_BYTES = 96;
+const MIN_BYTES = 96;
 
 /**
  * Refuses what a program in JavaScript may pass instead of bytes. Text would be stored as so many zeros.
@@ -60,7 +60,7 @@ export function copyRange(source: Uint8Array, start: number, end: number, target
  */
 export function withCapacity(buffer: Uint8Array, used: number, needed: number): Uint8Array {
   if (needed <= buffer.length) return buffer;
-  const grown = newBytes(Math.max(needed, buffer.length * 2, LEAST_BYTES));
+  const grown = newBytes(Math.max(needed, buffer.length * 2, MIN_BYTES));
   if (buffer.length > 0) grown.set(buffer.subarray(0, used));
   return grown;
 }

@@ -26,7 +26,7 @@ export class Health {
    * Whether nothing failed and the lock is held. Unlike {@link assertSound}, it does not record a lost lock as a
    * failure.
    */
-  get sound(): boolean {
+  get healthy(): boolean {
     return !this.failed && (this.lock === undefined || this.lock.held);
   }
 
@@ -75,17 +75,17 @@ export class Health {
   /** @throws DatabaseClosedError, DatabaseFailedError */
   assertWritable(): void {
     this.assertOpen();
-    this.assertSound();
+    this.assertHealthy();
   }
 
   /** @throws DatabaseFailedError after a failure, or if the lock was lost, since another process may be writing then */
-  assertSound(): void {
+  assertHealthy(): void {
     const error = this.refusal();
     if (error !== undefined) throw error;
   }
 
   /** Like {@link assertSound}, for work whose errors reach no caller: the failure still has to be reported. */
-  assertSoundInBackground(): void {
+  assertHealthyInBackground(): void {
     this.checkLock();
     if (this.failed) throw new DatabaseFailedError(this.directory, this.failure);
   }

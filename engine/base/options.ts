@@ -164,10 +164,10 @@ const COMPRESSION_METHODS: readonly string[] = ["none", "deflate"] satisfies rea
 export function resolveOptions(given: Partial<EngineOptions> = {}): EngineOptions {
   const set = Object.entries(given).filter(([, value]: [string, unknown]) => value !== undefined);
   const options = { ...DEFAULT_OPTIONS, ...(Object.fromEntries(set) as Partial<EngineOptions>) };
-  for (const [name, least] of MINIMA) {
+  for (const [name, min] of MINIMA) {
     const value = options[name];
-    if (!Number.isSafeInteger(value) || value < least) {
-      throw new InvalidOptionError(name, value, `a whole number of at least ${least}`);
+    if (!Number.isSafeInteger(value) || value < min) {
+      throw new InvalidOptionError(name, value, `a whole number of at least ${min}`);
     }
   }
   // Options may come from a file, so the types do not protect against a wrong name.
@@ -191,10 +191,10 @@ export function resolveOptions(given: Partial<EngineOptions> = {}): EngineOption
     );
   }
   // Programs ask for more to say "never", so do not refuse it.
-  const most = (bytes: number): number => Math.min(bytes, MAX_BUFFER_BYTES);
+  const max = (bytes: number): number => Math.min(bytes, MAX_BUFFER_BYTES);
   return {
     ...options,
-    writeBufferBytes: most(options.writeBufferBytes),
-    groupCommitBytes: most(options.groupCommitBytes),
+    writeBufferBytes: max(options.writeBufferBytes),
+    groupCommitBytes: max(options.groupCommitBytes),
   };
 }

@@ -120,7 +120,7 @@ export class VersionSet {
   }
 
   private async record(changes: TableChanges): Promise<Version> {
-    this.context.health.assertSoundInBackground();
+    this.context.health.assertHealthyInBackground();
     const edit = this.complete(changes);
     const after = applyEdit(this.state, edit);
     try {

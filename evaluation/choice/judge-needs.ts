@@ -223,7 +223,7 @@ function judgeFigure(
   known: KnownFigures,
 ): Judgement {
   const figure = known.figure(id, topology, measurements);
-  // A design that answers no write within the client's patience has no latency.
+  // A design that answers no write within the client's timeout has no latency.
   if (figure === undefined) return { need, is: "missed", value: undefined, limit, proven: false };
   const { value, interval = { low: value, high: value } } = figure;
   const is = interval.low > limit ? "missed" : interval.high > limit ? "unsure" : "met";

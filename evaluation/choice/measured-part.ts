@@ -7,7 +7,7 @@ import type { Lengths, SeedValues } from "../trial.ts";
 import type { Witness } from "./judge-needs.ts";
 
 /** Preparing more keys takes longer than the measurement itself. */
-export const MOST_KEYS = 2_000;
+export const MAX_KEYS = 2_000;
 
 /** Short runs, because a reader waits for them. */
 export const LIVE: Lengths = { warmUp: 50 * MILLISECOND, measured: 400 * MILLISECOND };
@@ -29,7 +29,7 @@ export const NEEDED_EXPERIMENTS: readonly ExperimentId[] = [
  */
 export function measuredPart(system: System): System {
   const { needs, failuresAYear, prices } = DEFAULT_SYSTEM;
-  const keys = Math.min(system.load.keys, MOST_KEYS);
+  const keys = Math.min(system.load.keys, MAX_KEYS);
   return { ...system, load: { ...system.load, keys }, needs, failuresAYear, prices };
 }
 

@@ -10,7 +10,7 @@ const FAR = 10;
 /** How often the distance between a value that changes the choice and one that does not is halved. */
 const HALVINGS = 6;
 /** More would distract from the answer. */
-const MOST = 3;
+const MAX_CHANGES = 3;
 
 /** A value of a field at which another design would be chosen. */
 export interface NearestChange {
@@ -54,11 +54,11 @@ export function nearestChanges(designs: readonly Topology[], measurements: Measu
       found.push({ field, value: at(far), above, design: best?.topology.id, unsure, factor: far });
     }
   }
-  return found.sort((a, b) => a.factor - b.factor).slice(0, MOST);
+  return found.sort((a, b) => a.factor - b.factor).slice(0, MAX_CHANGES);
 }
 
 /** Keeps two digits: more would pretend to be exact. */
-function rounded({ kind, least, most }: Field, value: number): number {
+function rounded({ kind, least: min, most: max }: Field, value: number): number {
   const short = Number(value.toPrecision(2));
-  return Math.min(most, Math.max(least, kind === "number" ? short : Math.round(short)));
+  return Math.min(max, Math.max(min, kind === "number" ? short : Math.round(short)));
 }

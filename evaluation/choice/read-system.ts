@@ -69,7 +69,7 @@ function meantBy(name: string, names: readonly string[]): readonly string[] {
 }
 
 function rangeOf(field: Field, value: unknown): Message["params"] {
-  const { path, least, most } = field;
+  const { path, least: min, most: max } = field;
   const text = typeof value === "string" ? `"${value}"` : JSON.stringify(value);
-  return { place: path, text, least: valueText(field, least), most: valueText(field, most) };
+  return { place: path, text, least: valueText(field, min), most: valueText(field, max) };
 }

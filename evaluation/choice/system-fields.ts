@@ -25,8 +25,8 @@ export interface Field {
   readonly most: number;
 }
 
-const fields = (kind: Field["kind"], least: number, most: number, ...paths: string[]): Field[] =>
-  paths.map((path) => ({ path, kind, least, most }));
+const fields = (kind: Field["kind"], min: number, max: number, ...paths: string[]): Field[] =>
+  paths.map((path) => ({ path, kind, least: min, most: max }));
 
 const latencies = (...paths: string[]): string[] => paths.flatMap((path) => [`${path}.p50`, `${path}.p99`]);
 
@@ -90,9 +90,9 @@ export function withValue(system: System, { path }: Field, value: number): Syste
 }
 
 /** Reads a field's value as written in a file or on the command line. Returns undefined if it is not valid. */
-export function parseValue({ kind, least, most }: Field, given: unknown): number | undefined {
+export function parseValue({ kind, least: min, most: max }: Field, given: unknown): number | undefined {
   const value = kind === "duration" ? parseDuration(given) : given;
-  if (typeof value !== "number" || !(value >= least && value <= most)) return undefined;
+  if (typeof value !== "number" || !(value >= min && value <= max)) return undefined;
   return kind === "whole" && !Number.isInteger(value) ? undefined : value;
 }
 

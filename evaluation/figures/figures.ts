@@ -1,5 +1,5 @@
 import { MINUTE } from "../../host/time.ts";
-import { mostUnseen, shareInterval, type Interval } from "../../runs/metrics/interval.ts";
+import { maxUnseen, shareInterval, type Interval } from "../../runs/metrics/interval.ts";
 import { intervalOf } from "../../runs/metrics/resampling.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { exposureOf, type ExperimentId } from "../experiments.ts";
@@ -9,7 +9,7 @@ import type { System } from "../system.ts";
 import { monthlyCost } from "./cost.ts";
 
 /** Seeds below which an interval would be too narrow, and no design can be told from another. */
-export const LEAST_SEEDS = 6;
+export const MIN_SEEDS = 6;
 
 export const FIGURE_IDS = [
   "highest-rate",
@@ -173,14 +173,14 @@ function meanOf(seeds: readonly SeedValue[]): number {
 }
 
 function meanInterval(seeds: readonly SeedValue[], step: number): Interval | undefined {
-  if (seeds.length < LEAST_SEEDS) return undefined;
+  if (seeds.length < MIN_SEEDS) return undefined;
   const interval = intervalOf(seeds.length, (drawn) => weighted(seeds, drawn) / seeds.length);
   return interval && { low: interval.low, high: interval.high * step };
 }
 
 /** Returns an interval that also says how rare something can be that was never seen. */
 function shareOf(showing: number, runs: number): Interval {
-  return showing === 0 ? { low: 0, high: mostUnseen(runs) } : shareInterval(showing, runs);
+  return showing === 0 ? { low: 0, high: maxUnseen(runs) } : shareInterval(showing, runs);
 }
 
 function weighted(seeds: readonly SeedValue[], drawn: Uint16Array): number {
@@ -222,7 +222,7 @@ export function compareFigures(a: Figure, b: Figure): Compared {
   }
   const others = new Map(b.seeds.map(({ seed, value }) => [seed, value]));
   const common = a.seeds.filter(({ seed }) => others.has(seed));
-  if (common.length < LEAST_SEEDS) return { is: "same", ratio: undefined };
+  if (common.length < MIN_SEEDS) return { is: "same", ratio: undefined };
   const paired = common.map(({ seed }) => ({ seed, value: others.get(seed) as number }));
   if ([...common, ...paired].every(({ value }) => value === 0)) return { is: "same", ratio: { low: 1, high: 1 } };
   const interval = intervalOf(common.length, (drawn) => weighted(common, drawn) / weighted(paired, drawn));

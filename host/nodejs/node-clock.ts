@@ -45,14 +45,14 @@ export class NodeClock implements Clock {
 
     const wait = (remaining: Duration): void => {
       if (remaining === 0) {
-        const immediate = setImmediate(look);
+        const immediate = setImmediate(poll);
         stopWaiting = () => clearImmediate(immediate);
       } else {
-        const timeout = setTimeout(look, Math.min(Math.ceil(remaining / 1e6), LONGEST_DELAY));
+        const timeout = setTimeout(poll, Math.min(Math.ceil(remaining / 1e6), LONGEST_DELAY));
         stopWaiting = () => clearTimeout(timeout);
       }
     };
-    const look = (): void => {
+    const poll = (): void => {
       const remaining = deadline - this.monotonic();
       // Node's timers use a cached time in whole milliseconds, and may fire up to 1 ms early. So check the clock again.
       if (remaining > 0) {

@@ -9,7 +9,7 @@ import type { RealAddress } from "./node-network.ts";
 /** The largest payload of UDP over IPv4 without the sender's name. */
 const LARGEST = 65_507 - 256;
 /** The maximum number of datagrams that wait to be received. Further ones are dropped. */
-const MOST_WAITING = 1024;
+const MAX_WAITING = 1024;
 
 /** A UDP socket. Each datagram starts with the name of its sender, like a connection. */
 export class NodeDatagramSocket implements DatagramSocket {
@@ -44,7 +44,7 @@ export class NodeDatagramSocket implements DatagramSocket {
     this.socket.on("error", onFailure);
     this.socket.on("message", (bytes, { port }) => {
       const end = 1 + (bytes[0] ?? 0);
-      if (bytes.length < end || this.arrived.length >= MOST_WAITING) return;
+      if (bytes.length < end || this.arrived.length >= MAX_WAITING) return;
       this.arrived.add({
         from: { host: bytes.toString("utf8", 1, end), port },
         bytes: new Uint8Array(bytes.subarray(end)),

@@ -1,9 +1,9 @@
 import type { SpareMemory } from "../host.ts";
 
 /** A database has two memtables at a time. */
-const MOST_BUFFERS = 2;
+const MAX_BUFFERS = 2;
 /** Smaller buffers are not kept. */
-const LEAST_BYTES = 1 << 18;
+const MIN_BYTES = 1 << 18;
 /** Sizes are multiples of this, so that buffers of about the same size can replace each other. */
 const STEP_BYTES = 1 << 19;
 
@@ -12,16 +12,16 @@ export class NodeSpareMemory implements SpareMemory {
   private readonly buffers: Uint8Array[] = [];
 
   take(bytes: number): Uint8Array {
-    if (bytes < LEAST_BYTES) return new Uint8Array(bytes);
+    if (bytes < MIN_BYTES) return new Uint8Array(bytes);
     const size = Math.ceil(bytes / STEP_BYTES) * STEP_BYTES;
     const found = this.buffers.findIndex((buffer) => buffer.length === size);
     return found === -1 ? new Uint8Array(size) : (this.buffers.splice(found, 1)[0] as Uint8Array);
   }
 
   giveBack(buffer: Uint8Array): void {
-    if (buffer.length < LEAST_BYTES) return;
+    if (buffer.length < MIN_BYTES) return;
     // The oldest gives way, since a buffer of a size that nobody wants would stay for ever.
-    if (this.buffers.length === MOST_BUFFERS) this.buffers.shift();
+    if (this.buffers.length === MAX_BUFFERS) this.buffers.shift();
     this.buffers.push(buffer);
   }
 }

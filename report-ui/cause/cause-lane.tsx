@@ -18,7 +18,7 @@ const PADDING = 5;
 /** The space to show before and after the searched part, as a share of its length. */
 const MARGIN = 0.05;
 /** The maximum number of events to list. */
-const MOST_EVENTS = 4;
+const MAX_EVENTS = 4;
 
 /** A button that searches for the moment that decided the failure of a run, and shows the part that it searches. */
 export function CauseButton({ view, outcome }: { readonly view: RunView; readonly outcome: RunOutcome }) {
@@ -161,5 +161,5 @@ function decidingEvents({ records, source }: RunView, { turn }: Cause): readonly
       past[event] === 1 && time <= after.at && data.kind !== "message-sent" && data.kind !== "message-delivered",
   );
   const between = led.filter(({ time }) => time >= before.at);
-  return (between.length > 0 ? between : led).slice(-MOST_EVENTS);
+  return (between.length > 0 ? between : led).slice(-MAX_EVENTS);
 }

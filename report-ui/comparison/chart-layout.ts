@@ -30,7 +30,7 @@ export interface ChartLayout {
 /** The space that a dot takes, in pixels. */
 export const DOT = 7;
 /** The maximum number of dots at the same position of a row. */
-const MOST_AT_ONE_PLACE = 5;
+const MAX_AT_ONE_PLACE = 5;
 /** The width reserved for a tick's label. */
 const TICK = 72;
 /** Use a logarithmic scale if the largest value is more than this many times the smallest. */
@@ -64,17 +64,17 @@ export function layOutChart(modes: readonly ComparedMode[], column: ColumnId, wi
 }
 
 function scaleOf(values: readonly number[], width: number): ScaleContinuousNumeric<number, number> {
-  const least = min(values) ?? 0;
-  const most = max(values) ?? 1;
+  const minimum = min(values) ?? 0;
+  const maximum = max(values) ?? 1;
   const positive = min(values.filter((value) => value > 0)) ?? 1;
   const range = [DOT, Math.max(DOT + 1, width - DOT)];
-  if (most > WIDE * positive) {
-    return least > 0
-      ? scaleLog().domain([least, most]).range(range)
-      : scaleSymlog().constant(positive).domain([0, most]).range(range);
+  if (maximum > WIDE * positive) {
+    return minimum > 0
+      ? scaleLog().domain([minimum, maximum]).range(range)
+      : scaleSymlog().constant(positive).domain([0, maximum]).range(range);
   }
   return scaleLinear()
-    .domain([0, most === 0 ? 1 : most])
+    .domain([0, maximum === 0 ? 1 : maximum])
     .nice()
     .range(range);
 }
@@ -112,7 +112,7 @@ function stacked(dots: readonly Omit<Dot, "y">[]): Dot[] {
       const place = Math.round(dot.x / DOT);
       const before = places.get(place) ?? 0;
       places.set(place, before + 1);
-      const step = before % MOST_AT_ONE_PLACE;
+      const step = before % MAX_AT_ONE_PLACE;
       const side = step % 2 === 0 ? 1 : -1;
       return { ...dot, y: side * Math.ceil(step / 2) * (DOT - 1) };
     });

@@ -4,7 +4,7 @@ import { cellValue, type Comparison } from "../../report/comparison/compare.ts";
 import { brokenText } from "../../report/comparison/comparison-text.ts";
 import { formatCellWithUnit } from "../../report/comparison/format-cell.ts";
 import { designOf } from "../../report/comparison/grades.ts";
-import { unseenShare } from "../../report/comparison/unseen.ts";
+import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
 import { decide, RANKED_BY, type DesignOption, type Option } from "../../report/decision/decide.ts";
 import { readNeeds, type Needs } from "../../report/decision/needs.ts";
 import { isMessageId } from "../../report/messages/english.ts";
@@ -91,7 +91,7 @@ function Choice({
     <>
       <h1>{page.say(early ? "decide-early" : "decide-choose", { design: designName(page, topology) })}</h1>
       <p class="decision-lead">
-        {page.say("decide-kept", { topology, runs, kinds: exposure.faced.length, share: unseenShare(runs) })}
+        {page.say("decide-kept", { topology, runs, kinds: exposure.faced.length, share: zeroFailureUpperBound(runs) })}
       </p>
       <ul class="decision-proofs">
         {choice.speed !== undefined && (

@@ -114,7 +114,7 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress }: Surroun
   if (!recorded) return { report: await runPlan(plan, watched), recording: undefined };
   const trace = new RetainedTrace();
   const recorder = new StateRecorder(trace.records, nodes);
-  const report = await runPlan(plan, { ...watched, trace, onStep: (inspect) => recorder.look(inspect) });
+  const report = await runPlan(plan, { ...watched, trace, onStep: (inspect) => recorder.sample(inspect) });
   const recording = {
     records: trace.records,
     causes: causalGraph((trace.records.at(-1)?.event ?? 0) + 1, (event) => trace.causesOf(event)),

@@ -20,7 +20,7 @@ export class StateRecorder {
   }
 
   /** Call this between two steps. */
-  look(inspect: () => ReadonlyMap<string, NodeState>): void {
+  sample(inspect: () => ReadonlyMap<string, NodeState>): void {
     const { length } = this.records;
     if (length === this.seen) return;
     this.seen = length;

@@ -25,15 +25,15 @@ export function findRecords(
   const marks = new Uint8Array(records.length);
   let next = 0;
   let count = 0;
-  let timer = setTimeout(look, 0);
-  function look(): void {
+  let timer = setTimeout(poll, 0);
+  function poll(): void {
     const end = Math.min(next + SLICE, records.length);
     for (; next < end; next++) {
       if (!matches(records[next] as TraceRecord)) continue;
       marks[next] = 1;
       count++;
     }
-    if (next < records.length) timer = setTimeout(look, 0);
+    if (next < records.length) timer = setTimeout(poll, 0);
     else done({ marks, count });
   }
   return () => clearTimeout(timer);

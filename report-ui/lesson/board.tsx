@@ -26,7 +26,7 @@ export function Board({ board, story, view, rank }: Drawn) {
       {shown.map(({ host, part }) => {
         const machine = moment.machines.find((each) => each.host === host);
         return (
-          <section key={host} class={`board-part board-${machine?.life ?? "up"}`} aria-label={host}>
+          <section key={host} class={`board-part board-${machine?.liveness ?? "up"}`} aria-label={host}>
             <h4>
               {host} {part !== undefined && <span>{tellIn(page.language.value, part)}</span>}
             </h4>
@@ -55,14 +55,14 @@ function Machine({ board: { show, file }, story, moment, machine }: DrawnMachine
   const fields = show.flatMap((name) => machine.fields.find((field) => field.name === name) ?? []);
   return (
     <>
-      {(machine.life !== "up" || faults.length > 0) && (
+      {(machine.liveness !== "up" || faults.length > 0) && (
         <p class="board-fault">
           {faults.length > 0
             ? `⚡ ${faults.map(({ fault }) => faultName(fault, language)).join(", ")}`
-            : `✕ ${page.say(`moment-life-${machine.life}`)}`}
+            : `✕ ${page.say(`moment-life-${machine.liveness}`)}`}
         </p>
       )}
-      {machine.kind === "node" && fields.length > 0 && machine.life !== "down" && (
+      {machine.kind === "node" && fields.length > 0 && machine.liveness !== "down" && (
         <dl class="board-fields">
           {fields.map(({ name, value, changed }) => (
             <div key={name} class={changed ? "changed" : ""}>

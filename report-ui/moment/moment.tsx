@@ -135,11 +135,11 @@ function Machine({
   /** How far it is behind. */
   readonly lag: Duration;
 }) {
-  const { host, kind, life, lifeChanged, incarnation, fields, levels, busy } = machine;
+  const { host, kind, liveness, livenessChanged, incarnation, fields, levels, busy } = machine;
   const role = fields.find(({ name }) => name === "role");
   const others = fields.filter(({ name }) => name !== "role");
   return (
-    <article class={`machine machine-${life}`} aria-label={host}>
+    <article class={`machine machine-${liveness}`} aria-label={host}>
       <header>
         <h2>{host}</h2>
         {kind === "disk" ? (
@@ -149,8 +149,9 @@ function Machine({
             {view.say("moment-role", { role: String(role.value) })}
           </span>
         )}
-        <span class={`machine-life life-${life}${lifeChanged ? " changed" : ""}`}>
-          <span aria-hidden="true">{{ up: "●", down: "✕", paused: "‖" }[life]}</span> {view.say(`moment-life-${life}`)}
+        <span class={`machine-life life-${liveness}${livenessChanged ? " changed" : ""}`}>
+          <span aria-hidden="true">{{ up: "●", down: "✕", paused: "‖" }[liveness]}</span>{" "}
+          {view.say(`moment-life-${liveness}`)}
         </span>
         {lag > 0 && <span class="machine-lag">{view.say("lag-behind", { time: lag })}</span>}
         {incarnation > 1 ? (

@@ -31,13 +31,13 @@ export interface BarSettings {
 }
 
 /** The minimum length of a bar, and the approximate width of a letter. */
-const LEAST = 6;
+const MIN_WIDTH = 6;
 const LETTER = 6.6;
 const WIDE_LETTER = 12.5;
 const GAP = 14;
 
 /** With more rows than this, rows are shared more tightly, and some names are left out. */
-const MOST_ROWS = 4;
+const MAX_ROWS = 4;
 
 /** Arranges faults in rows, so that neither their bars nor the names that are shown overlap. */
 export function placeBars(
@@ -48,7 +48,7 @@ export function placeBars(
     const [from, to] = span(fault);
     const [start, end] = [toPixel(view, placeOf(from)), toPixel(view, placeOf(to))];
     const shownFrom = Math.max(0, start);
-    const length = Math.max(LEAST, Math.min(end, view.width) - shownFrom);
+    const length = Math.max(MIN_WIDTH, Math.min(end, view.width) - shownFrom);
     const label = name(fault);
     const room = widthOf(label) + GAP;
     const isWide = room <= length;
@@ -58,7 +58,7 @@ export function placeBars(
   const shown = bars.filter(({ isShown }) => isShown).sort((one, other) => one.start - other.start);
   const wholeLength = ({ length, isWide, room }: (typeof shown)[number]): number => length + (isWide ? 2 : room);
   const named = rowsFor(shown, wholeLength);
-  const rows = Math.max(0, ...named) < MOST_ROWS ? named : rowsFor(shown, ({ length }) => length + 2);
+  const rows = Math.max(0, ...named) < MAX_ROWS ? named : rowsFor(shown, ({ length }) => length + 2);
   const placed = shown.map(({ isShown: _isShown, room: _room, ...bar }, at): Bar => {
     const row = rows[at] as number;
     const next = shown.find((_other, after) => after > at && rows[after] === row);

@@ -71,7 +71,7 @@ export function PlanEditor({
   const width = useSize(track, "clientWidth");
   const chosen = useSignal<number | undefined>(undefined);
   const aim = useSignal<Aim | undefined>(undefined);
-  const said = useSignal("");
+  const sentence = useSignal("");
 
   const edit = run.edit.value ?? editOf(plan);
   const changed = isChanged(plan, edit);
@@ -97,7 +97,7 @@ export function PlanEditor({
     const faults = [...edit.faults];
     faults[place] = fault;
     change({ faults });
-    said.value = describe(page, fault, machines, faultsFrom);
+    sentence.value = describe(page, fault, machines, faultsFrom);
   };
   const add = (kind: FaultKind, at: number, on: FaultSubject): void => {
     chosen.value = edit.faults.length;
@@ -108,7 +108,7 @@ export function PlanEditor({
     if (fault === undefined) return;
     chosen.value = undefined;
     change({ faults: edit.faults.filter((_fault, other) => other !== place) });
-    said.value = page.say("plan-fault-removed", namesIn(page, fault, machines));
+    sentence.value = page.say("plan-fault-removed", namesIn(page, fault, machines));
     track.current?.focus();
   };
   const ownSubject: FaultSubject = { role: topology.roles[0]?.role ?? "node", choice: 0 };
@@ -154,11 +154,11 @@ export function PlanEditor({
     const [start, stop] = [bar.from - faultsFrom, bar.to - faultsFrom];
     const shift = (x: number): number => timeAt(x - press.clientX + bar.start) - timeAt(bar.start);
     // Outside of the window, its bar would vanish from under the pointer.
-    const [least, most] = [Math.min(bar.from, timeAt(0)) - faultsFrom, timeAt(width - 1) - faultsFrom];
+    const [min, max] = [Math.min(bar.from, timeAt(0)) - faultsFrom, timeAt(width - 1) - faultsFrom];
     const moved = (x: number, y: number): PlannedFault => {
       if (longer) return withTimes(before, before.at, stop - before.at + shift(x));
       const on = subjectFor(aimAt(x, y)?.host, machines) ?? before.on;
-      return { ...withTimes(before, Math.min(Math.max(start + shift(x), least), most), before.lasts), on };
+      return { ...withTimes(before, Math.min(Math.max(start + shift(x), min), max), before.lasts), on };
     };
     followDrag(press, press.currentTarget as HTMLElement, {
       move: (x, y) => {
@@ -346,7 +346,7 @@ export function PlanEditor({
         />
       )}
       <p class="hidden-text" aria-live="polite">
-        {said.value}
+        {sentence.value}
       </p>
       {aim.value !== undefined && <AimMark aim={aim.value} />}
     </section>

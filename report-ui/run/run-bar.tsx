@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { CauseButton } from "../cause/cause-lane.tsx";
 import { formatCount, formatDuration } from "../../report/format.ts";
-import { markLabel } from "../../report/timeline/glyph-label.ts";
+import { glyphLabel } from "../../report/timeline/glyph-label.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { perfettoTrace } from "../../report/timeline/perfetto.ts";
 import { PlannedFaults } from "./planned-faults.tsx";
@@ -90,7 +90,7 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
             type="button"
             onClick={() => {
               const trace = perfettoTrace(view.records, view.model.lanes, (begin, end) => {
-                return markLabel(begin, view.language.value, end) || view.sentence(begin);
+                return glyphLabel(begin, view.language.value, end) || view.sentence(begin);
               });
               download(`${fileStem({ scenario, topology, seed })}.perfetto.json`, JSON.stringify(trace));
             }}

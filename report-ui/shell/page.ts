@@ -16,7 +16,7 @@ import { codeOf, type PlanAddress } from "./plan-address.ts";
 import { formatRoute, parseRoute, type Route, type ScreenName, type Settings } from "./route.ts";
 
 /** More workers would need much memory. */
-const MOST_HELPERS = 4;
+const MAX_HELPERS = 4;
 
 export interface PageParts {
   readonly preferences: Preferences;
@@ -61,7 +61,7 @@ export class Page {
     this.plans = plans;
     this.build = build;
     this.engine = makeEngine();
-    this.helpers = Array.from({ length: Math.min(navigator.hardwareConcurrency, MOST_HELPERS) }, makeEngine);
+    this.helpers = Array.from({ length: Math.min(navigator.hardwareConcurrency, MAX_HELPERS) }, makeEngine);
     this.run = new RunSession(this.engine, this.language);
     this.current = signal(parseRoute(location.hash));
     addEventListener("hashchange", () => (this.current.value = parseRoute(location.hash)));

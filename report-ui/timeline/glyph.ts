@@ -1,7 +1,7 @@
-import type { MarkKind } from "../../report/timeline/glyph.ts";
+import type { GlyphKind } from "../../report/timeline/glyph.ts";
 
 /** The shape of a mark without a duration. Each kind has its own, so that it can be recognised without colour. */
-export type Glyph =
+export type GlyphShape =
   | "dot"
   | "ring"
   | "diamond"
@@ -16,7 +16,7 @@ export type Glyph =
   | "tick"
   | "flash";
 
-const GLYPHS: Readonly<Record<MarkKind, Glyph>> = {
+const GLYPHS: Readonly<Record<GlyphKind, GlyphShape>> = {
   fault: "flash",
   down: "cross",
   paused: "bars",
@@ -39,12 +39,12 @@ const GLYPHS: Readonly<Record<MarkKind, Glyph>> = {
   connection: "ring",
 };
 
-export function glyphOf(kind: MarkKind): Glyph {
+export function shapeOf(kind: GlyphKind): GlyphShape {
   return GLYPHS[kind];
 }
 
 /** Adds a shape centred at (x, y) to the current path. @param radius the distance from its centre to its edge */
-function trace(path: CanvasPath, glyph: Glyph, x: number, y: number, radius: number): void {
+function trace(path: CanvasPath, glyph: GlyphShape, x: number, y: number, radius: number): void {
   switch (glyph) {
     case "dot":
     case "ring":
@@ -113,10 +113,16 @@ function trace(path: CanvasPath, glyph: Glyph, x: number, y: number, radius: num
 }
 
 /** Shapes that are stroked instead of filled. */
-const LINES: ReadonlySet<Glyph> = new Set(["ring", "box", "plus", "minus", "cross", "bars", "tick"]);
+const LINES: ReadonlySet<GlyphShape> = new Set(["ring", "box", "plus", "minus", "cross", "bars", "tick"]);
 
 /** Draws a shape with the context's current colours. */
-export function drawGlyph(context: CanvasRenderingContext2D, glyph: Glyph, x: number, y: number, radius: number): void {
+export function drawGlyph(
+  context: CanvasRenderingContext2D,
+  glyph: GlyphShape,
+  x: number,
+  y: number,
+  radius: number,
+): void {
   context.beginPath();
   trace(context, glyph, x, y, radius);
   if (LINES.has(glyph)) context.stroke();

@@ -1,6 +1,6 @@
 import { distance } from "./distance.ts";
 import { boxAt, rowTop, type Layout } from "./layout.ts";
-import { MOST_ARROWS } from "./paint-arrows.ts";
+import { MAX_ARROWS } from "./paint-arrows.ts";
 import type { TimelineModel } from "./timeline-model.ts";
 import { fromPixel, pixelsPerUnit, toPixel, type View } from "./view.ts";
 
@@ -25,7 +25,7 @@ function markAt(model: TimelineModel, layout: Layout, view: View, x: number, y: 
   const scale = pixelsPerUnit(view);
   const place = fromPixel(view, x);
   let nearest: number | undefined;
-  let least = REACH;
+  let min = REACH;
   for (const strip of model.strips[box.index] ?? []) {
     const top = rowTop(box, strip.row);
     if (y < top - 1 || y > top + box.row + 1) continue;
@@ -33,8 +33,8 @@ function markAt(model: TimelineModel, layout: Layout, view: View, x: number, y: 
     strip.trees[view.scale].walk(place - reach, place + reach, -1, (first, last, _count, found) => {
       // Prefer marks in the foreground to those behind them.
       const off = Math.max(first - place, place - last, 0) * scale + (strip.behind ? REACH / 2 : 0);
-      if (off > least) return;
-      least = off;
+      if (off > min) return;
+      min = off;
       nearest = box.lane.marks.startRank[strip.marks[found] as number];
     });
   }
@@ -44,17 +44,17 @@ function markAt(model: TimelineModel, layout: Layout, view: View, x: number, y: 
 function arrowAt(model: TimelineModel, layout: Layout, view: View, x: number, y: number): number | undefined {
   const tree = model.arrowTrees[view.scale];
   const { from, to } = view.range;
-  if (tree.countIn(from, to, MOST_ARROWS) > MOST_ARROWS) return undefined;
+  if (tree.countIn(from, to, MAX_ARROWS) > MAX_ARROWS) return undefined;
   const { arrows } = model;
   let nearest: number | undefined;
-  let least = REACH;
+  let min = REACH;
   tree.walk(from, to, -1, (first, last, _count, arrow) => {
     const y0 = layout.ports.get(arrows.hosts[arrows.from[arrow] as number] ?? "");
     const y1 = layout.ports.get(arrows.hosts[arrows.to[arrow] as number] ?? "");
     if (y0 === undefined || y1 === undefined) return;
     const off = distance(x, y, toPixel(view, first), y0, toPixel(view, last), y1);
-    if (off >= least) return;
-    least = off;
+    if (off >= min) return;
+    min = off;
     nearest = arrows.startRank[arrow];
   });
   return nearest;

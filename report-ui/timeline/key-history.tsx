@@ -5,11 +5,11 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import type { RunView } from "./run-view.ts";
 
 /** The maximum number of operations to list. */
-const MOST = 6;
+const MAX_SHOWN = 6;
 
 /** Lists what clients wrote to and read from the key of a violation, up to the answer that fits no order. */
 export function KeyHistory({ view, violation }: { readonly view: RunView; readonly violation: TraceRecord }) {
-  const operations = useMemo(() => keyHistory(view.records, violation, MOST), [view, violation]);
+  const operations = useMemo(() => keyHistory(view.records, violation, MAX_SHOWN), [view, violation]);
   if (operations.length < 2) return null;
   const title = view.say("key-history", { key: String(violation.data["key"]) });
   return (

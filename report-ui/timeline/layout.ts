@@ -32,7 +32,7 @@ const ROW_HEIGHTS: Readonly<Record<LaneKind, number>> = {
 };
 
 /** With more clients than this, their lanes are lower and have no labels, so that the nodes stay on the screen. */
-const MOST_CLIENTS = 10;
+const MAX_CLIENTS = 10;
 const LOW_ROW = 9;
 
 /** The space above and below the rows of a lane. */
@@ -61,7 +61,7 @@ export function layOut(
   lanes.forEach((lane, index) => {
     if (isFolded(lane)) return;
     if (!shown(lane.kind) || (lane.marks.count === 0 && lane.kind !== "node" && lane.kind !== "network")) return;
-    const row = lane.kind === "client" && clients > MOST_CLIENTS ? LOW_ROW : ROW_HEIGHTS[lane.kind];
+    const row = lane.kind === "client" && clients > MAX_CLIENTS ? LOW_ROW : ROW_HEIGHTS[lane.kind];
     const lag = lane.kind === "node" && lags.has(lane.host) ? LAG : 0;
     const height = lane.rows * row + 2 * PADDING + lag;
     // The lane of a node's LSM tree follows that of the node.

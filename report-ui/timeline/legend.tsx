@@ -1,6 +1,6 @@
-import type { MarkKind } from "../../report/timeline/glyph.ts";
+import type { GlyphKind } from "../../report/timeline/glyph.ts";
 import { useEffect, useRef } from "preact/hooks";
-import { drawGlyph, glyphOf } from "./glyph.ts";
+import { drawGlyph, shapeOf } from "./glyph.ts";
 import { paletteOf } from "./palette.ts";
 import type { RunView } from "./run-view.ts";
 import { onThemeChange } from "./theme-change.ts";
@@ -18,7 +18,7 @@ const SHAPES = [
   "life",
   "note",
   "failure",
-] as const satisfies readonly MarkKind[];
+] as const satisfies readonly GlyphKind[];
 
 const HATCHED = ["fault", "down"] as const;
 
@@ -53,7 +53,7 @@ export function Legend({ view }: { readonly view: RunView }) {
 }
 
 /** Draws a single shape as in the timeline. */
-function Swatch({ kind }: { readonly kind: MarkKind }) {
+function Swatch({ kind }: { readonly kind: GlyphKind }) {
   const canvas = useRef<HTMLCanvasElement>(null);
   useEffect(() => {
     const target = canvas.current;
@@ -67,7 +67,7 @@ function Swatch({ kind }: { readonly kind: MarkKind }) {
       context.fillStyle = colour;
       context.strokeStyle = colour;
       context.lineWidth = 1.5;
-      drawGlyph(context, glyphOf(kind), SIZE / 2, SIZE / 2, 4);
+      drawGlyph(context, shapeOf(kind), SIZE / 2, SIZE / 2, 4);
     };
     paint();
     return onThemeChange(paint);

@@ -13,7 +13,7 @@ import { fromPixel, pixelsPerUnit, toPixel, type View } from "./view.ts";
 const HEIGHT = 36;
 const BIN = 2;
 /** The minimum width of the brush. A narrower one would be hard to grab. */
-const LEAST_BRUSH = 3;
+const MIN_BRUSH = 3;
 
 /** Shows the activity over the whole run, with a brush that selects the visible window. */
 export function Overview({ view }: { readonly view: RunView }) {
@@ -47,7 +47,7 @@ export function Overview({ view }: { readonly view: RunView }) {
         // A new brush begins with two equal ends.
         const [from, to] = (selection ?? [0, 0]) as [number, number];
         short =
-          from < to && lengthOf(range) * pixelsPerUnit(whole) < LEAST_BRUSH ? { range, brush: [from, to] } : undefined;
+          from < to && lengthOf(range) * pixelsPerUnit(whole) < MIN_BRUSH ? { range, brush: [from, to] } : undefined;
       })
       .on("brush end", ({ sourceEvent, selection, mode }: D3BrushEvent<unknown>) => {
         // Ignore movements that the reader did not make: they follow a change of the window.
@@ -69,7 +69,7 @@ export function Overview({ view }: { readonly view: RunView }) {
     const stop = effect(() => {
       const { from, to } = view.range.value;
       const [left, right] = [toPixel(whole, from), toPixel(whole, to)];
-      const thin = Math.max(0, LEAST_BRUSH - (right - left)) / 2;
+      const thin = Math.max(0, MIN_BRUSH - (right - left)) / 2;
       const all = left <= 1 && right >= width - 1;
       // Hide the brush if it covers everything, because it would leave no room to draw a new one.
       brushed.call(brush.move.bind(brush), all ? null : [Math.max(0, left - thin), Math.min(width, right + thin)]);
@@ -127,12 +127,12 @@ function paint(target: HTMLCanvasElement, view: RunView, width: number, scale: S
       3,
     );
   }
-  const most = all.reduce((greatest, count) => Math.max(greatest, count), 1);
+  const max = all.reduce((greatest, count) => Math.max(greatest, count), 1);
   const room = HEIGHT - 9;
   for (let bin = 0; bin < bins; bin++) {
     const count = all[bin] as number;
     if (count === 0) continue;
-    const height = 1 + (room - 1) * Math.sqrt(count / most);
+    const height = 1 + (room - 1) * Math.sqrt(count / max);
     context.fillStyle = palette.message;
     context.fillRect(bin * BIN, HEIGHT - 4 - height, BIN - 0.5, height);
     const bad = wrong[bin] as number;

@@ -6,11 +6,11 @@ import { Flag, type TimelineModel } from "./timeline-model.ts";
 import { fromPixel, toPixel } from "./view.ts";
 
 /** With more messages than this in the window, their density is drawn instead of arrows. */
-export const MOST_ARROWS = 3000;
+export const MAX_ARROWS = 3000;
 /** With more messages than this, arrows have no heads, which would hide what they point at. */
-const MOST_HEADS = 250;
+const MAX_HEADS = 250;
 /** With more related messages than this, they step back, because they would hide the lanes. */
-const MOST_BOLD = 30;
+const MAX_BOLD = 30;
 const HEAD = 5;
 /** The width of a density bar. */
 const BIN = 3;
@@ -31,18 +31,18 @@ export function paintArrows(painter: Painter, model: TimelineModel, layout: Layo
   const { context, palette, view, focused } = painter;
   const tree = model.arrowTrees[view.scale];
   const { from, to } = view.range;
-  const count = tree.countIn(from, to, MOST_ARROWS);
+  const count = tree.countIn(from, to, MAX_ARROWS);
   // If there are too many messages, draw only those related to the selection, unless these are too many as well.
-  const only = count > MOST_ARROWS ? ANY_FLAG : 0;
-  if (only !== 0 && (!focused || tree.countIn(from, to, MOST_ARROWS, only) > MOST_ARROWS)) return false;
+  const only = count > MAX_ARROWS ? ANY_FLAG : 0;
+  if (only !== 0 && (!focused || tree.countIn(from, to, MAX_ARROWS, only) > MAX_ARROWS)) return false;
   const { arrows } = model;
   const { fate } = arrows;
   const ports = arrows.hosts.map((host) => layout.ports.get(host));
   const plain: Pen = { colour: palette.message, alpha: focused ? 0.15 : fading(count), width: 1, dash: [], lines: [] };
   const lost: Pen = { colour: palette.wrong, alpha: focused ? 0.35 : 0.9, width: 1.25, dash: [3, 3], lines: [] };
   // Thick and dashed lines are slow to draw, and in large numbers they hide each other.
-  const related = focused ? tree.countIn(from, to, MOST_ARROWS, ANY_FLAG) : 0;
-  const few = related <= MOST_BOLD;
+  const related = focused ? tree.countIn(from, to, MAX_ARROWS, ANY_FLAG) : 0;
+  const few = related <= MAX_BOLD;
   const alpha = few ? 1 : Math.min(0.45, fading(related));
   const width = few ? 1.5 : 1;
   const past: Pen = { colour: palette.past, alpha, width, dash: [], lines: [] };
@@ -80,7 +80,7 @@ export function paintArrows(painter: Painter, model: TimelineModel, layout: Layo
   );
   for (const pen of [plain, lost, future, past, chosen]) {
     const isRelated = pen === past || pen === future;
-    drawLines(context, pen, count <= MOST_HEADS && pen !== lost && (few || !isRelated));
+    drawLines(context, pen, count <= MAX_HEADS && pen !== lost && (few || !isRelated));
   }
   context.globalAlpha = lost.alpha;
   context.strokeStyle = palette.wrong;
@@ -96,7 +96,7 @@ export function paintArrows(painter: Painter, model: TimelineModel, layout: Layo
   }
   context.stroke();
   context.globalAlpha = 1;
-  return count <= MOST_ARROWS;
+  return count <= MAX_ARROWS;
 }
 
 /** Returns the opacity of arrows. It decreases with their number, so that the lanes behind them stay readable. */
@@ -146,11 +146,11 @@ export function paintDensity(painter: Painter, model: TimelineModel, box: LaneBo
   const { context, palette, view } = painter;
   const sent = binned(model.sent[view.scale], painter);
   const lost = binned(model.lost[view.scale], painter);
-  const most = sent.reduce((greatest, count) => Math.max(greatest, count), 1);
+  const max = sent.reduce((greatest, count) => Math.max(greatest, count), 1);
   const room = box.height - 6;
   const bottom = box.y + box.height - 3;
   // Use a square root, so that small counts stay visible next to large ones.
-  const height = (count: number): number => (count === 0 ? 0 : 1 + (room - 1) * Math.sqrt(count / most));
+  const height = (count: number): number => (count === 0 ? 0 : 1 + (room - 1) * Math.sqrt(count / max));
   context.fillStyle = palette.message;
   context.globalAlpha = painter.focused ? 0.35 : 0.8;
   sent.forEach((count, bin) => {

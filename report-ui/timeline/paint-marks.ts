@@ -1,5 +1,5 @@
-import { MARK_KINDS, Weight, type MarkKind } from "../../report/timeline/glyph.ts";
-import { drawGlyph, glyphOf } from "./glyph.ts";
+import { GLYPH_KINDS, Weight, type GlyphKind } from "../../report/timeline/glyph.ts";
+import { drawGlyph, shapeOf } from "./glyph.ts";
 import { rowTop, type LaneBox } from "./layout.ts";
 import type { Palette } from "./palette.ts";
 import type { Strip } from "./strips.ts";
@@ -36,8 +36,8 @@ export interface Painter {
   label(lane: number, mark: number): string;
 }
 
-const OUTLINED: ReadonlySet<MarkKind> = new Set(["read"]);
-const HATCHED: ReadonlySet<MarkKind> = new Set(["fault", "down", "paused", "stall"]);
+const OUTLINED: ReadonlySet<GlyphKind> = new Set(["read"]);
+const HATCHED: ReadonlySet<GlyphKind> = new Set(["fault", "down", "paused", "stall"]);
 
 /** Draws one strip of a lane. */
 export function paintStrip(painter: Painter, box: LaneBox, strip: Strip): void {
@@ -54,7 +54,7 @@ export function paintStrip(painter: Painter, box: LaneBox, strip: Strip): void {
     if (waiting === undefined) return;
     const { x, mark, flags } = waiting;
     waiting = undefined;
-    const kind = MARK_KINDS[marks.kind[mark] as number] as MarkKind;
+    const kind = GLYPH_KINDS[marks.kind[mark] as number] as GlyphKind;
     const weight = marks.weight[mark] as number;
     const alpha = focused && flags === 0 ? DIMMED : 1;
     if (x - free >= GLYPH_ROOM / 2 && next - x >= GLYPH_ROOM / 2) {
@@ -76,7 +76,7 @@ export function paintStrip(painter: Painter, box: LaneBox, strip: Strip): void {
       waiting = { x: x + width / 2, mark, flags };
       return;
     }
-    const kind = MARK_KINDS[marks.kind[mark] as number] as MarkKind;
+    const kind = GLYPH_KINDS[marks.kind[mark] as number] as GlyphKind;
     const weight = marks.weight[mark] as number;
     const alpha = focused && flags === 0 ? DIMMED : 1;
     if (count > 1) {
@@ -94,7 +94,7 @@ export function paintStrip(painter: Painter, box: LaneBox, strip: Strip): void {
   context.globalAlpha = 1;
 }
 
-function colourOf({ palette }: Painter, kind: MarkKind, weight: number): string {
+function colourOf({ palette }: Painter, kind: GlyphKind, weight: number): string {
   return weight >= Weight.WRONG ? palette.wrong : palette.marks[kind];
 }
 
@@ -149,7 +149,7 @@ function paintShape(
   { context, palette }: Painter,
   box: LaneBox,
   top: number,
-  kind: MarkKind,
+  kind: GlyphKind,
   x: number,
   weight: number,
 ): void {
@@ -160,7 +160,7 @@ function paintShape(
   context.fillStyle = colour;
   context.strokeStyle = colour;
   context.lineWidth = wrong ? 2 : 1.5;
-  drawGlyph(context, wrong ? "cross" : glyphOf(kind), x, y, radius);
+  drawGlyph(context, wrong ? "cross" : shapeOf(kind), x, y, radius);
   if (weight < Weight.VIOLATION) return;
   context.beginPath();
   context.arc(x, y, radius + 4, 0, 2 * Math.PI);
@@ -173,7 +173,7 @@ function paintBar(
   box: LaneBox,
   top: number,
   mark: number,
-  kind: MarkKind,
+  kind: GlyphKind,
   weight: number,
   start: number,
   length: number,

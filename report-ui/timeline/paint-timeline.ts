@@ -1,4 +1,4 @@
-import { markLabel } from "../../report/timeline/glyph-label.ts";
+import { glyphLabel } from "../../report/timeline/glyph-label.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { Layout } from "./layout.ts";
 import { paintArrows, paintDensity } from "./paint-arrows.ts";
@@ -114,7 +114,7 @@ export class TimelinePainter {
     if (known !== undefined) return known;
     const record = model.records[rank];
     const label =
-      record === undefined ? "" : markLabel(record, this.language, model.records[marks?.endRank[mark] ?? rank]);
+      record === undefined ? "" : glyphLabel(record, this.language, model.records[marks?.endRank[mark] ?? rank]);
     this.labels.set(rank, label);
     return label;
   }

@@ -1,4 +1,4 @@
-import type { MarkKind } from "../../report/timeline/glyph.ts";
+import type { GlyphKind } from "../../report/timeline/glyph.ts";
 
 /** The colours of the canvas. They come from the style sheet, so that both follow the theme. */
 export interface Palette {
@@ -14,12 +14,12 @@ export interface Palette {
   readonly wrong: string;
   readonly message: string;
   readonly lag: string;
-  readonly marks: Readonly<Record<MarkKind, string>>;
+  readonly marks: Readonly<Record<GlyphKind, string>>;
   readonly font: string;
 }
 
 /** The custom CSS property with the colour of each kind of mark. */
-const PROPERTIES: Readonly<Record<MarkKind, string>> = {
+const PROPERTIES: Readonly<Record<GlyphKind, string>> = {
   fault: "--tl-fault",
   down: "--tl-down",
   paused: "--tl-down",

@@ -7,7 +7,7 @@ import { recordAt } from "./hit.ts";
 import { onKey } from "./keys.ts";
 import type { Layout } from "./layout.ts";
 import { Overlay } from "./overlay.tsx";
-import { MOST_ARROWS } from "./paint-arrows.ts";
+import { MAX_ARROWS } from "./paint-arrows.ts";
 import { lagUnder } from "./paint-lag.ts";
 import { TimelinePainter } from "./paint-timeline.ts";
 import { paletteOf } from "./palette.ts";
@@ -26,7 +26,7 @@ interface Hover {
 }
 
 /** The maximum number of device pixels per CSS pixel. More would slow down each frame without a visible difference. */
-const MOST_DENSITY = 2;
+const MAX_DENSITY = 2;
 
 /** The axis and the lanes with their marks, messages and selection. */
 export function Plot({ view, layout }: { readonly view: RunView; readonly layout: Layout }) {
@@ -42,7 +42,7 @@ export function Plot({ view, layout }: { readonly view: RunView; readonly layout
     const context = target?.getContext("2d", { alpha: false });
     if (target === null || context === null || context === undefined || width === 0) return undefined;
     const zoom = target.getBoundingClientRect().width / width;
-    const density = Math.min(devicePixelRatio * Math.max(1, zoom), MOST_DENSITY);
+    const density = Math.min(devicePixelRatio * Math.max(1, zoom), MAX_DENSITY);
     target.width = Math.round(width * density);
     target.height = Math.round(layout.height * density);
     const painter = new TimelinePainter(context, view.model, paletteOf(target), view.language.peek());
@@ -133,7 +133,7 @@ export function Plot({ view, layout }: { readonly view: RunView; readonly layout
         )}
         <p class="plot-note">
           {dense
-            ? view.say("timeline-dense", { count: MOST_ARROWS })
+            ? view.say("timeline-dense", { count: MAX_ARROWS })
             : view.say(matchMedia("(pointer: coarse)").matches ? "timeline-hint-touch" : "timeline-hint")}
         </p>
       </div>

@@ -9,8 +9,8 @@ export function lengthOf({ from, to }: Range): number {
 }
 
 /** Moves a range into the whole, and adjusts its length to the allowed minimum and maximum. */
-export function fitInto(range: Range, whole: Range, least: number): Range {
-  const length = Math.min(Math.max(lengthOf(range), Math.min(least, lengthOf(whole))), lengthOf(whole));
+export function fitInto(range: Range, whole: Range, min: number): Range {
+  const length = Math.min(Math.max(lengthOf(range), Math.min(min, lengthOf(whole))), lengthOf(whole));
   const middle = (range.from + range.to) / 2;
   const from = Math.min(Math.max(middle - length / 2, whole.from), whole.to - length);
   return { from, to: from + length };
@@ -23,11 +23,11 @@ export function panned({ from, to }: Range, whole: Range, by: number): Range {
 }
 
 /** Multiplies the length of a range by a factor. The anchor keeps its position on the screen. */
-export function zoomed(range: Range, whole: Range, least: number, factor: number, anchor: number): Range {
-  const length = Math.min(Math.max(lengthOf(range) * factor, Math.min(least, lengthOf(whole))), lengthOf(whole));
+export function zoomed(range: Range, whole: Range, min: number, factor: number, anchor: number): Range {
+  const length = Math.min(Math.max(lengthOf(range) * factor, Math.min(min, lengthOf(whole))), lengthOf(whole));
   const share = (anchor - range.from) / lengthOf(range);
   const from = anchor - share * length;
-  return fitInto({ from, to: from + length }, whole, least);
+  return fitInto({ from, to: from + length }, whole, min);
 }
 
 /** Moves a range as little as possible to include a place. @param margin the distance from the edge, as a share of the length */

@@ -24,7 +24,7 @@ export const LAYERS = ["faults", "client", "lsm", "network", "messages"] as cons
 export type Layer = (typeof LAYERS)[number];
 
 /** With more nodes than this, most LSM trees are folded at first. */
-const MOST_TREES = 4;
+const MAX_TREES = 4;
 
 /** The space to show before and after the steps of an explanation, as a share of their length. */
 const MARGIN = 0.12;
@@ -94,7 +94,7 @@ export class RunView {
   /** With many nodes, opens only the LSM trees that the explanation is about, so that all nodes fit on a screen. */
   private foldedAtFirst(): ReadonlySet<string> {
     const { machines, story } = this.source;
-    if (machines.nodes.length <= MOST_TREES) return new Set();
+    if (machines.nodes.length <= MAX_TREES) return new Set();
     const explained = [story?.record, ...(story?.context ?? [])].map((record) => record?.host);
     return new Set(machines.nodes.filter((node) => !explained.includes(node)));
   }
@@ -171,10 +171,10 @@ export class RunView {
   focus(rank: number): void {
     batch(() => {
       this.select(rank);
-      const { whole, least, place } = this;
-      const length = Math.max(lengthOf(whole) / 40, least);
+      const { whole, least: min, place } = this;
+      const length = Math.max(lengthOf(whole) / 40, min);
       if (lengthOf(this.range.peek()) <= length * 1.01) return;
-      this.range.value = zoomed({ from: place - length / 2, to: place + length / 2 }, whole, least, 1, place);
+      this.range.value = zoomed({ from: place - length / 2, to: place + length / 2 }, whole, min, 1, place);
     });
   }
 

@@ -5,7 +5,7 @@ import { Flag } from "./timeline-model.ts";
 import type { RunView } from "./run-view.ts";
 
 /** The maximum number of causes, and of effects, to list. */
-const MOST_LISTED = 4;
+const MAX_LISTED = 4;
 
 /** Shows the selected record with its sentence, fields, causes and effects. */
 export function SelectionPanel({ view }: { readonly view: RunView }) {
@@ -102,7 +102,7 @@ function isListed({ data }: TraceRecord): boolean {
 /** Returns the last records of the causal past, beginning with the nearest. */
 function causesOf(view: RunView, { index }: TraceRecord, flags: Uint8Array): TraceRecord[] {
   const found: TraceRecord[] = [];
-  for (let at = index - 1; at >= 0 && found.length < MOST_LISTED; at--) {
+  for (let at = index - 1; at >= 0 && found.length < MAX_LISTED; at--) {
     const record = view.records[at] as TraceRecord;
     if (((flags[at] ?? 0) & Flag.PAST) !== 0 && isListed(record)) found.push(record);
   }
@@ -112,7 +112,7 @@ function causesOf(view: RunView, { index }: TraceRecord, flags: Uint8Array): Tra
 /** Returns the first records of the causal future. */
 function effectsOf(view: RunView, { index }: TraceRecord, flags: Uint8Array): TraceRecord[] {
   const found: TraceRecord[] = [];
-  for (let at = index + 1; at < view.records.length && found.length < MOST_LISTED; at++) {
+  for (let at = index + 1; at < view.records.length && found.length < MAX_LISTED; at++) {
     const record = view.records[at] as TraceRecord;
     if (((flags[at] ?? 0) & Flag.FUTURE) !== 0 && isListed(record)) found.push(record);
   }

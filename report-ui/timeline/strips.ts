@@ -1,4 +1,4 @@
-import { MARK_CODE } from "../../report/timeline/glyph.ts";
+import { GLYPH_CODE } from "../../report/timeline/glyph.ts";
 import type { Lane } from "../../report/timeline/lanes.ts";
 import type { Arrows } from "../../report/timeline/arrows.ts";
 import { MarkTree } from "./mark-tree.ts";
@@ -15,7 +15,7 @@ export interface Strip {
 }
 
 /** Lasting states. They are drawn behind the events that happen during them. */
-const BEHIND: ReadonlySet<number> = new Set([MARK_CODE.leads, MARK_CODE.down, MARK_CODE.paused, MARK_CODE.stall]);
+const BEHIND: ReadonlySet<number> = new Set([GLYPH_CODE.leads, GLYPH_CODE.down, GLYPH_CODE.paused, GLYPH_CODE.stall]);
 
 /** Splits a lane's marks into strips, background first, and builds their levels of detail for both scales. */
 export function stripsOf({ rows, marks }: Lane): Strip[] {

@@ -6,7 +6,7 @@ import { KeyHistory } from "./key-history.tsx";
 import type { RunView } from "./run-view.ts";
 
 /** A longer list of events would push the timeline off the screen. */
-const MOST_EVENTS = 10;
+const MAX_EVENTS = 10;
 const LATEST_EVENTS = 6;
 
 /** Summarises what the run shows, with a button that goes to the violation. */
@@ -44,7 +44,7 @@ export function ViolationNote({ view }: { readonly view: RunView }) {
 /** Lists the events of an explanation. Of a long list, it shows the latest ones until the reader asks for all. */
 function Mentioned({ view, records }: { readonly view: RunView; readonly records: readonly TraceRecord[] }) {
   const unfolded = useSignal(false);
-  const earlier = records.length > MOST_EVENTS ? records.length - LATEST_EVENTS : 0;
+  const earlier = records.length > MAX_EVENTS ? records.length - LATEST_EVENTS : 0;
   return (
     <ol class="violation-context" aria-label={view.say("timeline-explained")}>
       {earlier === 0 ? null : (

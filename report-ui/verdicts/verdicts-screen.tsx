@@ -36,7 +36,7 @@ const AGREEMENTS: Readonly<Record<MatrixCell["entry"]["agreement"], MessageId>> 
 };
 
 /** With more scenarios than this, each has a row and not a column. */
-const MOST_COLUMNS = 6;
+const MAX_COLUMNS = 6;
 
 /** Shows which designs survive which scenarios. Each cell leads to the run of a seed. */
 export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
@@ -81,7 +81,7 @@ export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
         <p class="faint">{page.say("matrix-nothing")}</p>
       ) : (
         <div class="table-frame" tabIndex={0} role="region" aria-label={page.say("matrix-title")}>
-          {matrix.rows.length <= MOST_COLUMNS && matrix.rows.length < matrix.topologies.length ? (
+          {matrix.rows.length <= MAX_COLUMNS && matrix.rows.length < matrix.topologies.length ? (
             <Turned matrix={matrix} begins={begins} />
           ) : (
             <table class="matrix">

@@ -86,8 +86,8 @@ function compareMode(entry: SuiteReportEntry, exposure: Exposure): ComparedMode 
     distributionOf: (name) => {
       const metric = byName.get(name);
       if (metric === undefined) return undefined;
-      const { count, sum, least, greatest, buckets } = metric;
-      return { count, sum, min: least.value, max: greatest.value, buckets };
+      const { count, sum, least: min, greatest, buckets } = metric;
+      return { count, sum, min: min.value, max: greatest.value, buckets };
     },
   };
   const violating = counts.findings.map(({ smallestSeed }) => smallestSeed);

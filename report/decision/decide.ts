@@ -1,4 +1,4 @@
-import { LEAST_SEEDS } from "../../evaluation/figures/figures.ts";
+import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { ColumnId } from "../comparison/columns.ts";
 import { cellValue, type Comparison } from "../comparison/compare.ts";
 import { designOf } from "../comparison/grades.ts";
@@ -82,7 +82,7 @@ export function decide(comparisons: readonly Comparison[], needs: Needs): Decisi
     if (option === undefined) return Infinity;
     return option === choice ? -1 : option.unmet.length;
   };
-  const early = choice !== undefined && choice.facts.mode.entry.counts.seeds < LEAST_SEEDS;
+  const early = choice !== undefined && choice.facts.mode.entry.counts.seeds < MIN_SEEDS;
   return { choice, early, designs: designs.sort((one, other) => place(one) - place(other)) };
 }
 
@@ -100,7 +100,7 @@ function unmetNeeds(facts: Facts, { reads, writes, person, machines }: Needs): Q
 function bestOf(options: readonly Option[], column: ColumnId): Option | undefined {
   const measured = options.filter(({ speed }) => speed !== undefined);
   const fastest = measured.reduce<Option | undefined>(
-    (least, option) => (compare(option.speed ?? Infinity, least?.speed ?? Infinity) < 0 ? option : least),
+    (min, option) => (compare(option.speed ?? Infinity, min?.speed ?? Infinity) < 0 ? option : min),
     undefined,
   );
   const strictness = ({ facts }: Option): number => unmetNeeds(facts, STRICTEST).length;
@@ -123,8 +123,8 @@ function isSlower(one: Option, other: Option, column: ColumnId): boolean {
     return against === undefined ? [] : value / against;
   });
   // With too few common seeds, only the figures can decide.
-  const [least = Infinity] = spreadOf(ratios)?.interval ?? [];
-  return least > 1;
+  const [min = Infinity] = spreadOf(ratios)?.interval ?? [];
+  return min > 1;
 }
 
 function compare(one: number, other: number): number {

@@ -40,8 +40,8 @@ export function factsOf([first, ...others]: readonly Comparison[]): Facts[] {
     const { entry, topology } = mode;
     const figure = (metric: string, take: Take): Figure | undefined => figureOf({ of: "metric", metric, take }, entry);
     const total = (metric: string): Figure | undefined => {
-      const [sum, most] = [figure(metric, "total"), figure(metric, "greatest")];
-      return sum && most && { value: sum.value, seed: most.seed };
+      const [sum, max] = [figure(metric, "total"), figure(metric, "greatest")];
+      return sum && max && { value: sum.value, seed: max.seed };
     };
     const design = known(topology);
     return {

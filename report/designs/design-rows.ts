@@ -4,7 +4,7 @@ import {
   FIGURE_IDS,
   figureOf,
   lastDays,
-  LEAST_SEEDS,
+  MIN_SEEDS,
   type Figure,
   type FigureId,
 } from "../../evaluation/figures/figures.ts";
@@ -59,7 +59,7 @@ export function bestIn(id: FigureId, rows: readonly DesignRow[]): ReadonlySet<st
   const sign = first.figure.better === "lower" ? 1 : -1;
   const best = others.reduce((a, b) => (sign * b.figure.value < sign * a.figure.value ? b : a), first);
   // Too few seeds tell no design from another, and all would be marked.
-  if (best.figure.seeds.length < LEAST_SEEDS) return new Set();
+  if (best.figure.seeds.length < MIN_SEEDS) return new Set();
   return new Set(
     candidates
       .filter(({ figure }) => figure === best.figure || compareFigures(figure, best.figure).is === "same")

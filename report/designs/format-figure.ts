@@ -14,11 +14,11 @@ export interface FigureText {
 
 /** Formats a figure with its interval. Rare events show in how many runs they occurred: "0 of 12", "up to 22 %". */
 export function figureText(figure: Figure, language: Language): FigureText {
-  const { unit, value, most, interval, runs, seeds } = figure;
+  const { unit, value, most: max, interval, runs, seeds } = figure;
   const say = (id: string, params: Record<string, string | number>): string => render({ id, params }, language);
   // The column of lost writes already says in how many runs something was lost.
   if (runs !== undefined && unit !== "count") {
-    return { value: most === Infinity ? say("measured-everything", {}) : format(most, unit), below: "" };
+    return { value: max === Infinity ? say("measured-everything", {}) : format(max, unit), below: "" };
   }
   if (runs !== undefined) {
     const { showing, of } = runs;
@@ -26,14 +26,14 @@ export function figureText(figure: Figure, language: Language): FigureText {
     const [low, high] = [percent(share.low), percent(share.high)];
     const below =
       showing === 0 ? say("measured-none-of", { of, high }) : say("measured-some-of", { showing, of, low, high });
-    if (most === Infinity) return { value: say("measured-everything", {}), below: say("measured-lost-disk", {}) };
-    return { value: format(most, unit), below };
+    if (max === Infinity) return { value: say("measured-everything", {}), below: say("measured-lost-disk", {}) };
+    return { value: format(max, unit), below };
   }
   if (value === Infinity) return { value: say("measured-everything", {}), below: "" };
   if (interval === undefined) {
     const values = seeds.map((seed) => seed.value);
-    const [least, greatest] = [Math.min(...values), Math.max(...values)].map((each) => format(each, unit));
-    return { value: format(value, unit), below: least === greatest ? "" : `(${least}–${greatest})` };
+    const [min, greatest] = [Math.min(...values), Math.max(...values)].map((each) => format(each, unit));
+    return { value: format(value, unit), below: min === greatest ? "" : `(${min}–${greatest})` };
   }
   const [low, high] = [format(interval.low, unit), format(interval.high, unit)];
   return { value: format(value, unit), below: low === high ? "" : `${shared(low, high)}–${high}` };

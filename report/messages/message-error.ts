@@ -5,8 +5,8 @@ import { render } from "./render.ts";
 export class MessageError extends Error {
   readonly said: Message;
 
-  constructor(said: Message) {
-    super(render(said));
-    this.said = said;
+  constructor(sentence: Message) {
+    super(render(sentence));
+    this.said = sentence;
   }
 }

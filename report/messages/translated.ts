@@ -1,4 +1,4 @@
-import { spoken, type Said } from "../../checkers/said.ts";
+import { formatMessage, type Translatable } from "../../checkers/translatable.ts";
 import { crashTestChinese } from "./crash-test.ts";
 import type { Language } from "./render.ts";
 
@@ -432,7 +432,7 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns a sentence in a language. */
-export function translated(sentence: Said, language: Language): string {
-  if (language === "en") return spoken(sentence);
-  return spoken(sentence, (template) => contentErrorsChinese.get(template) ?? template);
+export function translated(sentence: Translatable, language: Language): string {
+  if (language === "en") return formatMessage(sentence);
+  return formatMessage(sentence, (template) => contentErrorsChinese.get(template) ?? template);
 }

@@ -7,7 +7,7 @@ import { operationText } from "./operation-text.ts";
  *
  * @param end the record that ends the bar, which for an operation has the value that its client was told
  */
-export function markLabel(begin: TraceRecord, language: Language, end = begin): string {
+export function glyphLabel(begin: TraceRecord, language: Language, end = begin): string {
   const { host, data } = begin;
   const field = (name: string): string => {
     const value = data[name];

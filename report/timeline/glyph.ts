@@ -1,5 +1,5 @@
 /** The kinds of marks on the timeline. Each has its own shape, so that readers need not rely on colour. */
-export const MARK_KINDS = [
+export const GLYPH_KINDS = [
   "fault",
   "down",
   "paused",
@@ -22,11 +22,11 @@ export const MARK_KINDS = [
   "connection",
 ] as const;
 
-export type MarkKind = (typeof MARK_KINDS)[number];
+export type GlyphKind = (typeof GLYPH_KINDS)[number];
 
 /** The number that represents each kind in typed arrays. */
-export const MARK_CODE = Object.fromEntries(MARK_KINDS.map((kind, code) => [kind, code])) as Readonly<
-  Record<MarkKind, number>
+export const GLYPH_CODE = Object.fromEntries(GLYPH_KINDS.map((kind, code) => [kind, code])) as Readonly<
+  Record<GlyphKind, number>
 >;
 
 /** The importance of a mark, in ascending order. Where marks overlap, the most important one is drawn. */
@@ -37,12 +37,12 @@ export type Place = "node" | "files" | "network";
 
 /** How to draw an event that is not part of a longer mark. */
 export interface Sign {
-  readonly kind: MarkKind;
+  readonly kind: GlyphKind;
   readonly place: Place;
   readonly weight: number;
 }
 
-const sign = (kind: MarkKind, place: Place, weight: number = Weight.ROUTINE): Sign => ({ kind, place, weight });
+const sign = (kind: GlyphKind, place: Place, weight: number = Weight.ROUTINE): Sign => ({ kind, place, weight });
 
 const SIGNS: ReadonlyMap<string, Sign> = new Map([
   ["host-started", sign("life", "node", Weight.NOTABLE)],

@@ -1,17 +1,17 @@
 import type { TraceRecord } from "../../sim/trace.ts";
-import { MARK_CODE, Weight, type MarkKind } from "./glyph.ts";
+import { GLYPH_CODE, Weight, type GlyphKind } from "./glyph.ts";
 
 /**
  * The marks of one lane as parallel arrays, sorted by start. A mark lasts from one record to another; for a single event, both
  * are the same. Times are in nanoseconds; ranks are positions in the trace.
  */
-export interface Marks {
+export interface Glyphs {
   readonly count: number;
   readonly start: Float64Array;
   readonly end: Float64Array;
   readonly startRank: Float64Array;
   readonly endRank: Float64Array;
-  /** Codes from MARK_CODE. */
+  /** Codes from GLYPH_CODE. */
   readonly kind: Uint8Array;
   /** Values of Weight. */
   readonly weight: Uint8Array;
@@ -32,11 +32,11 @@ export class LaneBuilder {
   private readonly open: number[] = [];
 
   /** Adds a mark for a single record; {@link endAt} can extend it. @returns the index of the mark */
-  point({ time, index }: TraceRecord, kind: MarkKind, row = 0, weight: number = Weight.ROUTINE): number {
+  point({ time, index }: TraceRecord, kind: GlyphKind, row = 0, weight: number = Weight.ROUTINE): number {
     this.end.push(time);
     this.startRank.push(index);
     this.endRank.push(index);
-    this.kind.push(MARK_CODE[kind]);
+    this.kind.push(GLYPH_CODE[kind]);
     this.weight.push(weight);
     this.row.push(row);
     this.open.push(0);
@@ -65,7 +65,7 @@ export class LaneBuilder {
     return Math.max(1, used.length);
   }
 
-  finish(): Marks {
+  finish(): Glyphs {
     return {
       count: this.start.length,
       start: Float64Array.from(this.start),

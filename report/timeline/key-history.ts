@@ -10,7 +10,7 @@ export interface KeyOperation {
  * Returns the last operations on the key that `at` concerns, up to its own, in the order in which they ended. Returns an empty
  * list if the record concerns no single key.
  */
-export function keyHistory(records: readonly TraceRecord[], at: TraceRecord, most: number): KeyOperation[] {
+export function keyHistory(records: readonly TraceRecord[], at: TraceRecord, max: number): KeyOperation[] {
   const key = at.data["key"];
   if (typeof key !== "string" || key === "" || key.includes(" ")) return [];
   const open = new Map<unknown, TraceRecord>();
@@ -27,5 +27,5 @@ export function keyHistory(records: readonly TraceRecord[], at: TraceRecord, mos
     // A node's record is followed by the answer that its client received.
     if (record.index >= at.index && called.index <= at.index) break;
   }
-  return found.slice(-most);
+  return found.slice(-max);
 }

@@ -21,9 +21,9 @@ export function lagAt({ ranks, since }: Lag, rank: number, time: number): Durati
 /** Returns the greatest lag during a run. */
 export function greatestLag({ ranks, since }: Lag, records: readonly TraceRecord[]): Duration {
   const end = records.at(-1)?.time ?? 0;
-  return since.reduce((most, from, step) => {
+  return since.reduce((max, from, step) => {
     const to = records[ranks[step + 1] ?? -1]?.time ?? end;
-    return from < 0 ? most : Math.max(most, to - from);
+    return from < 0 ? max : Math.max(max, to - from);
   }, 0);
 }
 

@@ -1,6 +1,6 @@
 import type { TraceRecord } from "../../sim/trace.ts";
-import { LaneBuilder, type Marks } from "./glyphs.ts";
-import { isRead, signOf, Weight, type MarkKind } from "./glyph.ts";
+import { LaneBuilder, type Glyphs } from "./glyphs.ts";
+import { isRead, signOf, Weight, type GlyphKind } from "./glyph.ts";
 
 export type LaneKind = "faults" | "client" | "node" | "lsm" | "disk" | "network";
 
@@ -10,7 +10,7 @@ export interface Lane {
   /** The machine that the lane belongs to, or "". */
   readonly host: string;
   readonly rows: number;
-  readonly marks: Marks;
+  readonly marks: Glyphs;
 }
 
 /** The machines of a run, in display order. */
@@ -39,7 +39,7 @@ const FILES_ROW = 2;
 interface Span {
   readonly ends: ReadonlySet<string>;
   readonly same: readonly string[];
-  readonly kind: MarkKind;
+  readonly kind: GlyphKind;
 }
 
 const LSM_SPANS: ReadonlyMap<string, Span & { readonly row: number }> = new Map([
@@ -166,7 +166,7 @@ class Sorter {
     }
     const ending = ENDS.get(data.kind);
     if (ending !== undefined && this.end(keyOf(host, ending, record), record)) return;
-    this.takeLife(record);
+    this.takeLiveness(record);
     if (SPANNED.has(data.kind)) return;
     const { kind, place, weight } = signOf(data.kind);
     const draft = place === "network" ? this.network : place === "files" ? this.filesOf(host) : this.ownOf(host);
@@ -176,7 +176,7 @@ class Sorter {
   }
 
   /** Begins and ends the marks for outages, pauses and leadership, which are drawn behind a node's other marks. */
-  private takeLife(record: TraceRecord): void {
+  private takeLiveness(record: TraceRecord): void {
     const { host, data } = record;
     const own = this.ownOf(host);
     if (own === undefined) return;
@@ -249,7 +249,7 @@ class Sorter {
   private begin(
     draft: Draft | undefined,
     record: TraceRecord,
-    kind: MarkKind,
+    kind: GlyphKind,
     row: number,
     key: string,
     weight: number = Weight.ROUTINE,

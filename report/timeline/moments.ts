@@ -15,7 +15,7 @@ export interface StateChange {
 }
 
 /** Whether a machine is running. */
-export type Life = "up" | "down" | "paused";
+export type Liveness = "up" | "down" | "paused";
 
 export interface FieldMoment {
   readonly name: string;
@@ -42,8 +42,8 @@ export interface TableMoment {
 export interface MachineMoment {
   readonly host: string;
   readonly kind: "node" | "disk";
-  readonly life: Life;
-  readonly lifeChanged: boolean;
+  readonly liveness: Liveness;
+  readonly livenessChanged: boolean;
   readonly incarnation: number;
   /** Role first, then the node's other fields in its own order. */
   readonly fields: readonly FieldMoment[];
@@ -73,7 +73,7 @@ const REVEALED_FIELDS: ReadonlyMap<string, (data: TraceRecord["data"]) => Readon
     ["manifest-read", ({ version }): Record<string, TraceValue> => ({ version })],
   ]);
 
-const HOST_STATES: ReadonlyMap<string, Life> = new Map([
+const HOST_STATES: ReadonlyMap<string, Liveness> = new Map([
   ["host-started", "up"],
   ["host-resumed", "up"],
   ["host-paused", "paused"],
@@ -186,7 +186,7 @@ export class Moments {
 class MachineHistory {
   readonly host: string;
   private readonly kind: "node" | "disk";
-  private readonly life = new Track<Life>();
+  private readonly liveness = new Track<Liveness>();
   private readonly incarnation = new Track<number>();
   private readonly fields = new Map<string, Track<TraceValue>>();
   private readonly levels: LevelHistory;
@@ -206,8 +206,8 @@ class MachineHistory {
   take(record: TraceRecord): boolean {
     const { index, data } = record;
     let changed = false;
-    const life = HOST_STATES.get(data.kind);
-    if (life !== undefined) changed = this.live(index, life, data["incarnation"]);
+    const liveness = HOST_STATES.get(data.kind);
+    if (liveness !== undefined) changed = this.live(index, liveness, data["incarnation"]);
     const work = BACKGROUND_WORK.get(data.kind);
     if (work !== undefined) changed = this.work(index, ...work);
     const derived = this.listens ? REVEALED_FIELDS.get(data.kind)?.(data) : undefined;
@@ -228,13 +228,13 @@ class MachineHistory {
   }
 
   at(rank: number, from: number): MachineMoment {
-    const { host, kind, life, levels, files } = this;
+    const { host, kind, liveness, levels, files } = this;
     const recent = (since: number): boolean => since >= from && since <= rank;
     return {
       host,
       kind,
-      life: life.at(rank) ?? (kind === "disk" ? "up" : "down"),
-      lifeChanged: recent(life.since(rank)),
+      liveness: liveness.at(rank) ?? (kind === "disk" ? "up" : "down"),
+      livenessChanged: recent(liveness.since(rank)),
       incarnation: this.incarnation.at(rank) ?? 0,
       fields: [...this.fields].flatMap(([name, track]) => {
         const value = track.at(rank);
@@ -253,10 +253,10 @@ class MachineHistory {
     };
   }
 
-  private live(rank: number, life: Life, incarnation: TraceValue): boolean {
+  private live(rank: number, liveness: Liveness, incarnation: TraceValue): boolean {
     if (typeof incarnation === "number") this.incarnation.set(rank, incarnation);
-    const changed = this.life.set(rank, life);
-    if (life !== "down") return changed;
+    const changed = this.liveness.set(rank, liveness);
+    if (liveness !== "down") return changed;
     // A machine that is down has no state and no work in progress.
     for (const now of this.works.values()) now.set(rank, 0);
     this.clear(rank);

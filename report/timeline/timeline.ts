@@ -86,7 +86,7 @@ export function timeline(records: readonly TraceRecord[], options: TimelineOptio
     if (DISKS_OWN.has(record.data.kind) && !disks.has(record.host)) continue;
     const certain = shown || context.has(record);
     if (!certain && within !== undefined && !belongs(record, within, violation, began)) continue;
-    const message = tell(record);
+    const message = describe(record);
     if (message === undefined) continue;
     const label = labels?.get(record);
     const row: TimelineRow = {
@@ -131,7 +131,7 @@ function beginningOf(violation: TraceRecord | undefined, records: readonly Trace
 }
 
 /** Converts a trace event to a message. Returns undefined if the event has none, or is too minor to show. */
-function tell({ data }: TraceRecord): Message | undefined {
+function describe({ data }: TraceRecord): Message | undefined {
   const id = `event-${data.kind}`;
   if (NEVER_SHOWN.has(data.kind) || !isMessageId(id)) return undefined;
   return { id, params: paramsOf(data) };

@@ -23,7 +23,7 @@ export interface SwarmOptions {
 const FAULTLESS_ONE_IN = 8;
 /** Each kind is in one of 4 plans, so most kinds are absent from most plans. */
 const PRESENT_ONE_IN = 4;
-const MOST_OF_A_KIND = 4;
+const MAX_OF_A_KIND = 4;
 const SHORTEST: Duration = MILLISECOND;
 
 /**
@@ -35,7 +35,7 @@ export function drawFaults(random: RandomStream, options: SwarmOptions): Planned
   const present = options.classes.filter(() => random.chance(1, PRESENT_ONE_IN));
   if (present.length === 0) present.push(random.pick(options.classes));
   const faults = present.flatMap((kind) =>
-    Array.from({ length: random.between(1, MOST_OF_A_KIND) }, () => drawFault(random, kind, options)),
+    Array.from({ length: random.between(1, MAX_OF_A_KIND) }, () => drawFault(random, kind, options)),
   );
   return faults.sort((a, b) => a.at - b.at);
 }
@@ -141,11 +141,11 @@ export interface OperatorStepsOptions {
 export function withOperatorSteps<Chaos extends { readonly faults: readonly PlannedFault[] }>(
   random: RandomStream,
   chaos: Chaos,
-  { oneIn, most, draw }: OperatorStepsOptions,
+  { oneIn, most: max, draw }: OperatorStepsOptions,
 ): Chaos {
   if (!random.chance(1, oneIn)) return chaos;
   const latest = chaos.faults.at(-1)?.at ?? 100 * MILLISECOND;
-  const steps = Array.from({ length: random.between(1, most) }, (): PlannedFault => ({
+  const steps = Array.from({ length: random.between(1, max) }, (): PlannedFault => ({
     at: random.below(latest + 1),
     lasts: 0,
     duringWrite: random.chance(1, 2),

@@ -50,7 +50,7 @@ export interface StrikeContext {
   /** Whether two hosts belong to the healed core, and so must reach each other. */
   readonly healed: (from: string, to: string) => boolean;
   /** Returns a new name for the machine of a program that does not belong to the cluster. */
-  readonly newStranger: () => string;
+  readonly newForeignHost: () => string;
   /** Has an operator carry out one of the topology's actions on some nodes. */
   readonly operate: (action: string, nodes: readonly string[]) => Effect;
 }

@@ -22,12 +22,12 @@ export class FaultGuard {
 
   /** The last known state of every node that has not lost its disk since. */
   get known(): ReadonlyMap<string, NodeState> {
-    return this.nodes.look(this.world.population.states());
+    return this.nodes.sample(this.world.population.states());
   }
 
   /** Nodes with damage on their disks, noticed or not, that have not become new members since. */
   get damaged(): ReadonlySet<string> {
-    this.nodes.look(this.world.population.states());
+    this.nodes.sample(this.world.population.states());
     return this.nodes.damaged;
   }
 
@@ -50,7 +50,7 @@ export class FaultGuard {
 
   /** Records the state of all nodes before a fault stops some of them: their state counts until they return. */
   beforeStrike(): void {
-    this.nodes.look(this.world.population.states());
+    this.nodes.sample(this.world.population.states());
   }
 
   began(fault: Fault, effect: Effect): void {
@@ -93,7 +93,7 @@ export class KnownNodes {
   private readonly damageIdentities = new Map<string, string | undefined>();
 
   /** @param states of the nodes that are up */
-  look(states: ReadonlyMap<string, NodeState>): ReadonlyMap<string, NodeState> {
+  sample(states: ReadonlyMap<string, NodeState>): ReadonlyMap<string, NodeState> {
     for (const [host, state] of states) {
       // A node that is still finding out its role may turn out to be what it was before.
       if (state.ready || state.role !== "none" || !this.states.has(host)) this.states.set(host, state);

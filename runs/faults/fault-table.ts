@@ -6,7 +6,7 @@ import { crashServer, failCalls, fill, loseLocks, rot, slow, stall } from "./dis
 import { fault, setting, type FaultDefinition } from "./fault-definition.ts";
 import { bringDown, drift, pause, stepClock } from "./machine-faults.ts";
 import { clog, cut, delay, PARTITION_SHAPES, reset, swizzle, worsen } from "./network-faults.ts";
-import { pester } from "./foreign-messages.ts";
+import { sendForeignMessages } from "./foreign-messages.ts";
 
 /** A disk that does everything a million times slower would not finish one call within a run. */
 const SLOWEST = 1_000_000;
@@ -102,7 +102,7 @@ export const FAULTS = {
   }),
   "foreign-messages": fault({
     strikes: "network",
-    strike: (host, _values, { simulation, newStranger }) => pester(simulation, newStranger(), host),
+    strike: (host, _values, { simulation, newForeignHost }) => sendForeignMessages(simulation, newForeignHost(), host),
   }),
   "connection-reset": fault({
     strikes: "network",

@@ -51,31 +51,31 @@ function greetings(random: RandomStream): readonly Uint8Array[] {
  *
  * @param name of the program's machine
  */
-export function pester(simulation: Simulation<SimulatedNetwork>, name: string, host: string): Effect {
+export function sendForeignMessages(simulation: Simulation<SimulatedNetwork>, name: string, host: string): Effect {
   const { listening, bound } = simulation.network.portsOf(host);
   let finished = false;
-  let said = 0;
-  const machine = simulation.host(name, async (stranger) => {
-    const messages = greetings(stranger.random("greetings"));
-    const socket = stranger.net.bind(0);
+  let sentence = 0;
+  const machine = simulation.host(name, async (foreignHost) => {
+    const messages = greetings(foreignHost.random("greetings"));
+    const socket = foreignHost.net.bind(0);
     for (const port of bound) for (const message of messages) socket.send({ host, port }, message);
-    said = bound.length;
+    sentence = bound.length;
     await Promise.all(
       listening.flatMap((port) =>
         [undefined, ...messages].map(async (message) => {
-          if (await tell(stranger, { host, port }, message)) said++;
+          if (await send(foreignHost, { host, port }, message)) sentence++;
         }),
       ),
     );
     finished = true;
   });
-  return { hosts: [host], fired: () => said > 0, end: () => (finished ? undefined : machine.kill()) };
+  return { hosts: [host], fired: () => sentence > 0, end: () => (finished ? undefined : machine.kill()) };
 }
 
 /** @returns whether the host accepted the connection */
-async function tell(stranger: Host, to: Endpoint, message: Uint8Array | undefined): Promise<boolean> {
+async function send(foreignHost: Host, to: Endpoint, message: Uint8Array | undefined): Promise<boolean> {
   try {
-    const connection = await stranger.net.connect(to);
+    const connection = await foreignHost.net.connect(to);
     if (message !== undefined) await connection.send(message);
     connection.close();
     return true;

@@ -57,7 +57,7 @@ export class Nemesis {
   private readonly vain = new Set<PlannedFault>();
   private readonly conditions = new Conditions();
   private operators = 0;
-  private strangers = 0;
+  private foreignHosts = 0;
   private awaitingWrite: PlannedFault[] = [];
   private awaitingChange: PlannedFault[] = [];
   private awaitingMoment: Ambush[] = [];
@@ -275,7 +275,7 @@ export class Nemesis {
       lasts,
       frozen: () => this.core !== undefined,
       healed: (from, to) => this.core?.has(from) === true && this.core.has(to),
-      newStranger: () => `stranger-${++this.strangers}`,
+      newForeignHost: () => `stranger-${++this.foreignHosts}`,
       operate: (action, nodes) => {
         const { run } = actions.get(action) as StruckAction;
         return operate(simulation, `operator-${++this.operators}`, nodes, run, whenDone);

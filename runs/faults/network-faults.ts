@@ -43,7 +43,7 @@ export interface Hosts {
 }
 
 /** Only with this many servers can one be between two sides. */
-const LEAST_FOR_SIDES = 3;
+const MIN_FOR_SIDES = 3;
 
 /**
  * Cuts the network around some hosts.
@@ -93,7 +93,7 @@ function rulesOf(shape: PartitionShape, subjects: readonly string[], { servers, 
       break;
   }
   const [first = ""] = subjects;
-  if (servers.length < LEAST_FOR_SIDES || !servers.includes(first)) return [partition([first], others)];
+  if (servers.length < MIN_FOR_SIDES || !servers.includes(first)) return [partition([first], others)];
   const rotated = rotatedTo(first, servers);
   const minority = Math.floor((rotated.length - 1) / 2);
   switch (shape) {
@@ -102,7 +102,7 @@ function rulesOf(shape: PartitionShape, subjects: readonly string[], { servers, 
     case "bridge":
       return [bridge(rotated.slice(1, 1 + minority), [first], rotated.slice(1 + minority))];
     case "ring":
-      return [ring(rotated, rotated.length > LEAST_FOR_SIDES ? undefined : 0)];
+      return [ring(rotated, rotated.length > MIN_FOR_SIDES ? undefined : 0)];
   }
 }
 

@@ -4,7 +4,7 @@ import { resultOf, type CheckResult } from "../../checkers/verdict.ts";
 import { impossibleBalances } from "./impossible-balances.ts";
 
 /** With more deposits that a read may or may not have seen, any total between the least and the most is accepted. */
-const MOST_OPEN = 10;
+const MAX_OPEN = 10;
 
 /**
  * Compares reads of accounts with what was paid in. A read sees each deposit whole or not at all, and it sees every
@@ -44,14 +44,14 @@ export function checkAccounts(operations: readonly Operation[]): CheckResult {
  * Returns the total that a read should have found: the one that it did find if possible, otherwise the highest possible
  * one.
  */
-function totalFor(found: number, deposits: readonly Operation[], read: Operation, least: number): number {
+function totalFor(found: number, deposits: readonly Operation[], read: Operation, min: number): number {
   const visible = deposits.filter(({ start }) => start < read.end);
   const certain = visible.filter(({ outcome, end }) => outcome === "ok" && end < read.start);
   const open = visible.filter((deposit) => !certain.includes(deposit)).map(amountOf);
   const sure = certain.reduce((sum, deposit) => sum + amountOf(deposit), 0);
-  const most = open.reduce((sum, amount) => sum + amount, sure);
-  const possible = open.length > MOST_OPEN ? found >= sure && found <= most : sums(sure, open).has(found);
-  return possible && found >= least ? found : Math.max(most, least);
+  const max = open.reduce((sum, amount) => sum + amount, sure);
+  const possible = open.length > MAX_OPEN ? found >= sure && found <= max : sums(sure, open).has(found);
+  return possible && found >= min ? found : Math.max(max, min);
 }
 
 /** Returns the sums of `base` and every subset of the amounts. */

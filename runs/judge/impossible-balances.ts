@@ -55,9 +55,9 @@ export function impossibleBalances(operations: readonly Operation[]): Violation[
   const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   return boundsDuring(reads, (read) => Object.keys(balancesOf(read)), operations).flatMap(([read, accounts]) => {
     const balances = balancesOf(read);
-    const [first] = accounts.flatMap(({ account, least, most, last }) => {
+    const [first] = accounts.flatMap(({ account, least: min, most: max, last }) => {
       const balance = balances[account] ?? 0;
-      return balance >= least && balance <= most ? [] : [{ last, params: { account, balance, least, most } }];
+      return balance >= min && balance <= max ? [] : [{ last, params: { account, balance, least: min, most: max } }];
     });
     return first === undefined ? [] : [violationOf(read, first.last, "finding-impossible-balance", first.params)];
   });
@@ -72,8 +72,8 @@ export function wronglyOverdrawn(operations: readonly RecordedOperation[]): Viol
   return boundsDuring(refused, (transfer) => [inputOf(transfer).from], accounts).flatMap(([transfer, [bounds]]) => {
     const { amount } = inputOf(transfer);
     if (bounds === undefined || bounds.least < amount) return [];
-    const { account, least, last } = bounds;
-    return [violationOf(transfer, last, "finding-wrong-overdrawn", { account, amount, least })];
+    const { account, least: min, last } = bounds;
+    return [violationOf(transfer, last, "finding-wrong-overdrawn", { account, amount, least: min })];
   });
 }
 
@@ -118,8 +118,8 @@ function boundsDuring<Some extends Operation>(
           const bounds = accountsOf(observer).map((account): Bounds => {
             const before = certain.get(observer)?.get(account) ?? NOTHING;
             const until = begun.of(account);
-            const [least, most] = [before.paidIn - until.takenOut, until.paidIn - before.takenOut];
-            return { account, least, most, last: before.last };
+            const [min, max] = [before.paidIn - until.takenOut, until.paidIn - before.takenOut];
+            return { account, least: min, most: max, last: before.last };
           });
           found.push([observer, bounds]);
         },

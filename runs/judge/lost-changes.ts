@@ -33,10 +33,10 @@ export function lostIncrements(operations: readonly Operation[]): Violation[] {
     if (!isRead(change) && outcome !== "fail") ranges.add(key, input as number, outcome === "ok");
   }
   return finalReads(operations, isRead).flatMap(({ index, key = "", value }): Violation[] => {
-    const { least, most } = ranges.of(key);
+    const { least: min, most: max } = ranges.of(key);
     const found = value as number;
-    if (found >= least && found <= most) return [];
-    const params = { key, value: found, least, most };
+    if (found >= min && found <= max) return [];
+    const params = { key, value: found, least: min, most: max };
     return [{ kind: "lost-write", operations: [index], message: { id: "finding-lost-increment", params } }];
   });
 }
@@ -60,9 +60,9 @@ export function lostTransfers(operations: readonly Operation[]): Violation[] {
   }
   return finalReads(operations, isRead).flatMap(({ index, process, value }) =>
     Object.entries(value as Readonly<Record<string, number>>).flatMap(([account, balance]): Violation[] => {
-      const { least, most } = ranges.of(account);
-      if (balance >= least && balance <= most) return [];
-      const params = { process, account, balance, least, most };
+      const { least: min, most: max } = ranges.of(account);
+      if (balance >= min && balance <= max) return [];
+      const params = { process, account, balance, least: min, most: max };
       return [{ kind: "lost-transfer", operations: [index], message: { id: "finding-lost-transfer", params } }];
     }),
   );

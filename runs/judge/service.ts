@@ -49,7 +49,7 @@ export function unservedWhenCalm(within: Duration, evidence: Evidence): Finding[
 }
 
 /**
- * Finds the first operation whose client waited longer than it may. Clients of a load choose their own patience, and one that
+ * Finds the first operation whose client waited longer than it may. Clients of a load choose their own timeout, and one that
  * was stopped could not end its operation.
  */
 export function overdueAnswers(within: Duration, { operations, clientsPaused, time }: Evidence): Finding[] {

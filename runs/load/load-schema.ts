@@ -1,15 +1,15 @@
 import * as v from "valibot";
 import { MILLISECOND, MINUTE, SECOND, type Duration } from "../../host/time.ts";
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 import { natural, whole } from "../basic-schemas.ts";
 import { clientNetworkSchema } from "../hardware-schema.ts";
 import { expectedOperations, fullLoad, type Load } from "./load.ts";
 
-const MOST_OPERATIONS = 1_000_000;
+const MAX_OPERATIONS = 1_000_000;
 /** Bytes of all values together. Each node has its own copy, in the memory of this process. */
-const MOST_BYTES = 512 * 1024 * 1024;
+const MAX_BYTES = 512 * 1024 * 1024;
 
-const between = (least: number, most: number) => v.pipe(whole, v.minValue(least), v.maxValue(most));
+const between = (min: number, max: number) => v.pipe(whole, v.minValue(min), v.maxValue(max));
 
 /** The schema of {@link Load}, for plans that come from files. */
 export const loadSchema = v.strictObject({
@@ -34,21 +34,21 @@ export const loadSchema = v.strictObject({
  * @param limit the limit of the plan
  * @returns the field and what is wrong with it; undefined if the load is valid
  */
-export function loadProblem(load: Load, limit: Duration): Said | undefined {
+export function loadProblem(load: Load, limit: Duration): Translatable | undefined {
   const { keys, bytes, warmUp, duration, retry, changes } = fullLoad(load);
   if (changes.some(({ from }, place) => from < (changes[place - 1]?.from ?? 0))) {
-    return said`load.changes: the moments must be in order`;
+    return msg`load.changes: the moments must be in order`;
   }
   const operations = expectedOperations(load);
-  if (operations > MOST_OPERATIONS) {
-    return said`load.rate: ${operations} operations in warmUp and duration; a run has up to ${MOST_OPERATIONS}`;
+  if (operations > MAX_OPERATIONS) {
+    return msg`load.rate: ${operations} operations in warmUp and duration; a run has up to ${MAX_OPERATIONS}`;
   }
-  if (keys * bytes > MOST_BYTES) {
-    return said`load.keys: ${keys} values of ${bytes} bytes take ${keys * bytes} bytes; a database has up to ${MOST_BYTES}`;
+  if (keys * bytes > MAX_BYTES) {
+    return msg`load.keys: ${keys} values of ${bytes} bytes take ${keys * bytes} bytes; a database has up to ${MAX_BYTES}`;
   }
-  const least = warmUp + duration + retry;
+  const min = warmUp + duration + retry;
   // Clients could not finish in time, and the design would be blamed for it.
-  if (least >= limit)
-    return said`load.duration: with warmUp and retry it takes ${least / SECOND} s, and limit is ${limit / SECOND} s`;
+  if (min >= limit)
+    return msg`load.duration: with warmUp and retry it takes ${min / SECOND} s, and limit is ${limit / SECOND} s`;
   return undefined;
 }

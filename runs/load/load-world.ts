@@ -11,7 +11,7 @@ import { runLoadClient } from "./load-client.ts";
 import { attemptTime, fullLoad, LOAD_CLIENTS, type FullLoad, type Load } from "./load.ts";
 
 /** How many keys are read once more after a healing. Reading all would take longer than the load. */
-const MOST_VERIFIED = 2_000;
+const MAX_VERIFIED = 2_000;
 
 /** The clients of a load in the simulated world. */
 export class LoadWorld {
@@ -59,10 +59,10 @@ export class LoadWorld {
     const distances = new Map<string, number>();
     for (const { by, readOnly, outcome, key, completed } of this.recorder.log.operations) {
       if (by !== "client" || readOnly || outcome !== "ok" || key === undefined) continue;
-      const distance = struck.reduce((least, time) => Math.min(least, Math.abs(time - completed)), Infinity);
+      const distance = struck.reduce((min, time) => Math.min(min, Math.abs(time - completed)), Infinity);
       distances.set(key, Math.min(distance, distances.get(key) ?? Infinity));
     }
-    const nearest = [...distances].sort(([, a], [, b]) => (a === b ? 0 : a - b)).slice(0, MOST_VERIFIED);
+    const nearest = [...distances].sort(([, a], [, b]) => (a === b ? 0 : a - b)).slice(0, MAX_VERIFIED);
     return new Map([["register", new Set(nearest.map(([key]) => key))]]);
   }
 

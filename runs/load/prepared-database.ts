@@ -16,7 +16,7 @@ export type PreparedDisks = ReadonlyMap<string, SavedFiles>;
 
 /** Bytes of values in one request. Larger requests hold up the replication of a design, smaller ones cost time. */
 const REQUEST_BYTES = 64 * 1024;
-const MOST_PAIRS = 1_000;
+const MAX_PAIRS = 1_000;
 const PAUSE: Duration = 50 * MILLISECOND;
 /** Virtual time after which a design counts as unable to take the data. */
 const LIMIT: Duration = 10 * MINUTE;
@@ -130,7 +130,7 @@ async function fill(
   progress: { written: number; refusal: string },
 ): Promise<void> {
   const client = topology.connect(host, plan.cluster);
-  const together = Math.max(1, Math.min(MOST_PAIRS, Math.floor(REQUEST_BYTES / (bytes + 32))));
+  const together = Math.max(1, Math.min(MAX_PAIRS, Math.floor(REQUEST_BYTES / (bytes + 32))));
   while (progress.written < keys) {
     const count = Math.min(together, keys - progress.written);
     const operation: ClientOperation = {

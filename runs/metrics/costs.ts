@@ -83,7 +83,7 @@ export function countersOf(network: SimulatedNetwork, { localDisks, sharedDisk, 
     syncs: sum(({ counters }) => counters.syncs),
     metadataOperations: sum(({ counters }) => counters.metadata),
     storedBytes: sum(({ volume }) => volume.usedBytes),
-    mostStoredBytes: sum(({ volume }) => volume.mostUsedBytes),
+    mostStoredBytes: sum(({ volume }) => volume.maxUsedBytes),
     machines: machines.size + (sharedDisk === undefined ? 0 : 1),
   };
 }

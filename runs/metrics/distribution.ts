@@ -36,8 +36,8 @@ export class Distribution {
   private counted = 0;
   private high = 0;
   private low = 0;
-  private least = 0;
-  private most = 0;
+  private minimum = 0;
+  private maximum = 0;
   private readonly buckets = new Map<number, number>();
 
   /** Restores a distribution from its data. @throws DistributionError */
@@ -58,11 +58,11 @@ export class Distribution {
 
   /** 0 if there are no values, like {@link max} and {@link mean}. */
   get min(): number {
-    return this.least;
+    return this.minimum;
   }
 
   get max(): number {
-    return this.most;
+    return this.maximum;
   }
 
   get mean(): number {
@@ -101,26 +101,26 @@ export class Distribution {
    */
   quantile(share: number): number | undefined {
     if (this.counted === 0) return undefined;
-    if (share <= 0) return this.least;
-    if (share >= 1) return this.most;
+    if (share <= 0) return this.minimum;
+    if (share >= 1) return this.maximum;
     const rank = Math.ceil(share * this.counted);
     let passed = 0;
     for (const [bucket, many] of this.inOrder()) {
       passed += many;
-      if (passed >= rank) return Math.min(this.most, Math.max(this.least, middleOf(bucket)));
+      if (passed >= rank) return Math.min(this.maximum, Math.max(this.minimum, middleOf(bucket)));
     }
-    return this.most;
+    return this.maximum;
   }
 
   get data(): DistributionData {
     const buckets = this.inOrder().map(([bucket, many]) => (many === 1 ? `${bucket}` : `${bucket}*${many}`));
-    const { counted, high, low, least, most } = this;
-    return { count: counted, sum: [high, low], min: least, max: most, buckets: buckets.join(" ") };
+    const { counted, high, low, minimum: min, maximum: max } = this;
+    return { count: counted, sum: [high, low], min: min, max: max, buckets: buckets.join(" ") };
   }
 
-  private widen(least: number, most: number): void {
-    this.least = this.counted === 0 ? least : Math.min(this.least, least);
-    this.most = Math.max(this.most, most);
+  private widen(min: number, max: number): void {
+    this.minimum = this.counted === 0 ? min : Math.min(this.minimum, min);
+    this.maximum = Math.max(this.maximum, max);
   }
 
   private addSum(high: number, low: number): void {

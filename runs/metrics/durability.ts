@@ -32,8 +32,8 @@ export const durability: MetricGroup = {
     const elements = checkSet(sets).lost.length;
     add("lost-writes", lost.length + elements);
     // A load may lose more writes than a call can have arguments.
-    const oldest = lost.reduce((least, { completed }) => Math.min(least, completed), Infinity);
-    const newest = lost.reduce((most, { completed }) => Math.max(most, completed), -Infinity);
+    const oldest = lost.reduce((min, { completed }) => Math.min(min, completed), Infinity);
+    const newest = lost.reduce((max, { completed }) => Math.max(max, completed), -Infinity);
     if (lost.length > 0) add("lost-span", newest - oldest);
     if (strike !== undefined && lost.length > 0) add("lost-time", Math.max(0, strike.from - oldest));
     const old = lost.filter(({ index }) => all[index]?.by === "preparation").length;

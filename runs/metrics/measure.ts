@@ -144,18 +144,18 @@ export function figureOf(measure: Measure, runs: RunsOfMode, low = false): Figur
 }
 
 function figureOfMetric(metric: MetricSummary, take: Take, { counts, firstSeed }: RunsOfMode, low: boolean): Figure {
-  const { least, greatest, shown, shownBy, sum } = metric;
+  const { least: min, greatest, shown, shownBy, sum } = metric;
   switch (take) {
     case "total":
       return { value: sum[0] * 2 ** 50 + sum[1], seed: shownBy ?? firstSeed };
     case "shown":
       return { value: rounded(shown / counts.seeds), seed: shownBy ?? firstSeed };
     case "least":
-      return least;
+      return min;
     case "greatest":
       return greatest;
     default:
-      return { value: metric[take], seed: greatest.value === 0 ? firstSeed : low ? least.seed : greatest.seed };
+      return { value: metric[take], seed: greatest.value === 0 ? firstSeed : low ? min.seed : greatest.seed };
   }
 }
 

@@ -71,16 +71,16 @@ export class MetricsTally {
       "name" | "runs" | "count" | "least" | "greatest" | "shownBy" | "shown" | "sum" | "buckets"
     >[],
   ): void {
-    for (const { name, runs, count, least, greatest, shownBy, shown, sum, buckets } of summaries) {
+    for (const { name, runs, count, least: min, greatest, shownBy, shown, sum, buckets } of summaries) {
       let known = this.tallied.get(name);
       if (known === undefined) {
-        known = { values: new Distribution(), runs: 0, least, greatest, shownBy, shown: 0 };
+        known = { values: new Distribution(), runs: 0, least: min, greatest, shownBy, shown: 0 };
         this.tallied.set(name, known);
       }
-      known.values.merge({ count, sum, min: least.value, max: greatest.value, buckets });
+      known.values.merge({ count, sum, min: min.value, max: greatest.value, buckets });
       known.runs += runs;
       known.shown += shown;
-      known.least = first(known.least, least, known.least.value - least.value);
+      known.least = first(known.least, min, known.least.value - min.value);
       known.greatest = first(known.greatest, greatest, greatest.value - known.greatest.value);
       if (shownBy !== null) known.shownBy = Math.min(shownBy, known.shownBy ?? Infinity);
     }
@@ -90,7 +90,7 @@ export class MetricsTally {
   get metrics(): MetricSummary[] {
     return [...this.tallied]
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, { values, runs, least, greatest, shownBy, shown }]) => {
+      .map(([name, { values, runs, least: min, greatest, shownBy, shown }]) => {
         const { count, sum, buckets } = values.data;
         const quantile = (share: number): number => values.quantile(share) ?? 0;
         return {
@@ -102,7 +102,7 @@ export class MetricsTally {
           p50: quantile(0.5),
           p90: quantile(0.9),
           p99: quantile(0.99),
-          least,
+          least: min,
           greatest,
           shownBy,
           shown,

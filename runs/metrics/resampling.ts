@@ -81,7 +81,7 @@ export function intervalOf(seeds: number, statistic: Statistic): Interval | unde
   }
   if (figures.length === 0) return undefined;
   figures.sort((a, b) => a - b);
-  const [, tail] = TAILS.find(([least]) => seeds >= least) ?? [0, 0];
+  const [, tail] = TAILS.find(([min]) => seeds >= min) ?? [0, 0];
   const left = Math.floor(figures.length * tail);
   return { low: figures[left] as number, high: figures[figures.length - 1 - left] as number };
 }

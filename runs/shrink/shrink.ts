@@ -26,7 +26,7 @@ const DEFAULT_BUDGET = 20_000;
 /** Small plans run fast and depend most on chance, so they are tried with more salts. */
 const SALT_BUDGET = 160;
 const FEWEST_SALTS = 3;
-const MOST_SALTS = 20;
+const MAX_SALTS = 20;
 
 /**
  * Makes a failing plan smaller as long as it fails in the same way. Leaves out ranges of operations and faults, from
@@ -87,8 +87,8 @@ class Search {
   }
 
   /** Tries a candidate with several salts; the first that fails becomes the best plan. */
-  private async take(candidate: Plan, most = MOST_SALTS): Promise<boolean> {
-    const salts = Math.min(most, Math.max(FEWEST_SALTS, Math.floor(SALT_BUDGET / (planSize(candidate) + 1))));
+  private async take(candidate: Plan, max = MAX_SALTS): Promise<boolean> {
+    const salts = Math.min(max, Math.max(FEWEST_SALTS, Math.floor(SALT_BUDGET / (planSize(candidate) + 1))));
     for (const salt of saltsAfter(this.best.salt, salts)) {
       if (this.over) return false;
       this.options.onTry?.(this.tries, planSize(this.best));

@@ -136,7 +136,7 @@ export const raftBugs: readonly PlantedDesignBug[] = [
               if (isStateKey(change.key) || (await store.database.get(change.key)) !== undefined) continue;
               lacking.push(change);
             }
-            await store.overwrite(lacking, store.applied, store.mark);
+            await store.overwrite(lacking, store.applied, store.marker);
           }
         },
       },

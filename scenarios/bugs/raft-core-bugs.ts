@@ -63,7 +63,7 @@ export const raftCoreBugs: readonly PlantedDesignBug[] = [
     topology: planted("RF-8", {
       core: {
         RaftLog: class extends RaftLog {
-          protected override isCommitNews(index: number): boolean {
+          protected override advancesCommit(index: number): boolean {
             return index !== this.commit;
           }
         },

@@ -1,5 +1,5 @@
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import { Conductor } from "../../topologies/sharded/coordinator/procedure-runner.ts";
+import { ProcedureRunner } from "../../topologies/sharded/coordinator/procedure-runner.ts";
 import { GroupCaller } from "../../topologies/sharded/client/group-caller.ts";
 import { RouteTable } from "../../topologies/sharded/route-table.ts";
 import { ended, type ShardMap } from "../../topologies/sharded/coordinator/shard-map.ts";
@@ -20,8 +20,8 @@ export const shardCoordinatorBugs: readonly PlantedDesignBug[] = [
     topology: planted("SR-3", {
       parts: {
         ShardMachine: class extends ShardMachine {
-          protected override hold(...[holding, changes]: Parameters<ShardMachine["hold"]>): void {
-            super.hold({ ...holding, over: 0 }, changes);
+          protected override hold(...[ownership, changes]: Parameters<ShardMachine["hold"]>): void {
+            super.hold({ ...ownership, over: 0 }, changes);
           }
         },
       },
@@ -36,10 +36,10 @@ export const shardCoordinatorBugs: readonly PlantedDesignBug[] = [
       parts: {
         ShardMachine: class extends ShardMachine {
           protected override async proceed(...[command, changes, overlay]: Parameters<ShardMachine["proceed"]>) {
-            const { over } = this.holding;
+            const { over } = this.ownership;
             const outcome = await super.proceed(command, changes, overlay);
             if (command.do !== "unite" || !outcome.ok || command.procedure <= over) return outcome;
-            const { table } = this.holding;
+            const { table } = this.ownership;
             const merged = table.at(command.at);
             const routes = table.routes.map((each) => (each === merged ? { ...each, epoch: each.epoch - 1 } : each));
             this.hold({ table: new RouteTable(routes) }, changes);
@@ -56,12 +56,12 @@ export const shardCoordinatorBugs: readonly PlantedDesignBug[] = [
     source: "tikv#8558",
     topology: planted("SR-8", {
       parts: {
-        Conductor: class extends Conductor {
-          constructor(...[host, keeper, ...others]: ConstructorParameters<typeof Conductor>) {
-            super(host, keeper, ...others);
-            const replace = keeper.replace.bind(keeper);
-            keeper.replace = async (_, next) => {
-              const newest = await keeper.read();
+        ProcedureRunner: class extends ProcedureRunner {
+          constructor(...[host, mapStore, ...others]: ConstructorParameters<typeof ProcedureRunner>) {
+            super(host, mapStore, ...others);
+            const replace = mapStore.replace.bind(mapStore);
+            mapStore.replace = async (_, next) => {
+              const newest = await mapStore.read();
               return newest !== undefined && replace(newest, next);
             };
           }
@@ -76,13 +76,13 @@ export const shardCoordinatorBugs: readonly PlantedDesignBug[] = [
     source: "yugabyte#8148",
     topology: planted("SR-21", {
       parts: {
-        Conductor: class extends Conductor {
-          protected override async tell(...[group, ask]: Parameters<Conductor["tell"]>) {
-            if (!("do" in ask) || ask.do !== "divide") return super.tell(group, ask);
+        ProcedureRunner: class extends ProcedureRunner {
+          protected override async command(...[group, ask]: Parameters<ProcedureRunner["command"]>) {
+            if (!("do" in ask) || ask.do !== "divide") return super.command(group, ask);
             const [from, to] = ask.route;
-            const { reply } = await this.keeper.ask(group, { middle: { from, to: to ?? undefined } });
+            const { reply } = await this.mapStore.ask(group, { middle: { from, to: to ?? undefined } });
             const at = reply.ok && typeof reply.value === "string" ? reply.value : ask.at;
-            return super.tell(group, { ...ask, at });
+            return super.command(group, { ...ask, at });
           }
         },
       },
@@ -95,10 +95,10 @@ export const shardCoordinatorBugs: readonly PlantedDesignBug[] = [
     source: "redis#2969, redis#3776",
     topology: planted("SR-27", {
       parts: {
-        Conductor: class extends Conductor {
-          protected override async tell(...[group, ask]: Parameters<Conductor["tell"]>) {
-            if (!("do" in ask) || ask.do !== "fill") return super.tell(group, ask);
-            const members = this.keeper.membersOf(group);
+        ProcedureRunner: class extends ProcedureRunner {
+          protected override async command(...[group, ask]: Parameters<ProcedureRunner["command"]>) {
+            if (!("do" in ask) || ask.do !== "fill") return super.command(group, ask);
+            const members = this.mapStore.membersOf(group);
             const [node = ""] = (await members.hosts()) ?? [];
             const caller = new GroupCaller(
               this.host,
@@ -119,23 +119,23 @@ export const shardCoordinatorBugs: readonly PlantedDesignBug[] = [
     source: "redis#12336",
     topology: planted("SR-28", {
       parts: {
-        Conductor: class extends Conductor {
+        ProcedureRunner: class extends ProcedureRunner {
           private readonly lead: { since: number | undefined };
           /** Whether this coordinator found each move when it began to lead. */
           private readonly found = new Map<number, boolean>();
 
-          constructor(...[host, keeper, leads, ...others]: ConstructorParameters<typeof Conductor>) {
+          constructor(...[host, mapStore, leads, ...others]: ConstructorParameters<typeof ProcedureRunner>) {
             const lead: { since: number | undefined } = { since: undefined };
             const isLeading = (): boolean => {
               if (!leads()) lead.since = undefined;
               else lead.since ??= host.clock.monotonic();
               return lead.since !== undefined;
             };
-            super(host, keeper, isLeading, ...others);
+            super(host, mapStore, isLeading, ...others);
             this.lead = lead;
           }
 
-          protected override move(...[move]: Parameters<Conductor["move"]>) {
+          protected override move(...[move]: Parameters<ProcedureRunner["move"]>) {
             const isNew = this.host.clock.monotonic() - (this.lead.since ?? 0) < TAKE_OVER;
             const isFound = this.found.get(move.id) ?? isNew;
             this.found.set(move.id, isFound);

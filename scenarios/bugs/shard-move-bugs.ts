@@ -45,15 +45,15 @@ export const shardMoveBugs: readonly PlantedDesignBug[] = [
     topology: planted("SR-12", {
       parts: {
         ShardReads: class extends ShardReads {
-          private readonly before = new WeakMap<readonly number[], ShardMachine["holding"]>();
+          private readonly before = new WeakMap<readonly number[], ShardMachine["ownership"]>();
 
           override find(request: Parameters<ShardReads["find"]>[0]): ReturnType<ShardReads["find"]> {
-            if ("read" in request) this.before.set(request.epochs, this.machineNow().holding);
+            if ("read" in request) this.before.set(request.epochs, this.machineNow().ownership);
             return super.find(request);
           }
 
-          protected override elsewhere(...[holding, tokens, epochs]: Parameters<ShardReads["elsewhere"]>) {
-            return super.elsewhere(this.before.get(epochs) ?? holding, tokens, epochs);
+          protected override elsewhere(...[ownership, tokens, epochs]: Parameters<ShardReads["elsewhere"]>) {
+            return super.elsewhere(this.before.get(epochs) ?? ownership, tokens, epochs);
           }
         },
       },

@@ -192,8 +192,8 @@ export const shardTransactionBugs: readonly PlantedDesignBug[] = [
           protected override settle(...[command, changes]: Parameters<ShardMachine["settle"]>) {
             const settled = super.settle(command, changes);
             if (!settled.ok || this.decisions.find(command.change) !== undefined) return settled;
-            const told = { ok: false, code: "given-up", message: "there is no record of it" } as const;
-            return { ...settled, told };
+            const outcome = { ok: false, code: "given-up", message: "there is no record of it" } as const;
+            return { ...settled, told: outcome };
           }
         },
       },

@@ -8,7 +8,7 @@ import { registerClients } from "../workloads/register.ts";
 import { CAREFUL } from "./expectations.ts";
 
 const ABSENCES = 2;
-const EVERY = 7 * SECOND;
+const INTERVAL = 7 * SECOND;
 const STEPS = 25;
 
 /**
@@ -32,12 +32,12 @@ export const changingLeaders: Scenario = {
         steps: STEPS,
         keys: 12,
         bytes: [1_000, 40_000],
-        pause: [0, 2 * Math.floor((ABSENCES * EVERY) / STEPS)],
+        pause: [0, 2 * Math.floor((ABSENCES * INTERVAL) / STEPS)],
         weights: { read: 1, write: 4, delete: 0 },
         readFrom: "primary",
       }),
       faults: Array.from({ length: ABSENCES }, (_, absence): PlannedFault[] => {
-        const at = absence * EVERY + moments.between(100, 600) * MILLISECOND;
+        const at = absence * INTERVAL + moments.between(100, 600) * MILLISECOND;
         const lasts = moments.between(500, 900) * MILLISECOND;
         const choice = moments.below(3);
         const shared = { duringWrite: false, on: { role: "node", choice } } as const;
@@ -59,7 +59,7 @@ export const changingLeaders: Scenario = {
       })
         .flat()
         .sort((a, b) => a.at - b.at),
-      healing: { after: ABSENCES * EVERY, core: moments.below(60) },
+      healing: { after: ABSENCES * INTERVAL, core: moments.below(60) },
       limit: 300 * SECOND,
     };
   },

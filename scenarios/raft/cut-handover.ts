@@ -9,9 +9,9 @@ import { CAREFUL } from "./expectations.ts";
 import { leaderClients } from "./leader-clients.ts";
 
 const NODES = 3;
-const MOST_HANDOVERS = 3;
+const MAX_HANDOVERS = 3;
 /** The time between two transfers, long enough for the cluster to settle. */
-const EVERY = 2 * SECOND;
+const INTERVAL = 2 * SECOND;
 
 /**
  * An operator transfers the leadership, and at that moment the old or the new leader is cut off. Then a candidate
@@ -26,8 +26,8 @@ export const cutHandover: Scenario = {
 
   plan(random) {
     const moments = random("moments");
-    const handovers = moments.between(1, MOST_HANDOVERS);
-    const span = (handovers + 1) * EVERY;
+    const handovers = moments.between(1, MAX_HANDOVERS);
+    const span = (handovers + 1) * INTERVAL;
     const faults: PlannedFault[] = [];
     let choice = moments.below(NODES);
     const handOver = (at: number): void => {
@@ -35,7 +35,7 @@ export const cutHandover: Scenario = {
     };
     handOver(200 * MILLISECOND);
     for (let handover = 1; handover <= handovers; handover++) {
-      const at = handover * EVERY + moments.between(0, 400) * MILLISECOND;
+      const at = handover * INTERVAL + moments.between(0, 400) * MILLISECOND;
       // Choose another node than last time, which is the leader now if all went well.
       choice = (choice + moments.between(1, NODES - 1)) % NODES;
       handOver(at);

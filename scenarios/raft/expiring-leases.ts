@@ -9,12 +9,12 @@ import { CAREFUL } from "./expectations.ts";
 
 const LOSSES = 4;
 /** The time between two losses: enough for an election, and for the leadership to return. */
-const EVERY = 1_500 * MILLISECOND;
+const INTERVAL = 1_500 * MILLISECOND;
 /** The node with the slow clock, which clients ask first. */
 const SLOW = { role: "node", choice: 0 } as const;
 const OTHERS = { role: "node", choice: 1, count: 2 } as const;
 /** Leases allow for clocks that are wrong by this much in either direction, in parts per million. */
-const MOST_DRIFT = 100_000;
+const MAX_DRIFT = 100_000;
 
 /**
  * The leader's clock is as slow as it may be, and the others' are as fast. Again and again, the leader is cut off from them, and
@@ -31,7 +31,7 @@ export const expiringLeases: Scenario = {
     const moments = random("moments");
     const common = { keys: 2, bytes: [8, 20], readFrom: "primary" } as const;
     const losses = Array.from({ length: LOSSES }, (_, index) => ({
-      at: (index + 1) * EVERY + moments.below(100) * MILLISECOND,
+      at: (index + 1) * INTERVAL + moments.below(100) * MILLISECOND,
       restarts: index % 2 === 0,
     }));
     const drift = (on: typeof SLOW | typeof OTHERS, ppm: number): PlannedFault => ({
@@ -51,7 +51,7 @@ export const expiringLeases: Scenario = {
           clients: 2,
           steps: 10,
           // Each write tells the others that the leader is alive, after the heartbeat on which the lease is based.
-          pause: [0, EVERY],
+          pause: [0, INTERVAL],
           weights: WRITES_ALONE,
         }),
         ...losses.flatMap(({ at }, index) =>
@@ -67,8 +67,8 @@ export const expiringLeases: Scenario = {
         ),
       ],
       faults: [
-        drift(SLOW, -MOST_DRIFT),
-        drift(OTHERS, MOST_DRIFT),
+        drift(SLOW, -MAX_DRIFT),
+        drift(OTHERS, MAX_DRIFT),
         ...losses.flatMap(({ at, restarts }): PlannedFault[] => [
           stepOf(at - 700 * MILLISECOND, SLOW.role, SLOW.choice, "transfer-leader"),
           restarts
@@ -82,7 +82,7 @@ export const expiringLeases: Scenario = {
               },
         ]),
       ],
-      healing: { after: (LOSSES + 2) * EVERY, core: moments.below(60) },
+      healing: { after: (LOSSES + 2) * INTERVAL, core: moments.below(60) },
       limit: 300 * SECOND,
     };
   },

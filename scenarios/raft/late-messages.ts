@@ -10,7 +10,7 @@ import { CAREFUL } from "./expectations.ts";
 
 const ROUNDS = 3;
 /** The time between two rounds. */
-const EVERY = 2 * SECOND;
+const INTERVAL = 2 * SECOND;
 
 /** The time between two moves of ranges, in a design that has any. */
 const BETWEEN_MOVES = 250 * MILLISECOND;
@@ -28,7 +28,7 @@ export const lateMessages: Scenario = {
   plan(random) {
     const moments = random("moments");
     const faults = Array.from({ length: ROUNDS }, (_, round): PlannedFault[] => {
-      const at = round * EVERY + moments.between(100, 600) * MILLISECOND;
+      const at = round * INTERVAL + moments.between(100, 600) * MILLISECOND;
       const shared = {
         duringWrite: false,
         on: { role: moments.pick(["leader", "leader", "node"] as const), choice: moments.below(60) },
@@ -50,7 +50,7 @@ export const lateMessages: Scenario = {
       ];
     });
     const operator = random("operator");
-    const moves = Array.from({ length: (ROUNDS * EVERY) / BETWEEN_MOVES }, (_, index) =>
+    const moves = Array.from({ length: (ROUNDS * INTERVAL) / BETWEEN_MOVES }, (_, index) =>
       stepOf(index * BETWEEN_MOVES, "leader", operator.below(60), "move-shard"),
     );
     return {
@@ -71,7 +71,7 @@ export const lateMessages: Scenario = {
         readFrom: "primary",
       }),
       faults: [...faults.flat(), ...moves].sort((a, b) => a.at - b.at),
-      healing: { after: ROUNDS * EVERY + 5 * SECOND, core: moments.below(60) },
+      healing: { after: ROUNDS * INTERVAL + 5 * SECOND, core: moments.below(60) },
       limit: 300 * SECOND,
     };
   },

@@ -8,7 +8,7 @@ import { CAREFUL } from "./expectations.ts";
 
 const ABSENCES = 3;
 /** The time between two absences. */
-const EVERY = 2 * SECOND;
+const INTERVAL = 2 * SECOND;
 
 /**
  * One node after the other is away for so long that the leader has truncated the log entries it needs, and must send a
@@ -37,7 +37,7 @@ export const leftBehind: Scenario = {
         readFrom: "primary",
       }),
       faults: Array.from({ length: ABSENCES }, (_, absence): PlannedFault => ({
-        at: absence * EVERY + moments.between(100, 500) * MILLISECOND,
+        at: absence * INTERVAL + moments.between(100, 500) * MILLISECOND,
         lasts: moments.between(300, 1_200) * MILLISECOND,
         duringWrite: false,
         on: { role: "node", choice: nodes[absence] as number },
@@ -48,7 +48,7 @@ export const leftBehind: Scenario = {
           { kind: "pause" },
         ] as const),
       })),
-      healing: { after: ABSENCES * EVERY, core: moments.below(60) },
+      healing: { after: ABSENCES * INTERVAL, core: moments.below(60) },
       limit: 300 * SECOND,
     };
   },

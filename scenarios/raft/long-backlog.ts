@@ -7,7 +7,7 @@ import { registerClients } from "../workloads/register.ts";
 import { CAREFUL } from "./expectations.ts";
 
 const ABSENCES = 2;
-const EVERY = 1_600 * MILLISECOND;
+const INTERVAL = 1_600 * MILLISECOND;
 const STEPS = 25;
 
 /**
@@ -32,12 +32,12 @@ export const longBacklog: Scenario = {
         steps: STEPS,
         keys: 8,
         bytes: [8_000, 40_000],
-        pause: [0, 2 * Math.floor((ABSENCES * EVERY) / STEPS)],
+        pause: [0, 2 * Math.floor((ABSENCES * INTERVAL) / STEPS)],
         weights: { read: 1, write: 4, delete: 0 },
         readFrom: "primary",
       }),
       faults: Array.from({ length: ABSENCES }, (_, index): PlannedFault[] => {
-        const at = index * EVERY + moments.between(100, 300) * MILLISECOND;
+        const at = index * INTERVAL + moments.between(100, 300) * MILLISECOND;
         const lasts = moments.between(500, 900) * MILLISECOND;
         const shared = { duringWrite: false, on: { role: "node", choice: moments.below(60) } } as const;
         return [
@@ -45,7 +45,7 @@ export const longBacklog: Scenario = {
           { ...shared, at: at + lasts, lasts: SECOND, fault: { kind: "slow-link", latency: 20 * MILLISECOND } },
         ];
       }).flat(),
-      healing: { after: (ABSENCES + 1) * EVERY, core: moments.below(60) },
+      healing: { after: (ABSENCES + 1) * INTERVAL, core: moments.below(60) },
       limit: 300 * SECOND,
     };
   },

@@ -11,7 +11,7 @@ const FAILURES = 5;
 /** The time between two failures: more than an election takes. */
 const BETWEEN = 1_500 * MILLISECOND;
 /** Enough for two attempts. */
-const PATIENCE = 30 * MILLISECOND;
+const TIMEOUT = 30 * MILLISECOND;
 /** After this time, clients have found out that they cannot reach the leader. */
 const KNOWN = 300 * MILLISECOND;
 
@@ -56,7 +56,7 @@ export const passedOn: Scenario = {
       cluster: { replicas: 2, engine: {}, settings: { shards: 1 } },
       // The others get a change long before the leader has it on its own disk.
       ...machines("ssd", "rack"),
-      clients: clients.map((client) => ({ ...client, patience: PATIENCE })),
+      clients: clients.map((client) => ({ ...client, patience: TIMEOUT })),
       faults: faults.flat(),
       healing: { after: 20 * SECOND, core: 0 },
       limit: 100 * SECOND,

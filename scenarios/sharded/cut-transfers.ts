@@ -24,7 +24,7 @@ export const cutTransfers: Scenario = {
   plan(random) {
     const limits = random("limits");
     // Most cuts last longer than others wait for a lock before they end the transfer that holds it.
-    const lockPatience = limits.pick([50, 200]) * MILLISECOND;
+    const lockTimeout = limits.pick([50, 200]) * MILLISECOND;
     const cuts = Array.from({ length: CUTS }, (_, index): PlannedFault => ({
       at: index * BETWEEN + limits.below(BETWEEN),
       lasts: limits.between(100, 400) * MILLISECOND,
@@ -39,7 +39,7 @@ export const cutTransfers: Scenario = {
       cluster: {
         replicas: 2,
         engine: {},
-        settings: { placement: "ranges", shards: 3, boundaries: "a1 a2", lockPatience },
+        settings: { placement: "ranges", shards: 3, boundaries: "a1 a2", lockPatience: lockTimeout },
       },
       // The longer messages take, the more often a cut meets a transfer.
       ...machines("nvme", "region"),

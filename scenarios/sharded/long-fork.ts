@@ -28,7 +28,7 @@ export const longFork: Scenario = {
   plan(random) {
     const limits = random("limits");
     const draws = random("clients");
-    const patience = limits.pick([ONE_ATTEMPT, undefined]);
+    const timeout = limits.pick([ONE_ATTEMPT, undefined]);
     const common = { steps: 30, pause: [0, 20 * MILLISECOND], readFrom: "primary" } as const;
     let appends = 0;
     const clients = [
@@ -44,7 +44,7 @@ export const longFork: Scenario = {
     return {
       cluster: { replicas: 2, engine: {}, settings: { placement: "ranges", shards: 4, boundaries: "l1 l2 l3" } },
       ...machines("nvme", limits.pick(["rack", "region"])),
-      clients: clients.map((client) => (patience === undefined ? client : { ...client, patience })),
+      clients: clients.map((client) => (timeout === undefined ? client : { ...client, patience: timeout })),
       faults: Array.from({ length: MOVES }, (_, index) =>
         stepOf(
           index * BETWEEN,

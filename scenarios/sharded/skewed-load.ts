@@ -5,9 +5,9 @@ import { machines } from "../machines.ts";
 import { registerClients } from "../workloads/register.ts";
 import { CAREFUL } from "./expectations.ts";
 
-const LOOK = 200 * MILLISECOND;
+const POLL_INTERVAL = 200 * MILLISECOND;
 /** Long enough for ranges to count as cold, and for a merge. */
-const PAUSE = 8 * LOOK;
+const PAUSE = 8 * POLL_INTERVAL;
 
 /** A balancer that does nothing breaks no promise, so nearly every run must show each of its changes. */
 const BALANCED: Needs = {
@@ -38,7 +38,7 @@ export const skewedLoad: Scenario = {
       cluster: {
         replicas: 2,
         engine: {},
-        settings: { placement: "ranges", shards: 2, boundaries: "l", balanceEvery: LOOK, hotAbove: 5 },
+        settings: { placement: "ranges", shards: 2, boundaries: "l", balanceEvery: POLL_INTERVAL, hotAbove: 5 },
       },
       ...machines("nvme", limits.pick(["rack", "region"])),
       clients: spread.map((client, at): ClientPlan => ({

@@ -133,8 +133,8 @@ export const ablationTable: TableDefinition = {
   ],
 };
 
-function several<T>(random: RandomStream, least: number, most: number, draw: () => T): T[] {
-  return Array.from({ length: random.between(least, most) }, draw);
+function several<T>(random: RandomStream, min: number, max: number, draw: () => T): T[] {
+  return Array.from({ length: random.between(min, max) }, draw);
 }
 
 /** Draws a fault that starts while clients are active, with a duration in milliseconds. */
@@ -142,11 +142,11 @@ function faultWithinSpan(
   random: RandomStream,
   role: FaultSubject["role"],
   fault: Fault,
-  [least, most]: readonly [number, number],
+  [min, max]: readonly [number, number],
 ): PlannedFault {
   return {
     at: random.below(SPAN),
-    lasts: random.between(least, most) * MILLISECOND,
+    lasts: random.between(min, max) * MILLISECOND,
     duringWrite: random.chance(1, 2),
     on: { role, choice: random.below(60) },
     fault,

@@ -3,7 +3,7 @@ import { SECOND, type Duration } from "../../host/time.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import type { Expectation, Scenario } from "../../runs/scenario.ts";
 import { expectFinding } from "./expectations.ts";
-import { passingFailure, underFailure } from "./machine-failures.ts";
+import { retryableFailure, underFailure } from "./machine-failures.ts";
 
 /** Long enough for the failed machine to return before the clients finish. */
 const SPAN: Duration = 16 * SECOND;
@@ -48,5 +48,5 @@ export const availability: Scenario = {
 
 function anyFailure(random: RandomStream): PlannedFault {
   const { fault, role } = random.pick(FAILURES);
-  return passingFailure(random, fault, role);
+  return retryableFailure(random, fault, role);
 }

@@ -8,7 +8,7 @@ import { registerClients } from "../workloads/register.ts";
 
 const PROMOTIONS = 8;
 /** The time between two promotions: long enough for one on a slow disk. */
-const EVERY = 500 * MILLISECOND;
+const INTERVAL = 500 * MILLISECOND;
 
 /**
  * A replica is promoted while clients write to the primary, again and again. The disk is slow, so writes, checks of the primary's epoch
@@ -22,10 +22,10 @@ export const contestedDisk: Scenario = {
 
   plan(random) {
     const moments = random("moments");
-    const span = PROMOTIONS * EVERY;
+    const span = PROMOTIONS * INTERVAL;
     const registers = { steps: 40, pause: [0, Math.floor(span / 30)], keys: 6, bytes: [20, 200] } as const;
     const promotions = Array.from({ length: PROMOTIONS }, (_, round): PlannedFault => ({
-      at: round * EVERY + moments.below(EVERY),
+      at: round * INTERVAL + moments.below(INTERVAL),
       lasts: 0,
       duringWrite: true,
       on: { role: "replica", choice: moments.below(60) },

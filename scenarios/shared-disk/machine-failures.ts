@@ -54,7 +54,7 @@ export function lastingFailure(random: RandomStream, fault: Fault, role: FaultSu
 }
 
 /** Draws a fault that lasts for some seconds. */
-export function passingFailure(random: RandomStream, fault: Fault, role: FaultSubject["role"]): PlannedFault {
+export function retryableFailure(random: RandomStream, fault: Fault, role: FaultSubject["role"]): PlannedFault {
   return failure(random, fault, role, random.between(5_000, 7_000) * MILLISECOND);
 }
 

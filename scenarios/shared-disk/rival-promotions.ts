@@ -6,7 +6,7 @@ import { stepOf } from "../operator-step.ts";
 import { registerClients } from "../workloads/register.ts";
 
 const ROUNDS = 3;
-const EVERY = 400 * MILLISECOND;
+const INTERVAL = 400 * MILLISECOND;
 
 /** Operators who do not talk to each other promote different nodes at once. Only one of them may get the next epoch. */
 export const rivalPromotions: Scenario = {
@@ -33,12 +33,14 @@ export const rivalPromotions: Scenario = {
       faults: Array.from({ length: ROUNDS }, (_, round) => {
         const apart = moments.pick([1, 5, 30]) * MILLISECOND;
         // The node that is the primary refuses.
-        return [0, 1, 2].map((node) => stepOf((round + 0.5) * EVERY + moments.below(apart), "node", node, "promote"));
+        return [0, 1, 2].map((node) =>
+          stepOf((round + 0.5) * INTERVAL + moments.below(apart), "node", node, "promote"),
+        );
       })
         .flat()
         .sort((a, b) => a.at - b.at),
       onCall: { reaction: 500 * MILLISECOND },
-      healing: { after: ROUNDS * EVERY + 2 * SECOND, core: moments.below(60), rest: true },
+      healing: { after: ROUNDS * INTERVAL + 2 * SECOND, core: moments.below(60), rest: true },
       limit: 300 * SECOND,
     };
   },

@@ -9,7 +9,7 @@ import {
 import { OperationTraceError, type TraceRow, type TraceRows } from "./trace-row.ts";
 import { csvRecords, isSpaced } from "../../checkers/csv-records.ts";
 import { endsInsideField } from "../../checkers/cut-off.ts";
-import { said } from "../../checkers/said.ts";
+import { msg } from "../../checkers/translatable.ts";
 
 /** The column in which Meta's cache traces count operations. Their times are in seconds, but some releases have none. */
 const COUNT = "op_count";
@@ -53,7 +53,7 @@ export function csvRows(text: string, options: OperationTraceOptions): TraceRows
 }
 
 /** The number of lines in which the header must be. */
-const MOST_TITLE_LINES = 20;
+const MAX_TITLE_LINES = 20;
 
 /** Returns the name of a column in lower case. The first one may follow a #, as in a comment. */
 function plainName(name: string): string {
@@ -63,7 +63,7 @@ function plainName(name: string): string {
 /** Blanks the lines above the header, such as a title or comments, so that line numbers stay as they are. */
 function withoutTitle(text: string, options: OperationTraceOptions): string {
   const required = [namesOf("time", options), namesOf("operation", options), namesOf("key", options)];
-  const lines = text.split("\n", MOST_TITLE_LINES);
+  const lines = text.split("\n", MAX_TITLE_LINES);
   const header = lines.findIndex((line) => {
     const given = line.split(/[,;\t|]/).map((name) => plainName(name.replaceAll('"', "")));
     const names = new Set([...given, ...given.map((name) => splitUnit(name, "time").name)]);
@@ -118,21 +118,18 @@ function* rowsOf(
     if (fields.length > columns) {
       throw new OperationTraceError(
         line,
-        said`there are ${fields.length} fields, but ${columns} columns; is a separator not in quotes?`,
+        msg`there are ${fields.length} fields, but ${columns} columns; is a separator not in quotes?`,
       );
     }
     if (cutOff && line === lastLine) {
       throw new OperationTraceError(
         line,
-        said`the last line seems to be cut off: remove it, or add a line break if it is whole`,
+        msg`the last line seems to be cut off: remove it, or add a line break if it is whole`,
       );
     }
     if (fields.length === columns) complete = true;
     else if (complete && line === lastLine) {
-      throw new OperationTraceError(
-        line,
-        said`the last line has fewer fields than others: remove it if it was cut off`,
-      );
+      throw new OperationTraceError(line, msg`the last line has fewer fields than others: remove it if it was cut off`);
     }
     // Looking up an index of -1 would be slow.
     const fieldAt = (place: number): string | undefined => (place < 0 ? undefined : fields[place]?.trim());
@@ -160,7 +157,7 @@ const SHORTENED = /^\d([.,]\d+)?[eE]\+\d+$/;
 /** @throws OperationTraceError for a number that may stand for several keys */
 function exactKey(line: number, key: string | undefined): string | undefined {
   if (key === undefined || !SHORTENED.test(key)) return key;
-  throw new OperationTraceError(line, said`key is ${key}, which may stand for several keys: export the column as text`);
+  throw new OperationTraceError(line, msg`key is ${key}, which may stand for several keys: export the column as text`);
 }
 
 /** Matches a time since 1970 as spreadsheets shorten it. Python writes such numbers with all their digits, and a small e. */
@@ -169,7 +166,7 @@ const ROUNDED = /^\d(?:\.\d{1,5})?E\+1\d$/;
 /** @throws OperationTraceError for a number that stands for several moments */
 function exactTime(line: number, time: string | undefined): string | undefined {
   if (time === undefined || !ROUNDED.test(time)) return time;
-  throw new OperationTraceError(line, said`time is ${time}, which has lost digits: export the column as text`);
+  throw new OperationTraceError(line, msg`time is ${time}, which has lost digits: export the column as text`);
 }
 
 /** Returns the index of a column, or -1 for an optional column that is missing. */
@@ -178,22 +175,22 @@ function placeOf(column: TraceColumn, line: number, names: readonly string[], op
   if (found >= 0) {
     const name = names[found] as string;
     if (names.indexOf(name) === names.lastIndexOf(name)) return found;
-    throw new OperationTraceError(line, said`two columns are called ${name}: give one of them another name`);
+    throw new OperationTraceError(line, msg`two columns are called ${name}: give one of them another name`);
   }
   // Only writes need a size.
   if ((column === "client" || column === "size") && options.columns?.[column] === undefined) return -1;
   if (names.some((name) => /^\d/.test(name))) {
     throw new OperationTraceError(
       line,
-      said`no line names the columns: add one above the first, such as ${"time,operation,key,value size"}`,
+      msg`no line names the columns: add one above the first, such as ${"time,operation,key,value size"}`,
     );
   }
   const expected = namesOf(column, options)
     .map((name) => `'${name}'`)
     .join(" or ");
-  const there = said`no column ${expected} for ${column}; there are: ${names.join(", ")}; --columns ${column}=NAME can name it`;
+  const there = msg`no column ${expected} for ${column}; there are: ${names.join(", ")}; --columns ${column}=NAME can name it`;
   throw new OperationTraceError(
     line,
-    column === "operation" ? said`${there}; if all operations are reads, add a column that says so` : there,
+    column === "operation" ? msg`${there}; if all operations are reads, add a column that says so` : there,
   );
 }

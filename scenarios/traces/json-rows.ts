@@ -1,10 +1,10 @@
 import { indexOfColumn, splitUnit, type OperationTraceOptions, type TraceColumn } from "./columns.ts";
 import { OperationTraceError, type TraceRow, type TraceRows } from "./trace-row.ts";
 import { withExactIntegers } from "../../checkers/exact-json.ts";
-import { said } from "../../checkers/said.ts";
+import { msg } from "../../checkers/translatable.ts";
 
 /** Longer than any line with a valid key. */
-const MOST_LINE = 100_000;
+const MAX_LINE = 100_000;
 
 /** Matches text whose first line is a whole object. */
 const WHOLE_LINE = /^\s*\{.*\}[\s,]*?(?:\n|$)/;
@@ -33,9 +33,9 @@ function* jsonLines(text: string): Generator<JsonObject> {
   for (let number = 1; start < text.length; number++) {
     const newline = text.indexOf("\n", start);
     const end = newline < 0 ? text.length : newline;
-    const line = text.slice(start, Math.min(end, start + MOST_LINE + 1)).trim();
-    if (line.length > MOST_LINE) {
-      throw new OperationTraceError(number, said`the line is longer than ${MOST_LINE} characters`);
+    const line = text.slice(start, Math.min(end, start + MAX_LINE + 1)).trim();
+    if (line.length > MAX_LINE) {
+      throw new OperationTraceError(number, msg`the line is longer than ${MAX_LINE} characters`);
     }
     start = end + 1;
     if (line !== "") yield objectOf(number, line.replace(/,$/, ""));
@@ -49,7 +49,7 @@ const ELEMENT = /\{(?:[^"{}]|"(?:[^"\\]|\\.)*")*\}|[^\s,]/gy;
 function jsonArray(text: string): Iterable<JsonObject> {
   const start = text.indexOf("[") + 1;
   const end = text.trimEnd().length - 1;
-  if (text[end] !== "]") throw new OperationTraceError(undefined, said`the list is not closed; is the file cut off?`);
+  if (text[end] !== "]") throw new OperationTraceError(undefined, msg`the list is not closed; is the file cut off?`);
   return objectsIn(text, start, end);
 }
 
@@ -95,10 +95,10 @@ function objectOf(line: number, given: string): JsonObject {
   try {
     value = JSON.parse(withExactIntegers(text));
   } catch {
-    throw new OperationTraceError(line, said`not JSON; each line must be one whole object`);
+    throw new OperationTraceError(line, msg`not JSON; each line must be one whole object`);
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new OperationTraceError(line, said`the line is not a JSON object`);
+    throw new OperationTraceError(line, msg`the line is not a JSON object`);
   }
   return { line, names: Object.keys(value).map((name) => name.toLowerCase()), values: Object.values(value) };
 }
@@ -119,7 +119,7 @@ function* rowsOf(objects: Iterable<JsonObject>, options: OperationTraceOptions):
       if ((numbers.get(key) ?? isNumber) !== isNumber) {
         throw new OperationTraceError(
           line,
-          said`key ${key} is a number on some lines and text on others: are they one key?`,
+          msg`key ${key} is a number on some lines and text on others: are they one key?`,
         );
       }
       numbers.set(key, isNumber);
@@ -147,8 +147,8 @@ function fieldText(line: number, column: TraceColumn, value: unknown): string | 
     if (column !== "key" || Number.isSafeInteger(value)) return String(value);
     throw new OperationTraceError(
       line,
-      said`key is ${value}, which may stand for several keys; write such numbers as text`,
+      msg`key is ${value}, which may stand for several keys; write such numbers as text`,
     );
   }
-  throw new OperationTraceError(line, said`${column} is neither text nor a number`);
+  throw new OperationTraceError(line, msg`${column} is neither text nor a number`);
 }

@@ -7,7 +7,7 @@ import { momentOf, unitOfClock } from "./time-text.ts";
 import { OperationTraceError, type TraceRow, type TraceRows } from "./trace-row.ts";
 import { operationsIn, spanOf, TraceTable, type OperationTrace, type TracedOperation } from "./trace-table.ts";
 import { CsvError } from "../../checkers/csv-records.ts";
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 
 export type { OperationTraceOptions } from "./columns.ts";
 export { OperationTraceError } from "./trace-row.ts";
@@ -48,7 +48,7 @@ const OPERATIONS: ReadonlyMap<string, TracedOperation["op"]> = new Map(
   ).flatMap(([op, names]) => names.map((name) => [name, op] as const)),
 );
 
-const MOST_OPERATIONS = 100_000;
+const MAX_OPERATIONS = 100_000;
 const DEFAULT_SCAN = 100;
 
 /** In seconds. No client's clock is so wrong, but one without a date begins anew at midnight. */
@@ -76,9 +76,9 @@ export function readOperationTrace(text: string, options: OperationTraceOptions 
 }
 
 function read(text: string, options: OperationTraceOptions): OperationTrace {
-  const { most = MOST_OPERATIONS, speedUp = 1 } = options;
+  const { most: max = MAX_OPERATIONS, speedUp = 1 } = options;
   if (!Number.isSafeInteger(speedUp) || speedUp < 1) {
-    throw new OperationTraceError(undefined, said`a speed-up is a whole number of at least 1, not ${speedUp}`);
+    throw new OperationTraceError(undefined, msg`a speed-up is a whole number of at least 1, not ${speedUp}`);
   }
   const { rows, unit: usual, timed = true } = rowsOf(plain(text), options);
   let unit = timed ? (options.unit ?? usual) : "ms";
@@ -91,31 +91,28 @@ function read(text: string, options: OperationTraceOptions): OperationTrace {
     if (at === undefined) {
       throw new OperationTraceError(
         row.line,
-        said`time is ${shown(row.time)}, but must be a decimal number of ${unit}, or a date`,
+        msg`time is ${shown(row.time)}, but must be a decimal number of ${unit}, or a date`,
       );
     }
     if (at.seconds + HALF_A_DAY < latest && /^\d\d:/.test(row.time ?? "")) {
       throw new OperationTraceError(
         row.line,
-        said`time is ${shown(row.time)}, after midnight: add the date to all times`,
+        msg`time is ${shown(row.time)}, after midnight: add the date to all times`,
       );
     }
     latest = Math.max(latest, at.seconds);
     const operation = operationOf(row);
     for (let left = countOf(row); left > 0; left--) {
-      if (table.length === most) {
-        throw new OperationTraceError(
-          row.line,
-          said`the trace has more than ${most} operations; cut it, or allow more`,
-        );
+      if (table.length === max) {
+        throw new OperationTraceError(row.line, msg`the trace has more than ${max} operations; cut it, or allow more`);
       }
       table.add(at, operation);
     }
   }
-  if (table.length === 0) throw new OperationTraceError(undefined, said`the trace has no operations`);
+  if (table.length === 0) throw new OperationTraceError(undefined, msg`the trace has no operations`);
   const trace = table.inOrder(speedUp, timed);
   if (spanOf(trace) <= Number.MAX_SAFE_INTEGER) return trace;
-  throw new OperationTraceError(undefined, said`the trace lasts longer than 104 days; is the unit of its times right?`);
+  throw new OperationTraceError(undefined, msg`the trace lasts longer than 104 days; is the unit of its times right?`);
 }
 
 /** Removes the byte order mark, and ends lines with LF if they only end with CR, as old spreadsheets write them. */
@@ -135,12 +132,12 @@ function operationOf({ line, operation: named = "", key, size, client }: TraceRo
   const op = OPERATIONS.get(named) ?? OPERATIONS.get(named.toLowerCase());
   if (op === undefined) {
     const known = [...OPERATIONS.keys()].join(", ");
-    throw new OperationTraceError(line, said`operation is ${shown(named)}, but must be one of ${known}`);
+    throw new OperationTraceError(line, msg`operation is ${shown(named)}, but must be one of ${known}`);
   }
   if (key === undefined || key === "" || decodeOperation({ op: "read", key }) === undefined) {
     throw new OperationTraceError(
       line,
-      said`key is ${shown(key)}, but must be text of 1 to ${OPERATION_LIMITS.key} characters`,
+      msg`key is ${shown(key)}, but must be text of 1 to ${OPERATION_LIMITS.key} characters`,
     );
   }
   return { op, key, size: sizeOf(line, op, size), client };
@@ -150,21 +147,18 @@ function operationOf({ line, operation: named = "", key, size, client }: TraceRo
 function sizeOf(line: number, op: TracedOperation["op"], text: string | undefined): number {
   if (op === "read" || op === "delete") return 0;
   if (op === "scan" && (text === undefined || text === "")) return DEFAULT_SCAN;
-  const [least, most] = op === "scan" ? [1, OPERATION_LIMITS.scan] : [0, OPERATION_LIMITS.value];
+  const [min, max] = op === "scan" ? [1, OPERATION_LIMITS.scan] : [0, OPERATION_LIMITS.value];
   const size = wholeNumber(text);
-  if (size >= least && size <= most) return size;
-  const what = op === "scan" ? said`the number of keys` : said`value size`;
-  throw new OperationTraceError(
-    line,
-    said`${what} is ${shown(text)}, but must be a whole number from ${least} to ${most}`,
-  );
+  if (size >= min && size <= max) return size;
+  const what = op === "scan" ? msg`the number of keys` : msg`value size`;
+  throw new OperationTraceError(line, msg`${what} is ${shown(text)}, but must be a whole number from ${min} to ${max}`);
 }
 
 function countOf({ line, count }: TraceRow): number {
   if (count === undefined || count === "") return 1;
   const times = wholeNumber(count);
   if (times >= 0) return times;
-  throw new OperationTraceError(line, said`the number of operations is ${shown(count)}, but must be a whole number`);
+  throw new OperationTraceError(line, msg`the number of operations is ${shown(count)}, but must be a whole number`);
 }
 
 /** Parses a whole number, which may be written as 120.0, as pandas does. @returns NaN for anything else */
@@ -172,7 +166,7 @@ function wholeNumber(text: string | undefined): number {
   return text !== undefined && /^\d{1,15}(\.0+)?$/.test(text) ? Number(text) : NaN;
 }
 
-function shown(text: string | undefined): string | Said {
-  if (text === undefined) return said`missing (--columns can name its field)`;
+function shown(text: string | undefined): string | Translatable {
+  if (text === undefined) return msg`missing (--columns can name its field)`;
   return JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}...` : text);
 }

@@ -1,6 +1,6 @@
 import { OperationTraceError, type TraceRow, type TraceRows } from "./trace-row.ts";
 import { endsInsideField } from "../../checkers/cut-off.ts";
-import { said, type Said } from "../../checkers/said.ts";
+import { msg, type Translatable } from "../../checkers/translatable.ts";
 
 /** The operations of RocksDB's traces by number. A seek reads from a key on, and a range delete begins with its first key. */
 const ROCKSDB_OPERATIONS = ["get", "put", "delete", "delete", "delete", "put", "scan", "scan", "get"];
@@ -15,16 +15,16 @@ const ROCKSDB_WITHOUT_KEYS = /^[0-8] \d+ \d+ \d{10,}$/;
 const TWITTER = /^(\d+),(.+),\d+,(\d+),(\d+),([a-z]+),\d+$/;
 
 /** Formats that hold no sizes or no times in a form that can be read, by a line that only they have. */
-const CONVERTIBLE: readonly (readonly [what: Said, line: RegExp])[] = [
-  [said`output of redis-cli monitor`, /^\d+\.\d+ \[\d+ [^\]]*\] "/m],
-  [said`a log of memcached`, /^(?:ts=\d+\.\d+ gid=\d+ type=|<\d+ (?:get|gets|set|add|delete) )/m],
+const CONVERTIBLE: readonly (readonly [what: Translatable, line: RegExp])[] = [
+  [msg`output of redis-cli monitor`, /^\d+\.\d+ \[\d+ [^\]]*\] "/m],
+  [msg`a log of memcached`, /^(?:ts=\d+\.\d+ gid=\d+ type=|<\d+ (?:get|gets|set|add|delete) )/m],
   [
-    said`a table by columns, as pandas writes JSON by default`,
+    msg`a table by columns, as pandas writes JSON by default`,
     /^\s*\{"(?:[^"]*":\{"0":|columns":\[|schema":\{"fields":)/,
   ],
-  [said`output of YCSB's basic database`, /^(INSERT|READ|UPDATE|SCAN|DELETE) \S+ \S+/m],
-  [said`one of Meta's CDN traces`, /^timestamp,cacheKey,OpType,/],
-  [said`one of IBM's object store traces`, /^\d+ REST\.[A-Z]+\.[A-Z]+ /],
+  [msg`output of YCSB's basic database`, /^(INSERT|READ|UPDATE|SCAN|DELETE) \S+ \S+/m],
+  [msg`one of Meta's CDN traces`, /^timestamp,cacheKey,OpType,/],
+  [msg`one of IBM's object store traces`, /^\d+ REST\.[A-Z]+\.[A-Z]+ /],
 ];
 
 /** Matches an entry of a history, which lists what clients saw. */
@@ -42,17 +42,17 @@ const BEGINNING = 10_000;
 export function publicTrace(text: string): TraceRows | undefined {
   const beginning = text.slice(0, BEGINNING);
   if (HISTORY.test(beginning)) {
-    throw new OperationTraceError(undefined, said`this is a history of what clients saw: faultline check judges it`);
+    throw new OperationTraceError(undefined, msg`this is a history of what clients saw: faultline check judges it`);
   }
   const first = (beginning.trimStart().split("\n", 1)[0] as string).trimEnd();
   if (ROCKSDB.test(first)) return { rows: matching(text, ROCKSDB, rocksdbRow, endsInsideField(text, " ")), unit: "us" };
   if (TWITTER.test(first)) return { rows: matching(text, TWITTER, twitterRow), unit: "s" };
   if (ROCKSDB_WITHOUT_KEYS.test(first)) {
-    throw new OperationTraceError(undefined, said`the trace has no keys: run trace_analyzer without -no_key`);
+    throw new OperationTraceError(undefined, msg`the trace has no keys: run trace_analyzer without -no_key`);
   }
   const [what] = CONVERTIBLE.find(([, line]) => line.test(beginning)) ?? [];
   if (what === undefined) return undefined;
-  throw new OperationTraceError(undefined, said`this is ${what}: convert it to CSV first, as docs/workloads.md shows`);
+  throw new OperationTraceError(undefined, msg`this is ${what}: convert it to CSV first, as docs/workloads.md shows`);
 }
 
 type Groups = readonly string[];
@@ -76,8 +76,8 @@ function* matching(
       throw new OperationTraceError(
         line,
         newline < 0
-          ? said`the last line seems to be cut off: remove it, or add a line break if it is whole`
-          : said`the line has another format than the first one`,
+          ? msg`the last line seems to be cut off: remove it, or add a line break if it is whole`
+          : msg`the line has another format than the first one`,
       );
     }
     yield rowOf(line, groups);

@@ -1,4 +1,4 @@
-import { inEnglish, said, type Said } from "../../checkers/said.ts";
+import { inEnglish, msg, type Translatable } from "../../checkers/translatable.ts";
 import type { TimeUnit } from "./time-text.ts";
 
 /** One line of a trace as text. A field is undefined if the line does not have it. */
@@ -29,10 +29,10 @@ export class OperationTraceError extends Error {
   readonly line: number | undefined;
 
   /** The message as a sentence that can be translated. */
-  readonly said: string | Said;
+  readonly said: string | Translatable;
 
-  constructor(line: number | undefined, reason: string | Said) {
-    const whole = line === undefined ? reason : said`line ${line}: ${reason}`;
+  constructor(line: number | undefined, reason: string | Translatable) {
+    const whole = line === undefined ? reason : msg`line ${line}: ${reason}`;
     super(inEnglish(whole));
     this.line = line;
     this.said = whole;

@@ -10,7 +10,7 @@ import { CAREFUL } from "./expectations.ts";
 
 const CUTS = 2;
 /** The time between two cuts. */
-const EVERY = 5 * SECOND;
+const INTERVAL = 5 * SECOND;
 
 /**
  * Clients change the same few keys while the primary reaches no replica, for longer than a change waits. The primary refuses further
@@ -43,7 +43,7 @@ export const crowdedPrimary: Scenario = {
       ],
       faults: Array.from({ length: CUTS }, (_, index): PlannedFault => ({
         ...PRIMARY,
-        at: index * EVERY + moments.between(1, 20) * MILLISECOND,
+        at: index * INTERVAL + moments.between(1, 20) * MILLISECOND,
         lasts: moments.between(2_300, 4_000) * MILLISECOND,
         fault: { kind: "partition", shape: "from-nodes" },
       })),

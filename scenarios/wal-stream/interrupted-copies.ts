@@ -8,7 +8,7 @@ import { registerClients } from "../workloads/register.ts";
 
 const ROUNDS = 2;
 /** The time between two absences. */
-const EVERY = 2 * SECOND;
+const INTERVAL = 2 * SECOND;
 
 /**
  * One replica, or several at once, are away for so long that they need a copy of all data. The copy is interrupted, or the replicas
@@ -24,7 +24,7 @@ export const interruptedCopies: Scenario = {
     const moments = random("moments");
     const count = moments.pick([1, 2]);
     const faults = Array.from({ length: ROUNDS }, (_, round): PlannedFault[] => {
-      const at = round * EVERY + moments.between(100, 300) * MILLISECOND;
+      const at = round * INTERVAL + moments.between(100, 300) * MILLISECOND;
       const lasts = moments.between(300, 900) * MILLISECOND;
       const returns = at + lasts;
       const shared = { duringWrite: false, on: { role: "replica", choice: moments.below(60), count } } as const;
@@ -84,7 +84,7 @@ export const interruptedCopies: Scenario = {
           : []),
         ...faults.flat(),
       ].sort((a, b) => a.at - b.at),
-      healing: { after: ROUNDS * EVERY + 5 * SECOND, core: moments.below(60), rest: true },
+      healing: { after: ROUNDS * INTERVAL + 5 * SECOND, core: moments.below(60), rest: true },
       limit: 300 * SECOND,
     };
   },

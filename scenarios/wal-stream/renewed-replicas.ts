@@ -8,7 +8,7 @@ import { CAREFUL } from "./expectations.ts";
 
 const ROUNDS = 8;
 /** The time between two copies. */
-const EVERY = 500 * MILLISECOND;
+const INTERVAL = 500 * MILLISECOND;
 
 /**
  * An operator replaces all data of replicas again and again while clients write. Logs are short and the replicas' disks slow, so that they
@@ -31,10 +31,14 @@ export const renewedReplicas: Scenario = {
     const faults = Array.from({ length: ROUNDS }, (_, round): PlannedFault[] => [
       {
         ...either(),
-        at: round * EVERY + moments.between(100, 200) * MILLISECOND,
+        at: round * INTERVAL + moments.between(100, 200) * MILLISECOND,
         fault: { kind: "operator", action: "resync" },
       },
-      { ...either(), at: round * EVERY + moments.between(200, 500) * MILLISECOND, fault: { kind: "connection-reset" } },
+      {
+        ...either(),
+        at: round * INTERVAL + moments.between(200, 500) * MILLISECOND,
+        fault: { kind: "connection-reset" },
+      },
     ]);
     return {
       cluster: {
@@ -60,7 +64,7 @@ export const renewedReplicas: Scenario = {
           : [{ ...replicas, at: 0, lasts: FOR_GOOD, fault: { kind: "packet-loss", perMillion } } as const]),
         ...faults.flat(),
       ],
-      healing: { after: ROUNDS * EVERY + 2 * SECOND, core: moments.below(60), rest: true },
+      healing: { after: ROUNDS * INTERVAL + 2 * SECOND, core: moments.below(60), rest: true },
       limit: 300 * SECOND,
     };
   },

@@ -7,7 +7,7 @@ import { READS_ALONE, registerClients, WRITES_ALONE } from "../workloads/registe
 import { CAREFUL } from "./expectations.ts";
 
 const ROUNDS = 4;
-const EVERY = 2 * SECOND;
+const INTERVAL = 2 * SECOND;
 const STEPS = 40;
 
 /**
@@ -23,7 +23,7 @@ export const unconfirmedPrimary: Scenario = {
   plan(random) {
     const moments = random("moments");
     const common = { keys: 4, steps: STEPS, bytes: [20, 100] } as const;
-    const pause = [0, Math.floor((2 * ROUNDS * EVERY) / STEPS)] as const;
+    const pause = [0, Math.floor((2 * ROUNDS * INTERVAL) / STEPS)] as const;
     return {
       cluster: { replicas: 2, engine: {} },
       ...machines(moments.pick(["nvme", "ssd"])),
@@ -46,7 +46,7 @@ export const unconfirmedPrimary: Scenario = {
         }),
       ],
       faults: Array.from({ length: ROUNDS }, (_, round): PlannedFault[] => {
-        const at = round * EVERY + moments.between(100, 400) * MILLISECOND;
+        const at = round * INTERVAL + moments.between(100, 400) * MILLISECOND;
         const during = (kind: "kill" | "power-loss", on: PlannedFault["on"], lasts: number): PlannedFault => ({
           // Both wait for the same write, and strike within a few milliseconds.
           at: at + moments.below(4 * MILLISECOND),

@@ -8,7 +8,7 @@ import { UPGRADES } from "./upgrade-to-raft.ts";
 
 /** The most attempts of an operator, and the time between two of them. */
 const ATTEMPTS = 4;
-const EVERY = SECOND;
+const INTERVAL = SECOND;
 
 /**
  * An operator moves the cluster to Raft, and disks are full for a moment meanwhile. So nodes fail to carry out a step, perhaps after
@@ -24,7 +24,7 @@ export const upgradeFullDisks: Scenario = {
     const moments = random("moments");
     const attempts = moments.pick([1, 1, ATTEMPTS]);
     const faults = Array.from({ length: attempts }, (_, attempt): PlannedFault[] => {
-      const at = attempt * EVERY + moments.between(100, 300) * MILLISECOND;
+      const at = attempt * INTERVAL + moments.between(100, 300) * MILLISECOND;
       return [
         {
           at,
@@ -50,14 +50,14 @@ export const upgradeFullDisks: Scenario = {
         clients: 4,
         keys: 8,
         steps: 20,
-        pause: [0, Math.floor((2 * ATTEMPTS * EVERY) / 20)],
+        pause: [0, Math.floor((2 * ATTEMPTS * INTERVAL) / 20)],
         bytes: [20, 1_000],
         weights: { read: 1, write: 2, delete: 0 },
         readFrom: "primary",
       }),
       faults: faults.flat().sort((a, b) => a.at - b.at),
       onCall: { reaction: moments.pick([200, 2_000]) * MILLISECOND },
-      healing: { after: ATTEMPTS * EVERY + 10 * SECOND, core: moments.below(60), rest: true },
+      healing: { after: ATTEMPTS * INTERVAL + 10 * SECOND, core: moments.below(60), rest: true },
       limit: 300 * SECOND,
     };
   },

@@ -18,26 +18,26 @@ export interface KeyChooser {
 }
 
 /**
- * @param most the largest number of keys that will exist
+ * @param max the largest number of keys that will exist
  * @param random assigns the ranks of "scrambled" to keys. YCSB hashes ranks instead, so that several can fall on one
  * key; here each key has exactly one rank
  * @param theta see {@link ZipfianTable}
  */
 export function keyChooser(
   distribution: KeyDistribution,
-  most: number,
+  max: number,
   random: RandomStream,
   theta?: number,
 ): KeyChooser {
   if (distribution === "uniform") return { choose: (draws, count) => draws.below(count) };
-  const table = new ZipfianTable(most, theta);
+  const table = new ZipfianTable(max, theta);
   switch (distribution) {
     case "zipfian":
       return { choose: (draws, count) => table.draw(draws, count) };
     case "latest":
       return { choose: (draws, count) => count - 1 - table.draw(draws, count) };
     case "scrambled": {
-      const keys = random.shuffle(Array.from({ length: most }, (_, index) => index));
+      const keys = random.shuffle(Array.from({ length: max }, (_, index) => index));
       return {
         choose: (draws, count) => {
           for (;;) {

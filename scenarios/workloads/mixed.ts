@@ -43,25 +43,25 @@ export function registerGroups(
 
 /**
  * Creates clients whose changes depend on the current value: compare-and-set on the shared registers, and a counter.
- * There are at most `most` clients of each kind.
+ * There are at most `max` clients of each kind.
  */
 export function dependentClients(
   { random, limits }: MixedStreams,
   { keys, steps, pause }: MixedOptions,
-  most: number,
+  max: number,
 ): ClientPlan[] {
   const common = { steps, pause, readFrom: "primary" } as const;
   return [
     ...compareAndSetClients(random("compare-and-set"), {
       ...common,
       keys,
-      clients: limits.between(0, most),
+      clients: limits.between(0, max),
       weights: { read: 1, write: 1, cas: 3 },
       wrongOneIn: 10,
     }),
     ...counterClients(random("counter"), {
       ...common,
-      clients: limits.between(0, most),
+      clients: limits.between(0, max),
       keys: 1,
       delta: [1, 5],
       readOneIn: 4,

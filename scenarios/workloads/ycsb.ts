@@ -51,9 +51,9 @@ export interface YcsbOptions extends ClientsOptions {
 export function ycsbClients(workload: YcsbWorkload, random: RandomStream, options: YcsbOptions): ClientPlan[] {
   const { clients, steps, records, bytes, loadPause = [0, 0], scanLength = [1, 100] } = options;
   const mix = MIXES[workload];
-  const most = records + (mix.insert > 0 ? clients * steps : 0);
-  const chooser = keyChooser(options.distribution ?? mix.distribution, most, random, options.theta);
-  const width = String(most).length;
+  const max = records + (mix.insert > 0 ? clients * steps : 0);
+  const chooser = keyChooser(options.distribution ?? mix.distribution, max, random, options.theta);
+  const width = String(max).length;
   const name = (record: number): string => `user${String(record).padStart(width, "0")}`;
   let count = records;
   let values = 0;

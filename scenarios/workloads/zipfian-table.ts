@@ -12,7 +12,7 @@ const LOG_ONE = 1 << LOG_BITS;
  */
 const WEIGHT_SCALE = 64;
 /** Limits the memory of a table. */
-const MOST_RANKS = 1_000_000;
+const MAX_RANKS = 1_000_000;
 
 /**
  * Draws ranks 0, 1, 2 and so on with a probability proportional to 1 / (rank + 1)^theta. This is the Zipfian
@@ -35,8 +35,8 @@ export class ZipfianTable {
    * @throws RangeError if the size is not an integer from 1 to 1,000,000, or theta is out of range
    */
   constructor(size: number, theta = 99) {
-    if (!Number.isSafeInteger(size) || size < 1 || size > MOST_RANKS) {
-      throw new RangeError(`a Zipfian table has 1 to ${MOST_RANKS} ranks, not ${size}`);
+    if (!Number.isSafeInteger(size) || size < 1 || size > MAX_RANKS) {
+      throw new RangeError(`a Zipfian table has 1 to ${MAX_RANKS} ranks, not ${size}`);
     }
     if (!Number.isSafeInteger(theta) || theta < 0 || theta > 500) {
       throw new RangeError(`theta is a whole number of hundredths from 0 to 500, not ${theta}`);

@@ -116,8 +116,8 @@ function replayDirectoryOperation(directory: DirectoryInode, operation: Director
 /** Decodes an option of a file's size choice. @param floor entries that an ordered file system has certainly written */
 export function sizeAfterCrash(file: FileInode, option: number, floor: number): SizeAfterCrash {
   const sizes = sizesOf(file);
-  const least = sizes.findLastIndex(({ entries }) => entries <= floor);
-  return sizes[Math.max(option, least)] as SizeAfterCrash;
+  const min = sizes.findLastIndex(({ entries }) => entries <= floor);
+  return sizes[Math.max(option, min)] as SizeAfterCrash;
 }
 
 function crashFile(
@@ -174,16 +174,16 @@ export function pageAfterCrash(
   floor: number,
 ): { readonly content: Uint8Array; readonly version: number; readonly torn: boolean } {
   const { unsynced } = file;
-  const { least, most } =
+  const { least: min, most: max } =
     crashModel === "ordered"
       ? orderedVersions(file, page, touching, chosen.entries, floor)
       : { least: 0, most: touching.length };
-  const version = Math.max(least, Math.min(fate.version, most));
+  const version = Math.max(min, Math.min(fate.version, max));
   const content = unsynced.durablePage(page);
   if (fate.garbage && version === 0) fillWithGarbage(content, file.number, page);
   for (const at of touching.slice(0, version)) applyToPage(unsynced.entries[at] as DataEntry, page, content);
   const next = touching[version];
-  const torn = fate.torn !== 0 && version === fate.version && version < most && next !== undefined;
+  const torn = fate.torn !== 0 && version === fate.version && version < max && next !== undefined;
   if (torn) tearPage(content, unsynced.entries[next] as DataEntry, page, fate.torn, sectorBytes);
   return { content, version, torn };
 }
@@ -207,18 +207,18 @@ function orderedVersions(
   floor: number,
 ): { readonly least: number; readonly most: number } {
   const { durableSize, entries: log } = file.unsynced;
-  let least = 0;
-  let most = touching.length;
+  let min = 0;
+  let max = touching.length;
   let isNew = page >= pagesOf(durableSize);
   touching.forEach((at, index) => {
     const { length, position } = log[at] as DataEntry;
     const cuts = length === TRUNCATION;
     const freesPage = cuts && page >= pagesOf(position);
     if (freesPage) isNew = true;
-    if (at < floor || (at < entries && (cuts || isNew))) least = index + 1;
-    else if (freesPage && most === touching.length) most = index;
+    if (at < floor || (at < entries && (cuts || isNew))) min = index + 1;
+    else if (freesPage && max === touching.length) max = index;
   });
-  return { least, most };
+  return { least: min, most: max };
 }
 
 /** Applies an entry only to the sectors in `mask`. */

@@ -70,16 +70,16 @@ export class DiskFaults {
   onRestored: () => void = () => undefined;
   private readonly kernel: Kernel;
   private readonly disk: string;
-  private readonly tell: (event: DiskEvent) => void;
+  private readonly emit: (event: DiskEvent) => void;
   private rules: ActiveFault[] = [];
   private added = 0;
   private lostBy: ActiveFault | undefined;
 
-  /** @param tell adds an event to the trace */
-  constructor(kernel: Kernel, disk: string, tell: (event: DiskEvent) => void) {
+  /** @param emit adds an event to the trace */
+  constructor(kernel: Kernel, disk: string, emit: (event: DiskEvent) => void) {
     this.kernel = kernel;
     this.disk = disk;
-    this.tell = tell;
+    this.emit = emit;
   }
 
   /** Whether there is any rule. Calls check this first, because usually there is none. */
@@ -114,7 +114,7 @@ export class DiskFaults {
     }
     const active = new ActiveFault(rule, this.kernel.random(`disk/${this.disk}/fault-${this.added++}`));
     this.rules.push(active);
-    this.tell({ kind: "fault-added", disk: this.disk, fault: fault.kind });
+    this.emit({ kind: "fault-added", disk: this.disk, fault: fault.kind });
     return active;
   }
 
@@ -122,10 +122,10 @@ export class DiskFaults {
   remove(fault: ActiveFault): void {
     if (!this.rules.includes(fault)) return;
     this.rules = this.rules.filter((each) => each !== fault);
-    this.tell({ kind: "fault-removed", disk: this.disk, fault: fault.rule.fault.kind, fired: fault.fired });
+    this.emit({ kind: "fault-removed", disk: this.disk, fault: fault.rule.fault.kind, fired: fault.fired });
     if (this.lostBy !== fault) return;
     this.lostBy = undefined;
-    this.tell({ kind: "device-back", disk: this.disk });
+    this.emit({ kind: "device-back", disk: this.disk });
     this.onRestored();
   }
 
@@ -146,7 +146,7 @@ export class DiskFaults {
       if (!each.strikes(call, path, destination, target)) continue;
       if (each.rule.fault.kind === "device-lost") {
         this.lostBy = each;
-        this.tell({ kind: "device-lost", disk: this.disk });
+        this.emit({ kind: "device-lost", disk: this.disk });
       }
       this.kernel.fingerprint.mix(each.fired);
       return each;

@@ -47,28 +47,28 @@ function rottable(
 /** Applies the faults that do more than make a call fail. */
 export class FaultEffects {
   private readonly volume: Volume;
-  private readonly tell: (event: DiskEvent) => void;
+  private readonly emit: (event: DiskEvent) => void;
 
-  /** @param tell adds an event to the trace */
-  constructor(volume: Volume, tell: (event: DiskEvent) => void) {
+  /** @param emit adds an event to the trace */
+  constructor(volume: Volume, emit: (event: DiskEvent) => void) {
     this.volume = volume;
-    this.tell = tell;
+    this.emit = emit;
   }
 
   /** Returns how many bytes a transfer moves: all that were asked for, unless the fault makes transfers short. */
   moved(strike: ActiveFault | undefined, call: "pread" | "pwrite", path: string, asked: number): number {
     if (strike?.rule.fault.kind !== "short" || asked < 2) return asked;
     const moved = strike.random.between(1, asked - 1);
-    this.tell({ kind: "transfer-short", call, path, asked, moved });
+    this.emit({ kind: "transfer-short", call, path, asked, moved });
     return moved;
   }
 
   /** Returns what a fault does to a write on its way to the disk; undefined if the write reaches it normally. */
   fateOf(strike: ActiveFault | undefined, file: FileInode, path: string): WriteFate | undefined {
     const fault = strike?.rule.fault;
-    if (fault?.kind === "lost-write") return new LostWrite(this.volume, file, path, this.tell);
+    if (fault?.kind === "lost-write") return new LostWrite(this.volume, file, path, this.emit);
     if (strike === undefined || fault?.kind !== "misdirected-write") return undefined;
-    return new MisdirectedWrite(this.volume, file, path, this.tell, strike.random, fault.to);
+    return new MisdirectedWrite(this.volume, file, path, this.emit, strike.random, fault.to);
   }
 
   /** Flips a bit on the disk within the range that is about to be read. */
@@ -86,7 +86,7 @@ export class FaultEffects {
     const { kernel, cache } = this.volume;
     const damage = file.unsynced.durable.rot(position, bit, file.number, kernel.event);
     cache.discard(file, position, 1);
-    this.tell({ kind: "bit-rotted", path, position, bit });
+    this.emit({ kind: "bit-rotted", path, position, bit });
     return damage;
   }
 
@@ -99,7 +99,7 @@ export class FaultEffects {
    */
   sync(strike: ActiveFault | undefined, file: FileInode, path: string, position: number): boolean {
     return this.faultedSync(strike, path, (mode) => {
-      const fate = new LostWrite(this.volume, file, path, this.tell);
+      const fate = new LostWrite(this.volume, file, path, this.emit);
       this.volume.misplaceFile(file, position, fate);
       if (mode === "marked-clean") file.lostWrites++;
     });
@@ -130,19 +130,19 @@ export class FaultEffects {
     const damage = durable.shownBy(buffer, offset, count, position);
     if (damage === undefined) return;
     this.volume.kernel.link(damage.event);
-    this.tell({ kind: "damage-read", path, position: damage.position, damage: damage.kind });
+    this.emit({ kind: "damage-read", path, position: damage.position, damage: damage.kind });
   }
 
   private faultedSync(strike: ActiveFault | undefined, path: string, markClean: (mode: string) => void): boolean {
     const fault = strike?.rule.fault;
     if (fault?.kind === "lying-sync") {
-      this.tell({ kind: "sync-lied", path });
+      this.emit({ kind: "sync-lied", path });
       return true;
     }
     if (fault?.kind !== "sync-failure") return false;
     const { mode, code = "EIO" } = fault;
     if (mode !== "stays-dirty") markClean(mode);
-    this.tell({ kind: "sync-failed", path, code, mode });
+    this.emit({ kind: "sync-failed", path, code, mode });
     throw new Errno(code);
   }
 }
@@ -151,20 +151,20 @@ class LostWrite implements WriteFate {
   protected readonly volume: Volume;
   protected readonly file: FileInode;
   protected readonly path: string;
-  protected readonly tell: (event: DiskEvent) => void;
+  protected readonly emit: (event: DiskEvent) => void;
 
-  constructor(volume: Volume, file: FileInode, path: string, tell: (event: DiskEvent) => void) {
+  constructor(volume: Volume, file: FileInode, path: string, emit: (event: DiskEvent) => void) {
     this.volume = volume;
     this.file = file;
     this.path = path;
-    this.tell = tell;
+    this.emit = emit;
   }
 
   applyTo(image: DurableImage, entry: DataEntry): void {
     const { path, volume, file } = this;
     const { position, length } = entry;
     image.lose(entry, "lost-write", file.number, volume.kernel.event);
-    this.tell({ kind: "write-lost", path, position, length });
+    this.emit({ kind: "write-lost", path, position, length });
   }
 }
 
@@ -176,11 +176,11 @@ class MisdirectedWrite extends LostWrite {
     volume: Volume,
     file: FileInode,
     path: string,
-    tell: (event: DiskEvent) => void,
+    emit: (event: DiskEvent) => void,
     random: RandomStream,
     to: { readonly path: string; readonly position: number } | undefined,
   ) {
-    super(volume, file, path, tell);
+    super(volume, file, path, emit);
     this.random = random;
     this.to = to;
   }
@@ -193,7 +193,7 @@ class MisdirectedWrite extends LostWrite {
     image.lose(entry, "misdirected-write", file.number, kernel.event);
     if (target === undefined || slab === undefined) {
       // The write lands outside every file.
-      this.tell({ kind: "write-misdirected", path, position, length, to: "", toPosition: 0 });
+      this.emit({ kind: "write-misdirected", path, position, length, to: "", toPosition: 0 });
       return;
     }
     const { victim, at } = target;
@@ -201,7 +201,7 @@ class MisdirectedWrite extends LostWrite {
     const content = slab.bytes.subarray(start, start + Math.min(length, durable.size - at));
     durable.overwrite(content, at, victim.number, kernel.event, (page) => cache.holds(victim, page));
     const to = pathOfInode(volume, victim);
-    this.tell({ kind: "write-misdirected", path, position, length: content.length, to, toPosition: at });
+    this.emit({ kind: "write-misdirected", path, position, length: content.length, to, toPosition: at });
   }
 
   private chosen({

@@ -62,7 +62,7 @@ export abstract class InodeTable {
   protected nextInode = 2;
   protected nextOrder = 0;
   private usedPages = 0;
-  private mostUsedPages = 0;
+  private maxUsedPages = 0;
 
   /** @param slabs hold unsynced data; volumes that are copies of each other must share them */
   constructor(kernel: Kernel, options: VolumeOptions, slabs = new SlabPool()) {
@@ -97,8 +97,8 @@ export abstract class InodeTable {
   }
 
   /** The highest value that {@link usedBytes} has had. */
-  get mostUsedBytes(): number {
-    return this.mostUsedPages * PAGE_BYTES;
+  get maxUsedBytes(): number {
+    return this.maxUsedPages * PAGE_BYTES;
   }
 
   get freeBytes(): number {
@@ -112,7 +112,7 @@ export abstract class InodeTable {
   protected resize(file: FileInode, size: number): void {
     if (size === file.size) return;
     this.usedPages += pagesOf(size) - pagesOf(file.size);
-    if (this.usedPages > this.mostUsedPages) this.mostUsedPages = this.usedPages;
+    if (this.usedPages > this.maxUsedPages) this.maxUsedPages = this.usedPages;
     file.size = size;
   }
 

@@ -62,7 +62,7 @@ export abstract class LocalCall<T> implements EventAction, FaultTarget {
     this.call = call;
     this.path = path;
     this.destination = destination;
-    this.task = mount.life.currentTask;
+    this.task = mount.incarnation.currentTask;
     this.resolve = undefined;
     this.reject = undefined;
   }
@@ -105,7 +105,7 @@ export abstract class LocalCall<T> implements EventAction, FaultTarget {
   }
 
   fire(): void {
-    const { disk, life } = this.mount;
+    const { disk, incarnation } = this.mount;
     if (disk.gate.stalled) {
       disk.gate.park(this, EVENT_KINDS[this.call], this.task, `${this.call} ${this.path} on stalled disk ${disk.name}`);
       return;
@@ -122,13 +122,13 @@ export abstract class LocalCall<T> implements EventAction, FaultTarget {
     }
     this.over();
     const resolve = this.resolve as (value: T) => void;
-    if (life.alive && !life.paused) {
+    if (incarnation.alive && !incarnation.paused) {
       // Like `deliver`, but without a closure, since nearly every call takes this path.
       disk.kernel.current = this.task;
       resolve(value);
       return;
     }
-    life.deliver(this.task, () => {
+    incarnation.deliver(this.task, () => {
       resolve(value);
     });
   }
@@ -145,7 +145,7 @@ export abstract class LocalCall<T> implements EventAction, FaultTarget {
   }
 
   private performUnderFaults(): T {
-    const { disk, life } = this.mount;
+    const { disk, incarnation } = this.mount;
     const strike = disk.faults.decide(this.call, this.path, this.destination, this);
     if (strike === undefined) return this.perform();
     const { fault } = strike.rule;
@@ -155,13 +155,13 @@ export abstract class LocalCall<T> implements EventAction, FaultTarget {
     const { code = "EIO" } = fault;
     if (disk.kernel.tracing) {
       const kind = `${this.call}-failed` as const;
-      traceDisk(disk.kernel, life.host, { kind, path: this.path, code, injected: true, applied });
+      traceDisk(disk.kernel, incarnation.host, { kind, path: this.path, code, injected: true, applied });
     }
     throw new FileSystemError(code, this.call, this.path, this.destination);
   }
 
   private fail(thrown: unknown): void {
-    const { disk, life } = this.mount;
+    const { disk, incarnation } = this.mount;
     const { kernel } = disk;
     let error = thrown;
     if (thrown instanceof Errno) {
@@ -170,12 +170,12 @@ export abstract class LocalCall<T> implements EventAction, FaultTarget {
       error = new FileSystemError(code, this.call, this.path, this.destination);
       if (kernel.tracing) {
         const kind = `${this.call}-failed` as const;
-        traceDisk(kernel, life.host, { kind, path: this.path, code, injected: false, applied: false });
+        traceDisk(kernel, incarnation.host, { kind, path: this.path, code, injected: false, applied: false });
       }
     }
     if (error instanceof FileSystemError) kernel.fingerprint.mix(errnoNumber(error.code));
     const reject = this.reject as (error: unknown) => void;
-    life.deliver(this.task, () => {
+    incarnation.deliver(this.task, () => {
       reject(error);
     });
   }
@@ -313,9 +313,9 @@ export class WriteCall extends LocalCall<number> {
     const { buffer, offset, length, start } = this;
     if (sameBytes(this.slab as Slab, start, buffer, offset, length)) return;
     const position = this.at;
-    const { disk, life } = this.mount;
+    const { disk, incarnation } = this.mount;
     if (disk.kernel.tracing) {
-      traceDisk(disk.kernel, life.host, { kind: "buffer-changed-in-flight", path: this.path, position });
+      traceDisk(disk.kernel, incarnation.host, { kind: "buffer-changed-in-flight", path: this.path, position });
     }
     throw new BufferInFlightError(this.path, position, length);
   }
@@ -331,10 +331,10 @@ export class WriteCall extends LocalCall<number> {
 
   /** A direct write that is interrupted is treated like a cached one: a crash may keep, lose or tear it. */
   override abandon(): void {
-    const { disk, life } = this.mount;
+    const { disk, incarnation } = this.mount;
     if (disk.completesWithoutCaller()) {
       // After a power loss, the crash model decides which pages are on the disk.
-      const cuts = !this.direct && life.ended !== "power-loss";
+      const cuts = !this.direct && incarnation.ended !== "power-loss";
       try {
         this.write(false, undefined, cuts ? disk.keptOfWrite(this.at, this.length) : this.length);
       } catch (thrown) {
@@ -349,14 +349,14 @@ export class WriteCall extends LocalCall<number> {
     return this.position < 0 ? this.file.size : this.position;
   }
 
-  /** @param most the number of bytes to write, unless a fault shortens the write */
-  private write(direct: boolean, strike?: ActiveFault, most = this.length): number {
+  /** @param max the number of bytes to write, unless a fault shortens the write */
+  private write(direct: boolean, strike?: ActiveFault, max = this.length): number {
     const { kernel, volume } = this.mount.disk;
     const { file, start, at: position } = this;
     const slab = this.slab as Slab;
     // The position of an appending direct write is known only now.
     if (this.direct && position % DIRECT_ALIGNMENT !== 0) throw new Errno("EINVAL");
-    const length = strike === undefined ? most : this.effects.moved(strike, "pwrite", this.path, most);
+    const length = strike === undefined ? max : this.effects.moved(strike, "pwrite", this.path, max);
     const fate = strike === undefined ? undefined : this.effects.fateOf(strike, file, this.path);
     const count = volume.write(file, slab, start, length, position, direct, fate);
     this.slab = undefined;

@@ -40,7 +40,7 @@ export class LocalFileHandle implements FileHandle {
 
   read(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
     const { mount, file } = this;
-    if (!mount.life.alive) return never();
+    if (!mount.incarnation.alive) return never();
     if (this.closed) return mount.refuse("EBADF", "pread", this.path);
     const direct = (this.flags & OpenFlag.DIRECT) !== 0;
     if (!isTransfer(buffer, offset, length, position, direct)) return mount.refuse("EINVAL", "pread", this.path);
@@ -56,7 +56,7 @@ export class LocalFileHandle implements FileHandle {
 
   write(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
     const { mount, file } = this;
-    if (!mount.life.alive) return never();
+    if (!mount.incarnation.alive) return never();
     if (this.closed) return mount.refuse("EBADF", "pwrite", this.path);
     const direct = (this.flags & OpenFlag.DIRECT) !== 0;
     if (!isTransfer(buffer, offset, length, position, direct)) return mount.refuse("EINVAL", "pwrite", this.path);
@@ -75,7 +75,7 @@ export class LocalFileHandle implements FileHandle {
 
   sync(): Promise<void> {
     const { mount, file } = this;
-    if (!mount.life.alive) return never();
+    if (!mount.incarnation.alive) return never();
     if (this.closed) return mount.refuse("EBADF", "fsync", this.path);
     const { queue } = mount.disk;
     const clean = file.unsynced.entries.length === 0;
@@ -95,7 +95,8 @@ export class LocalFileHandle implements FileHandle {
       const { kernel, volume } = mount.disk;
       volume.truncate(file, length);
       kernel.fingerprint.mixNumber(length);
-      if (kernel.tracing) traceDisk(kernel, mount.life.host, { kind: "file-truncated", path: this.path, length });
+      if (kernel.tracing)
+        traceDisk(kernel, mount.incarnation.host, { kind: "file-truncated", path: this.path, length });
       this.announce();
     });
   }
@@ -110,7 +111,7 @@ export class LocalFileHandle implements FileHandle {
 
   close(): Promise<void> {
     const { mount } = this;
-    if (!mount.life.alive) return never();
+    if (!mount.incarnation.alive) return never();
     if (this.closed) return mount.refuse("EBADF", "close", this.path);
     this.closed = true;
     // Runs even if the call fails or the caller dies before it completes.
@@ -131,7 +132,7 @@ export class LocalFileHandle implements FileHandle {
 
   private call<T>(name: DiskCall, valid: boolean, effect: () => T): Promise<T> {
     const { mount, file } = this;
-    if (!mount.life.alive) return never();
+    if (!mount.incarnation.alive) return never();
     if (this.closed) return mount.refuse("EBADF", name, this.path);
     if (!valid) return mount.refuse("EINVAL", name, this.path);
     const { volume, queue, kernel } = mount.disk;

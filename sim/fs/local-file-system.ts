@@ -46,14 +46,14 @@ class LocalLock implements FileLock {
 /** The view that one incarnation of a node has of a virtual disk. */
 export class LocalFileSystem implements FileSystem {
   readonly disk: VirtualDisk;
-  readonly life: Incarnation;
+  readonly incarnation: Incarnation;
   readonly handles = new Set<LocalFileHandle>();
   readonly resolvers = new PromiseResolvers();
   private readonly locks = new Set<LocalLock>();
 
-  constructor(disk: VirtualDisk, life: Incarnation) {
+  constructor(disk: VirtualDisk, incarnation: Incarnation) {
     this.disk = disk;
-    this.life = life;
+    this.incarnation = incarnation;
   }
 
   open(path: string, flags: number): Promise<FileHandle> {
@@ -156,7 +156,7 @@ export class LocalFileSystem implements FileSystem {
   }
 
   syncDirectory(path: string): Promise<void> {
-    if (!this.life.alive) return never();
+    if (!this.incarnation.alive) return never();
     const { queue } = this.disk;
     const directory = this.knownDirectory(path);
     const clean = directory === undefined || directory.unsynced.length === 0;
@@ -165,9 +165,9 @@ export class LocalFileSystem implements FileSystem {
 
   /** @throws FileSystemError ENOENT, ENOTDIR, EINVAL: synchronously, like Node.js */
   watch(path: string, listener: (event: WatchEvent) => void): Watcher {
-    if (!this.life.alive) return { close: () => undefined };
+    if (!this.incarnation.alive) return { close: () => undefined };
     const directory = withContext("watch", path, undefined, () => this.disk.volume.resolveDirectory(path));
-    return this.disk.addWatcher(this.life, directory, listener);
+    return this.disk.addWatcher(this.incarnation, directory, listener);
   }
 
   lock(path: string): Promise<FileLock> {
@@ -200,7 +200,7 @@ export class LocalFileSystem implements FileSystem {
   }
 
   report(event: DiskEvent): void {
-    if (this.disk.kernel.tracing) traceDisk(this.disk.kernel, this.life.host, event);
+    if (this.disk.kernel.tracing) traceDisk(this.disk.kernel, this.incarnation.host, event);
   }
 
   /** Rejects after the time that a call answered by the page cache takes. */
@@ -212,7 +212,7 @@ export class LocalFileSystem implements FileSystem {
 
   /** Submits a call that needs no device operation. */
   metadata<T>(call: DiskCall, path: string, destination: string | undefined, effect: () => T): Promise<T> {
-    if (!this.life.alive) return never();
+    if (!this.incarnation.alive) return never();
     const { kernel, queue } = this.disk;
     const perform = (): T => {
       kernel.fingerprint.mixString(path);

@@ -25,13 +25,13 @@ export interface RotPlace {
 export class Media {
   private readonly volume: () => Volume;
   private readonly random: RandomStream;
-  private readonly tell: (event: DiskEvent) => void;
+  private readonly emit: (event: DiskEvent) => void;
 
   /** @param volume returns the disk's current volume, since wiping the disk replaces it */
-  constructor(volume: () => Volume, random: RandomStream, tell: (event: DiskEvent) => void) {
+  constructor(volume: () => Volume, random: RandomStream, emit: (event: DiskEvent) => void) {
     this.volume = volume;
     this.random = random;
-    this.tell = tell;
+    this.emit = emit;
   }
 
   /**
@@ -49,7 +49,7 @@ export class Media {
     if (position >= durable.size) return undefined;
     const path = place.path ?? pathOfInode(volume, file);
     const bit = place.bit ?? this.random.below(8);
-    return { path, damage: new FaultEffects(volume, this.tell).rotAt(file, path, position, bit) };
+    return { path, damage: new FaultEffects(volume, this.emit).rotAt(file, path, position, bit) };
   }
 
   /** Returns the remaining damage of all files. */
@@ -64,7 +64,7 @@ export class Media {
   repair({ path, damage }: FoundDamage): boolean {
     const file = this.volume().inodes.get(damage.inode);
     if (file?.type !== "file" || !file.unsynced.durable.repair(damage)) return false;
-    this.tell({ kind: "damage-repaired", path, position: damage.position, damage: damage.kind });
+    this.emit({ kind: "damage-repaired", path, position: damage.position, damage: damage.kind });
     return true;
   }
 

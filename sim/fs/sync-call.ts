@@ -77,7 +77,7 @@ export class SyncCall extends LocalCall<void> {
     kernel.fingerprint.mix(file.number);
     kernel.fingerprint.mixNumber(file.unsynced.durableSize);
     if (kernel.tracing) {
-      traceDisk(kernel, this.mount.life.host, {
+      traceDisk(kernel, this.mount.incarnation.host, {
         kind: "file-synced",
         path: this.path,
         size: file.unsynced.durableSize,

@@ -2,7 +2,7 @@ import type { FileSystem, Watcher, WatchEvent } from "../../host/file-system.ts"
 import { SECOND } from "../../host/time.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { MountableDisk, Wait } from "../device.ts";
-import type { EndOfLife, Incarnation } from "../incarnation.ts";
+import type { IncarnationEnded, Incarnation } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
 import { settleEverything, type CrashReport } from "./crash.ts";
 import { crashChoices, type CrashChoice } from "./crash-choice.ts";
@@ -114,7 +114,7 @@ export class VirtualDisk implements MountableDisk {
     return mount;
   }
 
-  ended(incarnation: Incarnation, _how: EndOfLife): void {
+  ended(incarnation: Incarnation, _how: IncarnationEnded): void {
     this.gate.abandon(incarnation);
     this.watchers.removeOf(incarnation);
     this.mounts.get(incarnation)?.end();
@@ -201,8 +201,8 @@ export class VirtualDisk implements MountableDisk {
     return this.watchers.any;
   }
 
-  addWatcher(life: Incarnation, directory: DirectoryInode, listener: (event: WatchEvent) => void): Watcher {
-    return this.watchers.add(life, directory, listener);
+  addWatcher(incarnation: Incarnation, directory: DirectoryInode, listener: (event: WatchEvent) => void): Watcher {
+    return this.watchers.add(incarnation, directory, listener);
   }
 
   announceChange(directory: DirectoryInode, name: string): void {

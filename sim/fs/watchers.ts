@@ -8,7 +8,7 @@ import type { Task } from "../task.ts";
 const NOTICE_DELAY = 20_000;
 
 interface Watch {
-  readonly life: Incarnation;
+  readonly incarnation: Incarnation;
   readonly task: Task;
   readonly listener: (event: WatchEvent) => void;
 }
@@ -26,8 +26,8 @@ export class Watchers<Directory> {
     return this.watches.size > 0;
   }
 
-  add(life: Incarnation, directory: Directory, listener: (event: WatchEvent) => void): Watcher {
-    const watch: Watch = { life, task: life.currentTask, listener };
+  add(incarnation: Incarnation, directory: Directory, listener: (event: WatchEvent) => void): Watcher {
+    const watch: Watch = { incarnation, task: incarnation.currentTask, listener };
     let watches = this.watches.get(directory);
     if (watches === undefined) this.watches.set(directory, (watches = new Set()));
     watches.add(watch);
@@ -42,27 +42,27 @@ export class Watchers<Directory> {
     const watches = this.watches.get(directory);
     if (watches === undefined) return;
     for (const watch of watches) {
-      const { life, task, listener } = watch;
-      if (!life.alive) continue;
-      const tell = (): void => {
+      const { incarnation, task, listener } = watch;
+      if (!incarnation.alive) continue;
+      const notify = (): void => {
         if (this.watches.get(directory)?.has(watch) !== true) return;
         try {
           listener(event);
         } catch (error) {
-          life.fail(task, error);
+          incarnation.fail(task, error);
         }
       };
       this.kernel.complete(NOTICE_DELAY, EventKind.DISK_WATCH, task, {
         fire: () => {
-          life.deliver(task, tell);
+          incarnation.deliver(task, notify);
         },
       });
     }
   }
 
-  removeOf(life: Incarnation): void {
+  removeOf(incarnation: Incarnation): void {
     for (const [directory, watches] of [...this.watches]) {
-      for (const watch of [...watches]) if (watch.life === life) this.remove(directory, watch);
+      for (const watch of [...watches]) if (watch.incarnation === incarnation) this.remove(directory, watch);
     }
   }
 

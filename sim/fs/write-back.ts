@@ -57,8 +57,8 @@ export class WriteBack {
   private arm(): void {
     if (this.pending) return;
     this.pending = true;
-    const { least, most } = this.options;
-    this.kernel.complete(this.random.between(least, most), EventKind.DISK_WRITE_BACK, undefined, {
+    const { least: min, most: max } = this.options;
+    this.kernel.complete(this.random.between(min, max), EventKind.DISK_WRITE_BACK, undefined, {
       fire: () => {
         this.awake();
       },

@@ -33,11 +33,11 @@ export interface ConnectionOptions {
 /** The maximum retransmission timeout: Linux's TCP_RTO_MAX. */
 const LONGEST_RETRANSMISSION: Duration = 120 * SECOND;
 /** After this many doublings, every timeout has reached its maximum. */
-const MOST_DOUBLINGS = 20;
+const MAX_DOUBLINGS = 20;
 
 /** Returns the retransmission timeout after a number of retransmissions, each of which doubles it. */
 export function retransmissionWait(first: Duration, retransmissions: number): Duration {
-  return Math.min(first * (1 << Math.min(retransmissions, MOST_DOUBLINGS)), LONGEST_RETRANSMISSION);
+  return Math.min(first * (1 << Math.min(retransmissions, MAX_DOUBLINGS)), LONGEST_RETRANSMISSION);
 }
 
 export const defaultConnectionOptions: ConnectionOptions = Object.freeze({
@@ -53,9 +53,9 @@ export const defaultConnectionOptions: ConnectionOptions = Object.freeze({
 /** @throws RangeError naming the option that is out of range */
 export function checkConnectionOptions(options: ConnectionOptions): ConnectionOptions {
   for (const [name, value] of Object.entries(options) as [keyof ConnectionOptions, number][]) {
-    const least = name === "attempts" ? 0 : 1;
-    if (!Number.isSafeInteger(value) || value < least) {
-      throw new RangeError(`connection option ${name} must be whole and at least ${least}, got ${value}`);
+    const min = name === "attempts" ? 0 : 1;
+    if (!Number.isSafeInteger(value) || value < min) {
+      throw new RangeError(`connection option ${name} must be whole and at least ${min}, got ${value}`);
     }
   }
   return options;

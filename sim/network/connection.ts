@@ -22,7 +22,7 @@ type State = "opening" | "open" | "closed" | "failed" | "done" | "gone";
  */
 export class SimulatedConnection implements Connection {
   readonly host: HostStack;
-  readonly life: Incarnation;
+  readonly incarnation: Incarnation;
   readonly local: Endpoint;
   readonly peer: Endpoint;
   readonly incoming: IncomingStream;
@@ -39,14 +39,14 @@ export class SimulatedConnection implements Connection {
    */
   constructor(
     host: HostStack,
-    life: Incarnation,
+    incarnation: Incarnation,
     local: Endpoint,
     peer: Endpoint,
     listener: SimulatedListener | undefined,
     other: SimulatedConnection | undefined,
   ) {
     this.host = host;
-    this.life = life;
+    this.incarnation = incarnation;
     this.local = local;
     this.peer = peer;
     this.listener = listener;
@@ -64,7 +64,7 @@ export class SimulatedConnection implements Connection {
   }
 
   send(message: Uint8Array): Promise<void> {
-    if (!this.life.alive) return never();
+    if (!this.incarnation.alive) return never();
     if (this.state === "failed") return Promise.reject(this.error("send"));
     if (this.state !== "open") return Promise.reject(new NetworkError("EPIPE", "send", formatEndpoint(this.peer)));
     this.host.handleMessage();
@@ -77,7 +77,7 @@ export class SimulatedConnection implements Connection {
    * ECONNRESET.
    */
   receive(): Promise<Uint8Array | undefined> {
-    if (!this.life.alive) return never();
+    if (!this.incarnation.alive) return never();
     const message = this.incoming.take();
     if (message !== undefined) return Promise.resolve(message);
     if (this.incoming.finished) return Promise.resolve(undefined);
@@ -87,11 +87,11 @@ export class SimulatedConnection implements Connection {
   }
 
   close(): void {
-    if (this.life.alive && this.state === "open") this.finish();
+    if (this.incarnation.alive && this.state === "open") this.finish();
   }
 
   reset(): void {
-    if (!this.life.alive || (this.state !== "open" && this.state !== "closed")) return;
+    if (!this.incarnation.alive || (this.state !== "open" && this.state !== "closed")) return;
     this.abort();
   }
 

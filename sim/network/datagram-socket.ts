@@ -19,7 +19,7 @@ interface Buffered {
 export class SimulatedDatagramSocket implements DatagramSocket {
   readonly local: Endpoint;
   private readonly host: HostStack;
-  private readonly life: Incarnation;
+  private readonly incarnation: Incarnation;
   private readonly receivers: Waiters<Datagram>;
   private readonly capacity: number;
   private buffer: Buffered[] = [];
@@ -27,16 +27,16 @@ export class SimulatedDatagramSocket implements DatagramSocket {
   private open = true;
 
   /** @param capacity the size of the receive buffer in bytes */
-  constructor(host: HostStack, life: Incarnation, local: Endpoint, capacity: number) {
+  constructor(host: HostStack, incarnation: Incarnation, local: Endpoint, capacity: number) {
     this.host = host;
-    this.life = life;
+    this.incarnation = incarnation;
     this.local = local;
     this.capacity = capacity;
-    this.receivers = new Waiters(host.kernel, life);
+    this.receivers = new Waiters(host.kernel, incarnation);
   }
 
   send(to: Endpoint, bytes: Uint8Array): void {
-    if (!this.life.alive) return;
+    if (!this.incarnation.alive) return;
     if (!this.open) throw this.closedError("send");
     if (bytes.length > LARGEST_DATAGRAM) throw new NetworkError("EMSGSIZE", "send", formatEndpoint(to));
     this.host.handleMessage();
@@ -45,7 +45,7 @@ export class SimulatedDatagramSocket implements DatagramSocket {
 
   /** @throws NetworkError ECONNABORTED if the node closes the socket before a datagram arrives */
   receive(): Promise<Datagram> {
-    if (!this.life.alive) return never();
+    if (!this.incarnation.alive) return never();
     if (!this.open) return Promise.reject(this.closedError("receive"));
     const next = this.buffer.shift();
     if (next === undefined) return this.receivers.wait();
@@ -55,7 +55,7 @@ export class SimulatedDatagramSocket implements DatagramSocket {
   }
 
   close(): void {
-    if (!this.life.alive || !this.open) return;
+    if (!this.incarnation.alive || !this.open) return;
     this.open = false;
     this.buffer = [];
     this.host.datagramSockets.delete(this.local.port);

@@ -14,7 +14,7 @@ import { Packet, SEGMENT_HEADER } from "./packet.ts";
 /** A three-way handshake: SYN, SYN-ACK, and an ACK, which is the first segment of the stream. */
 export class Handshake {
   private readonly host: HostStack;
-  private readonly life: Incarnation;
+  private readonly incarnation: Incarnation;
   private readonly task: Task;
   private readonly target: HostStack;
   private readonly to: Endpoint;
@@ -31,20 +31,20 @@ export class Handshake {
 
   constructor(
     host: HostStack,
-    life: Incarnation,
+    incarnation: Incarnation,
     target: HostStack,
     to: Endpoint,
     resolve: (connection: Connection) => void,
     reject: (error: unknown) => void,
   ) {
     this.host = host;
-    this.life = life;
-    this.task = life.currentTask;
+    this.incarnation = incarnation;
+    this.task = incarnation.currentTask;
     this.target = target;
     this.to = to;
     this.forward = host.linkTo(to.host);
     this.reverse = target.linkTo(host.name);
-    this.client = new SimulatedConnection(host, life, host.ephemeralEndpoint(), to, undefined, undefined);
+    this.client = new SimulatedConnection(host, incarnation, host.ephemeralEndpoint(), to, undefined, undefined);
     this.resolve = resolve;
     this.reject = reject;
   }
@@ -78,7 +78,7 @@ export class Handshake {
   }
 
   private get over(): boolean {
-    return this.settled || !this.life.alive;
+    return this.settled || !this.incarnation.alive;
   }
 
   private synArrived(packet: HandshakePacket): void {
@@ -100,7 +100,14 @@ export class Handshake {
         return;
       }
       const { client } = this;
-      this.server = new SimulatedConnection(target, listener.life, listener.local, client.local, listener, client);
+      this.server = new SimulatedConnection(
+        target,
+        listener.incarnation,
+        listener.local,
+        client.local,
+        listener,
+        client,
+      );
       listener.attempted();
     }
     reverse.transmit(new HandshakePacket(reverse, "syn-ack", this, this.server));
@@ -122,7 +129,7 @@ export class Handshake {
     }
     this.settle();
     client.opened(server);
-    this.life.deliver(this.task, () => {
+    this.incarnation.deliver(this.task, () => {
       this.resolve(client);
     });
   }
@@ -147,7 +154,7 @@ export class Handshake {
     this.client.vanish();
     const kind = code === "ECONNREFUSED" ? "connection-refused" : "connection-unanswered";
     this.host.traceConnection(kind, this.client.local, this.to);
-    this.life.deliver(this.task, () => {
+    this.incarnation.deliver(this.task, () => {
       this.reject(new NetworkError(code, "connect", formatEndpoint(this.to)));
     });
   }

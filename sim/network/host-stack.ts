@@ -3,7 +3,7 @@ import { formatEndpoint, type Endpoint } from "../../host/network.ts";
 import { MICROSECOND, type Duration } from "../../host/time.ts";
 import type { Wait } from "../device.ts";
 import { Slab } from "../../host/slab.ts";
-import type { Incarnation, EndOfLife } from "../incarnation.ts";
+import type { Incarnation, IncarnationEnded } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
 import type { Processor } from "../processor.ts";
 import type { SimulatedConnection } from "./connection.ts";
@@ -70,19 +70,19 @@ export class HostStack {
     return this.fabric.link(this.name, host);
   }
 
-  bind(life: Incarnation, port: number): SimulatedDatagramSocket {
+  bind(incarnation: Incarnation, port: number): SimulatedDatagramSocket {
     const taken = (candidate: number): boolean => this.datagramSockets.has(candidate);
-    const local = life.alive ? this.claim("bind", port, taken) : endpoint(this.name, port);
-    const socket = new SimulatedDatagramSocket(this, life, local, this.datagramBuffer);
-    if (life.alive) this.datagramSockets.set(local.port, socket);
+    const local = incarnation.alive ? this.claim("bind", port, taken) : endpoint(this.name, port);
+    const socket = new SimulatedDatagramSocket(this, incarnation, local, this.datagramBuffer);
+    if (incarnation.alive) this.datagramSockets.set(local.port, socket);
     return socket;
   }
 
-  listen(life: Incarnation, port: number): SimulatedListener {
+  listen(incarnation: Incarnation, port: number): SimulatedListener {
     const taken = (candidate: number): boolean => this.listeners.has(candidate);
-    const local = life.alive ? this.claim("listen", port, taken) : endpoint(this.name, port);
-    const listener = new SimulatedListener(this, life, local);
-    if (life.alive) this.listeners.set(local.port, listener);
+    const local = incarnation.alive ? this.claim("listen", port, taken) : endpoint(this.name, port);
+    const listener = new SimulatedListener(this, incarnation, local);
+    if (incarnation.alive) this.listeners.set(local.port, listener);
     return listener;
   }
 
@@ -98,14 +98,14 @@ export class HostStack {
    * Called when an incarnation has ended. Its ports become free. The machine closes its connections, or loses them if
    * the power failed.
    */
-  ended(life: Incarnation, how: EndOfLife): void {
+  ended(incarnation: Incarnation, how: IncarnationEnded): void {
     this.datagramSockets.clear();
     this.listeners.clear();
     if (how === "power-loss") {
       this.powerLost();
       return;
     }
-    for (const connection of [...this.connections]) if (connection.life === life) connection.orphan();
+    for (const connection of [...this.connections]) if (connection.incarnation === incarnation) connection.orphan();
   }
 
   /** Silences the machine until it is attached again. This includes connections left by earlier incarnations. */
@@ -122,7 +122,7 @@ export class HostStack {
     for (const [port, socket] of this.datagramSockets) add(socket.waitingTasks, `a datagram on port ${port}`);
     for (const [port, listener] of this.listeners) add(listener.waitingTasks, `a connection on port ${port}`);
     for (const connection of this.connections) {
-      if (connection.life.alive) {
+      if (connection.incarnation.alive) {
         add(connection.incoming.waitingTasks, `a message from ${formatEndpoint(connection.peer)}`);
         add(connection.outgoing.waitingTasks, `room to send to ${formatEndpoint(connection.peer)}`);
       }

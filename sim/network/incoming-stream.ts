@@ -27,7 +27,7 @@ export class IncomingStream {
   constructor(connection: SimulatedConnection, firstSequence: number) {
     this.connection = connection;
     this.kernel = connection.host.kernel;
-    this.receivers = new Waiters(this.kernel, connection.life);
+    this.receivers = new Waiters(this.kernel, connection.incarnation);
     this.expected = firstSequence;
   }
 

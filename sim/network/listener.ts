@@ -8,30 +8,30 @@ import { Waiters } from "./waiters.ts";
 /** A listening port of one incarnation. */
 export class SimulatedListener implements Listener {
   readonly local: Endpoint;
-  readonly life: Incarnation;
+  readonly incarnation: Incarnation;
   private readonly host: HostStack;
   private readonly acceptors: Waiters<Connection>;
   private readonly ready: SimulatedConnection[] = [];
   private opening = 0;
   private open = true;
 
-  constructor(host: HostStack, life: Incarnation, local: Endpoint) {
+  constructor(host: HostStack, incarnation: Incarnation, local: Endpoint) {
     this.host = host;
-    this.life = life;
+    this.incarnation = incarnation;
     this.local = local;
-    this.acceptors = new Waiters(host.kernel, life);
+    this.acceptors = new Waiters(host.kernel, incarnation);
   }
 
   /** @throws NetworkError ECONNABORTED if the node closes the listener before a connection arrives */
   accept(): Promise<Connection> {
-    if (!this.life.alive) return never();
+    if (!this.incarnation.alive) return never();
     if (!this.open) return Promise.reject(this.closedError());
     const next = this.ready.shift();
     return next === undefined ? this.acceptors.wait() : Promise.resolve(next);
   }
 
   close(): void {
-    if (!this.life.alive || !this.open) return;
+    if (!this.incarnation.alive || !this.open) return;
     this.open = false;
     this.host.listeners.delete(this.local.port);
     for (const connection of this.ready.splice(0)) connection.reset();
@@ -59,7 +59,7 @@ export class SimulatedListener implements Listener {
   /** Called when a handshake is complete. */
   established(connection: SimulatedConnection): void {
     this.opening--;
-    if (!this.life.alive) return;
+    if (!this.incarnation.alive) return;
     if (!this.open) connection.reset();
     else if (this.acceptors.length > 0) this.acceptors.hand(connection);
     else this.ready.push(connection);

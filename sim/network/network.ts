@@ -2,7 +2,7 @@ import type { LocalHost } from "../../host/host.ts";
 import type { Network } from "../../host/network.ts";
 import type { NetworkDevice, PacketCarrier, Wait } from "../device.ts";
 import { EventKind } from "../event-kind.ts";
-import type { EndOfLife, Incarnation } from "../incarnation.ts";
+import type { IncarnationEnded, Incarnation } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
 import type { Processor } from "../processor.ts";
 import { checkConnectionOptions, defaultConnectionOptions, type ConnectionOptions } from "./connection-options.ts";
@@ -71,7 +71,7 @@ export class SimulatedNetwork implements NetworkDevice, PacketCarrier {
     return this.attached.get(host)?.unanswered(before) ?? 0;
   }
 
-  ended(incarnation: Incarnation, how: EndOfLife): void {
+  ended(incarnation: Incarnation, how: IncarnationEnded): void {
     this.stacks.get(incarnation.host)?.ended(incarnation, how);
   }
 

@@ -21,45 +21,45 @@ import type { HostStack } from "./host-stack.ts";
 export class NodeNetwork implements Network {
   readonly hostName: string;
   private readonly host: HostStack;
-  private readonly life: Incarnation;
+  private readonly incarnation: Incarnation;
   private readonly requests: Requests;
   /** When each request that the node has not answered yet arrived, in order. */
   private readonly open = new Set<{ readonly since: number }>();
 
-  constructor(host: HostStack, life: Incarnation, node: LocalHost) {
+  constructor(host: HostStack, incarnation: Incarnation, node: LocalHost) {
     this.hostName = host.name;
     this.host = host;
-    this.life = life;
+    this.incarnation = incarnation;
     this.requests = new Requests(node, this);
   }
 
   bind(port: number): DatagramSocket {
-    return this.host.bind(this.life, port);
+    return this.host.bind(this.incarnation, port);
   }
 
   listen(port: number): Listener {
-    return this.host.listen(this.life, port);
+    return this.host.listen(this.incarnation, port);
   }
 
   connect(to: Endpoint): Promise<Connection> {
-    const { host, life } = this;
-    if (!life.alive) return never();
+    const { host, incarnation } = this;
+    if (!incarnation.alive) return never();
     const peer: Endpoint = Object.freeze({ host: to.host, port: to.port });
     const target = host.find(to.host);
     return new Promise((resolve, reject) => {
       if (target !== undefined) {
-        new Handshake(host, life, target, peer, resolve, reject).begin();
+        new Handshake(host, incarnation, target, peer, resolve, reject).begin();
         return;
       }
       // Fail after a round trip, like a real lookup. If the error came immediately, a node that retries in a loop would
       // never let time pass.
-      const task = life.currentTask;
+      const task = incarnation.currentTask;
       const fail = (): void => {
         reject(new NetworkError("EHOSTUNREACH", "connect", formatEndpoint(peer)));
       };
       host.kernel.complete(2 * host.linkTo(to.host).typicalDelay, EventKind.NET_CONNECT, task, {
         fire: () => {
-          life.deliver(task, fail);
+          incarnation.deliver(task, fail);
         },
       });
     });

@@ -54,7 +54,7 @@ export class OutgoingStream {
     this.options = connection.host.options;
     this.link = link;
     this.reverse = reverse;
-    this.senders = new Waiters(this.kernel, connection.life);
+    this.senders = new Waiters(this.kernel, connection.incarnation);
     this.nextSequence = firstSequence;
   }
 

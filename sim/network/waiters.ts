@@ -12,12 +12,12 @@ interface Waiter<T> {
 /** The calls of a node that wait for something from the network, in order. */
 export class Waiters<T> {
   private readonly kernel: Kernel;
-  private readonly life: Incarnation;
+  private readonly incarnation: Incarnation;
   private readonly list: Waiter<T>[] = [];
 
-  constructor(kernel: Kernel, life: Incarnation) {
+  constructor(kernel: Kernel, incarnation: Incarnation) {
     this.kernel = kernel;
-    this.life = life;
+    this.incarnation = incarnation;
   }
 
   get length(): number {
@@ -30,7 +30,7 @@ export class Waiters<T> {
   }
 
   wait(): Promise<T> {
-    const task = this.life.currentTask;
+    const task = this.incarnation.currentTask;
     return new Promise((resolve, reject) => {
       this.list.push({ task, resolve, reject });
     });
@@ -43,7 +43,7 @@ export class Waiters<T> {
   hand(value: T): void {
     const waiter = this.list.shift();
     if (waiter === undefined) return;
-    this.life.deliver(waiter.task, () => {
+    this.incarnation.deliver(waiter.task, () => {
       waiter.resolve(value);
     });
   }
@@ -71,10 +71,10 @@ export class Waiters<T> {
   }
 
   private later(task: Task, action: () => void): void {
-    if (!this.life.alive) return;
+    if (!this.incarnation.alive) return;
     this.kernel.complete(0, EventKind.NET_WAKE, task, {
       fire: () => {
-        this.life.deliver(task, action);
+        this.incarnation.deliver(task, action);
       },
     });
   }

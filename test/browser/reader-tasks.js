@@ -55,8 +55,8 @@ export async function doReaderTasks(language, { check, say, open, address }) {
     await page.getByText(language, { exact: true }).click();
     return new Reader(page);
   };
-  const within = (/** @type {string} */ task, /** @type {Reader} */ reader, /** @type {number} */ most) =>
-    check(`${language}: ${task} in ${reader.clicks} of ${most} clicks`, reader.clicks <= most, reader.clicks);
+  const within = (/** @type {string} */ task, /** @type {Reader} */ reader, /** @type {number} */ max) =>
+    check(`${language}: ${task} in ${reader.clicks} of ${max} clicks`, reader.clicks <= max, reader.clicks);
 
   // Why was the shared disk rejected, and what would its careful mode cost?
   let reader = await start();

@@ -38,9 +38,9 @@ describe("memtable", () => {
             .map(([key], i) => ({ key, sequence: first + i }))
             .sort((a, b) => compareBytes(a.key, b.key) || b.sequence - a.sequence);
           const iterator = table.iterator();
-          const look = (entry: Entry): unknown => ({ key: entry.copyKey(), sequence: entry.sequence });
-          expect(await walkForwards(iterator, look)).toEqual(expected);
-          expect((await walkBackwards(iterator, look)).reverse()).toEqual(expected);
+          const poll = (entry: Entry): unknown => ({ key: entry.copyKey(), sequence: entry.sequence });
+          expect(await walkForwards(iterator, poll)).toEqual(expected);
+          expect((await walkBackwards(iterator, poll)).reverse()).toEqual(expected);
         },
       ),
       { numRuns: 150 },

@@ -46,7 +46,7 @@ describe.each(lessons)("the lesson $id", (lesson) => {
     }
 
     const { designs = [], rising } = lesson.comparison ?? {};
-    let least = -Infinity;
+    let min = -Infinity;
     for (const { topology, shows = {} } of designs) {
       const subject = subjectOf(lesson, topology, found.seed);
       const answer = await engine.run({ subject, wanted: "recording" }, () => undefined);
@@ -59,8 +59,8 @@ describe.each(lessons)("the lesson $id", (lesson) => {
       ]);
       expect(Object.fromEntries(seen), topology).toEqual(shows);
       if (rising === undefined) continue;
-      expect(figures[rising], `${rising} of ${topology}`).toBeGreaterThan(least);
-      least = figures[rising];
+      expect(figures[rising], `${rising} of ${topology}`).toBeGreaterThan(min);
+      min = figures[rising];
     }
   });
 });

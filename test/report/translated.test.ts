@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { said } from "../../checkers/said.ts";
+import { msg } from "../../checkers/translatable.ts";
 import { contentErrorsChinese, translated } from "../../report/messages/translated.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -11,7 +11,7 @@ const root = join(import.meta.dirname, "../..");
 function templates(): string[] {
   const found = new Set<string>();
   const visit = (node: ts.Node): void => {
-    if (ts.isTaggedTemplateExpression(node) && node.tag.getText() === "said") {
+    if (ts.isTaggedTemplateExpression(node) && node.tag.getText() === "msg") {
       const { template } = node;
       const parts = ts.isNoSubstitutionTemplateLiteral(template)
         ? [template.text]
@@ -42,7 +42,7 @@ test("every sentence has a Chinese translation with the same values", () => {
 });
 
 test("sentences within a sentence are translated too", () => {
-  const error = said`line ${3}: ${said`${"x"} must be followed by a value`}`;
+  const error = msg`line ${3}: ${msg`${"x"} must be followed by a value`}`;
   expect(translated(error, "en")).toBe("line 3: x must be followed by a value");
   expect(translated(error, "zh-CN")).toBe("第 3 行：x 之后应有一个值");
 });

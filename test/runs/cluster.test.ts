@@ -14,7 +14,7 @@ async function compare(topology: Topology, check: (seen: NodeState, now: NodeSta
   const plan = { ...drawPlan(shardChaos, shardedReadIndex.id, 12), topology: topology.id };
   const { simulation, cluster, finished } = buildWorld(topology, plan, { trace: new ObservedTrace([]) });
   const { kernel } = simulation;
-  let before = cluster.look();
+  let before = cluster.sample();
   let kept = 0;
   await simulation.run({
     drain: new NodeDrain(),
@@ -22,7 +22,7 @@ async function compare(topology: Topology, check: (seen: NodeState, now: NodeSta
     until: () => {
       cluster.stepped(kernel.current);
       if (kernel.event % 13 !== 0) return finished();
-      const seen = cluster.look();
+      const seen = cluster.sample();
       const now = cluster.inspect();
       expect([...seen.keys()]).toEqual([...now.keys()]);
       for (const [host, state] of now) {

@@ -63,13 +63,13 @@ describe("nodes that promise to converge", () => {
 });
 
 describe("a design that promises to clean up", () => {
-  /** @param looks how often something is still there */
-  const littered = (looks: number): Topology => {
+  /** @param polls how often something is still there */
+  const littered = (polls: number): Topology => {
     let seen = 0;
     return scripted(registers, {
       promises: [{ property: "cleans-up", within: SECOND }],
       leftovers: (_config, nodes) =>
-        nodes.has("primary") && seen++ < looks ? [{ kind: "leftover-copy", host: "primary", path: "/old" }] : [],
+        nodes.has("primary") && seen++ < polls ? [{ kind: "leftover-copy", host: "primary", path: "/old" }] : [],
     });
   };
   const resting = { ...plan, healing: { after: SECOND, core: 0, rest: true } };

@@ -119,8 +119,8 @@ describe("a plan from a file", () => {
 
   test("is refused if clients on the same machine differ in their patience", () => {
     const [first, second, ...others] = struck.clients;
-    const sharing = (patience: number): unknown =>
-      altered("clients", [{ ...first, patience: 5 }, { ...second, machine: "writer", patience }, ...others]);
+    const sharing = (timeout: number): unknown =>
+      altered("clients", [{ ...first, patience: 5 }, { ...second, machine: "writer", patience: timeout }, ...others]);
     expect(refusal(parsePlan, sharing(5))).toBe("accepted");
     expect(refusal(parsePlan, sharing(6))).toBe("clients: those on machine 'writer' differ in their patience");
   });

@@ -20,7 +20,7 @@ import { planned } from "./support/struck-cluster.ts";
 
 const NONSENSE = answered("nonsense");
 const refused: ClientReply = { ok: false, outcome: "failed", code: "no", message: "" };
-const PATIENCE = 100 * SECOND;
+const TIMEOUT = 100 * SECOND;
 
 const ROUNDS = Array.from({ length: 20 }, (_, round) => [write("k", `v${round}`), read("k")]).flat();
 const client = clientDoing("client", ROUNDS);
@@ -236,7 +236,7 @@ describe("after a healing", () => {
   });
 
   test("the healing starts early if all clients are done", async () => {
-    const plan = planOf([quick], { healing: { after: PATIENCE, core: 5 } });
+    const plan = planOf([quick], { healing: { after: TIMEOUT, core: 5 } });
     const { time, verdict } = await runOn(scripted(registers), plan);
     expect(verdict).toBe("holds");
     expect(time).toBeLessThan(SECOND);
@@ -265,12 +265,12 @@ test("a fault that waits for a change ignores every kind of read", async () => {
 
 test("a client gives up after its own patience", async () => {
   const silent: Script = () => new Promise(() => undefined);
-  const patience = SECOND / 50;
-  const plan = planOf([{ ...clientDoing("client", [read("k")]), patience }]);
+  const timeout = SECOND / 50;
+  const plan = planOf([{ ...clientDoing("client", [read("k")]), patience: timeout }]);
   const { operations } = await runOn(scripted(silent), plan);
   const [operation] = operations;
   expect(operation?.error).toBe("timeout");
-  expect(((operation?.returned?.time ?? 0) - (operation?.invoked ?? 0)) / patience).toBeCloseTo(1, 1);
+  expect(((operation?.returned?.time ?? 0) - (operation?.invoked ?? 0)) / timeout).toBeCloseTo(1, 1);
 });
 
 test("clients on one machine share a connection, and work at the same time", async () => {

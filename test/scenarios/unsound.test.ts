@@ -4,7 +4,7 @@ import { drawPlan } from "../../runs/draw-plan.ts";
 import type { FindingKind, Scenario } from "../../runs/scenario.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { runOn } from "../runs/support/scripted.ts";
-import { sound, unsound } from "../runs/support/unsound.ts";
+import { valid, unsound } from "../runs/support/unsound.ts";
 
 const ORDINARY = ["register", "counter", "set", "bank", "list-append"] as const;
 
@@ -64,7 +64,7 @@ describe.each(Object.entries(unsound))("a design with a bug: %s", (name, topolog
 test("the design without the bugs holds on the first of these seeds", async () => {
   for (const scenario of ORDINARY) {
     for (let seed = 1; seed <= 4; seed++) {
-      expect(await run(sound, scenario, seed)).toEqual({ seed, verdict: "holds", kinds: [] });
+      expect(await run(valid, scenario, seed)).toEqual({ seed, verdict: "holds", kinds: [] });
     }
   }
 });

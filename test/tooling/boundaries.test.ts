@@ -6,7 +6,7 @@ import { LAYERS } from "../../.dependency-cruiser.js";
 import { checkBoundaries } from "../../tooling/check-boundaries.js";
 
 /** A small source tree in which all imports are allowed. */
-const SOUND: Readonly<Record<string, string>> = {
+const VALID: Readonly<Record<string, string>> = {
   "host/clock.ts": "",
   "host/nodejs/clock.ts": "../clock.ts node:fs",
   "host/browser/drain.ts": "../clock.ts",
@@ -50,7 +50,7 @@ async function check(house: Readonly<Record<string, string>>): ReturnType<typeof
 
 describe("the boundaries between layers", () => {
   it("are kept by a valid project, and every module is read", async () => {
-    const { violations, modules } = await check(SOUND);
+    const { violations, modules } = await check(VALID);
     expect(violations).toEqual([]);
     expect(Object.fromEntries(modules)).toEqual({
       host: 3,
@@ -97,7 +97,7 @@ describe("the boundaries between layers", () => {
     ["engine/part.ts", "./missing.ts", "resolvable"],
     ["engine/part.ts", "./engine.ts", "no-cycle"],
   ])("are violated if %s imports %s", async (path, name, rule) => {
-    const { violations } = await check({ ...SOUND, [path]: `${SOUND[path] ?? ""} ${name}` });
+    const { violations } = await check({ ...VALID, [path]: `${VALID[path] ?? ""} ${name}` });
     expect(violations.map((violation) => violation.split(":")[0])).toContain(rule);
     expect(violations.find((violation) => violation.startsWith(`${rule}:`))).toContain(path);
   });

@@ -14,18 +14,18 @@ function check(files: Readonly<Record<string, string>>): string {
   return checkFormat(root);
 }
 
-const SOUND = {
+const VALID = {
   "joined.ts": `export type Level =\n  ${["debug", "information", "warning", "error", "fatal"].map((level) => `"${level} messages"`).join(" | ")};\n`,
   "notes.md": "# Notes\n\n- one\n",
 };
 
 it("the format check accepts what Prettier writes", () => {
-  expect(check(SOUND)).toBe("");
+  expect(check(VALID)).toBe("");
 });
 
 it("the format check names every file that Prettier would change", () => {
   const problems = check({
-    ...SOUND,
+    ...VALID,
     "spaces.ts": "export const  one = 1;\n",
     "list.md": "* one\n",
     "broken.ts": 'export type Level =\n  | "low"\n  | "high";\n',

@@ -142,14 +142,14 @@ test.each(numbered)("%s never returns a value that nobody wrote, whatever fails"
 
 describe("the baseline has neither of the shared disk's problems", () => {
   /** Runs the first seeds of a scenario on the baseline and passes on their traces. */
-  async function traced(scenario: Scenario, seeds: number, look: (plan: Plan, trace: RetainedTrace) => void) {
+  async function traced(scenario: Scenario, seeds: number, poll: (plan: Plan, trace: RetainedTrace) => void) {
     for (let seed = 1; seed <= seeds; seed++) {
       const plan = drawPlan(scenario, "single", seed);
       const trace = new RetainedTrace();
       const { verdict, operations } = await runPlan(plan, { drain: new NodeDrain(), trace });
       expect(verdict).toBe("holds");
       for (const { outcome, node } of operations) if (outcome === "ok") expect(node).toBe("primary");
-      look(plan, trace);
+      poll(plan, trace);
     }
   }
 

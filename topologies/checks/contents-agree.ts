@@ -3,7 +3,7 @@ import { positionOf } from "../position.ts";
 import type { StepInvariant } from "../topology.ts";
 
 /** The maximum number of positions whose digests are remembered. */
-const MOST_DIGESTS = 8_192;
+const MAX_DIGESTS = 8_192;
 
 /** Nodes that have applied the same last entry have the same data. */
 export const contentsAgree: StepInvariant = {
@@ -22,7 +22,7 @@ export const contentsAgree: StepInvariant = {
           const known = digests.get(position);
           if (known === undefined) {
             digests.set(position, { host, digest });
-            if (digests.size > MOST_DIGESTS) for (const oldest of digests.keys()) if (digests.delete(oldest)) break;
+            if (digests.size > MAX_DIGESTS) for (const oldest of digests.keys()) if (digests.delete(oldest)) break;
           } else if (known.digest !== digest) {
             return { kind: "invariant-contents-differ", host, other: known.host, epoch: appliedEpoch, place: applied };
           }

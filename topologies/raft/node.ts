@@ -17,14 +17,14 @@ import { initialConfiguration, NO_CONFIGURATION } from "./core/configuration.ts"
 import type { CoreInspection } from "./core/inspection.ts";
 import { isDamage, isDiskError } from "./group/disk-error.ts";
 import { type DriverContext, RaftDriver } from "./group/driver.ts";
-import { Enrolment } from "./group/membership-agent.ts";
+import { MembershipAgent } from "./group/membership-agent.ts";
 import { Identity } from "./group/identity.ts";
 import { coreIncarnation, foundersOf } from "./group/members.ts";
 import { defaultRaftParts, type RaftParts } from "./group/parts.ts";
 import type { Proposed } from "./group/pending-requests.ts";
 import type { Reads } from "./group/reads.ts";
 import { settingsOf, type ModeSettings } from "./group/settings.ts";
-import { acceptSnapshots, type SnapshotHome } from "./group/snapshot-listener.ts";
+import { acceptSnapshots, type SnapshotOwner } from "./group/snapshot-listener.ts";
 import type { StateFile } from "./group/state-file.ts";
 import { DATA, type Storage } from "./group/storage.ts";
 
@@ -44,20 +44,20 @@ export interface RaftNodeState extends NodeState {
 }
 
 /** The phase of a node's life. */
-export type NodeLife = "starting" | "running" | "full" | "renewing" | "failed" | "stopping";
+export type NodePhase = "starting" | "running" | "full" | "renewing" | "failed" | "stopping";
 
 /** A Raft node: its identity, and the driver of its core while it takes part in the cluster. */
-export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
+export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
   readonly isTimeless = true;
   private readonly host: Host;
   readonly context: DriverContext;
   readonly state: StateFile;
   private readonly protocol = new ClientProtocol();
-  private life: NodeLife = "starting";
+  private phase: NodePhase = "starting";
   private storage: Storage | undefined;
   private driver_: RaftDriver | undefined;
   private reads: Reads | undefined;
-  private enrolment: Enrolment | undefined;
+  private membershipAgent: MembershipAgent | undefined;
   /** Why the node must give up its identity and data; undefined if it keeps them. */
   private renewalReason: "let-go" | "damaged" | undefined;
   private generation = 0;
@@ -70,11 +70,11 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
   }
 
   get driver(): RaftDriver | undefined {
-    return this.life === "running" ? this.driver_ : undefined;
+    return this.phase === "running" ? this.driver_ : undefined;
   }
 
   get spare(): boolean {
-    return this.driver !== undefined && this.enrolment?.spare === true;
+    return this.driver !== undefined && this.membershipAgent?.spare === true;
   }
 
   async run(): Promise<void> {
@@ -85,13 +85,13 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
     await serveClients(host, (operation, terms) => this.answer(operation, terms));
     control.close();
     snapshots.close();
-    this.life = "stopping";
+    this.phase = "stopping";
     await this.close("stopped");
   }
 
   inspect(): RaftNodeState {
     const { driver } = this;
-    if (this.life === "failed") return { ready: false, role: "none", fields: { failed: true }, core: undefined };
+    if (this.phase === "failed") return { ready: false, role: "none", fields: { failed: true }, core: undefined };
     if (driver === undefined) return { ready: false, role: "none", fields: {}, core: undefined };
     const core = driver.inspect();
     const { storage } = driver;
@@ -123,21 +123,21 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
    * member. Other disk errors stop it until an operator steps in. Any other error is a bug and ends the process.
    */
   fail(error: unknown): void {
-    if (this.life !== "running" && this.life !== "starting") return;
+    if (this.phase !== "running" && this.phase !== "starting") return;
     if (!isDiskError(error)) {
       this.host.fatal(error);
       return;
     }
     const full = isFullDisk(error);
     const damaged = !full && isDamage(error);
-    this.life = full ? "full" : damaged ? "renewing" : "failed";
+    this.phase = full ? "full" : damaged ? "renewing" : "failed";
     const kind = full ? "disk-full" : damaged ? "data-damaged" : "node-failed";
     this.host.trace({ kind, reason: (error as Error).message });
     this.host.spawn("give up", async () => {
       await this.close("disk-failed");
-      if (full && this.life === "full") {
+      if (full && this.phase === "full") {
         // Later errors must not be mistaken for a full disk.
-        this.life = "starting";
+        this.phase = "starting";
         await this.begin();
       }
       if (damaged) await this.renew("damaged");
@@ -147,9 +147,9 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
   protected async answer(operation: ClientOperation, terms: RequestTerms): Promise<ClientReply> {
     const { host, reads } = this;
     try {
-      if (this.life === "full") return failed("disk-full", `the disk of ${host.name} is full; free some space`);
+      if (this.phase === "full") return failed("disk-full", `the disk of ${host.name} is full; free some space`);
       const { driver } = this;
-      if (driver === undefined || reads === undefined) return failed("not-ready", `${host.name} is ${this.life}`);
+      if (driver === undefined || reads === undefined) return failed("not-ready", `${host.name} is ${this.phase}`);
       if (this.spare) return failed("not-ready", `${host.name} is not a member`);
       const isRead = isReadOnly(operation) && terms.session !== 0;
       const reply = isRead ? await reads.answer(operation) : await this.change(driver, operation, terms);
@@ -234,10 +234,10 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
           this.fail(error);
           return;
         }
-        this.life = "full";
+        this.phase = "full";
       }
       await awaitRoom(this.host, RETRY);
-      this.life = "starting";
+      this.phase = "starting";
     }
   }
 
@@ -264,12 +264,12 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
     const driver = new RaftDriver(context, storage, member, stored, (error) => this.fail(error));
     this.driver_ = driver;
     this.reads = new context.parts.Reads(driver);
-    this.life = "running";
+    this.phase = "running";
     host.trace({ kind: "node-ready", member: own.member, term: driver.core.term, applied: driver.core.applied });
     driver.start();
-    const enrolment = new Enrolment(driver);
-    this.enrolment = enrolment;
-    host.spawn("enrol", () => this.enrol(driver, enrolment));
+    const membershipAgent = new MembershipAgent(driver);
+    this.membershipAgent = membershipAgent;
+    host.spawn("enrol", () => this.enrol(driver, membershipAgent));
   }
 
   /**
@@ -286,9 +286,9 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
   }
 
   /** Keeps the node a voter. Once it is removed, the node gives up its data and waits to be added as a new member. */
-  private async enrol(driver: RaftDriver, enrolment: Enrolment): Promise<void> {
-    if (!(await enrolment.run()) || this.life !== "running") return;
-    this.life = "renewing";
+  private async enrol(driver: RaftDriver, membershipAgent: MembershipAgent): Promise<void> {
+    if (!(await membershipAgent.run()) || this.phase !== "running") return;
+    this.phase = "renewing";
     this.host.trace({ kind: "node-removed", member: driver.core.id });
     await this.close("removed");
     await this.renew("let-go");
@@ -296,8 +296,8 @@ export class RaftNode implements ControlledNode, SnapshotHome, TopologyNode {
 
   /** Restarts the node as a new member. */
   private async renew(why: "let-go" | "damaged"): Promise<void> {
-    if (this.life !== "renewing") return;
-    this.life = "starting";
+    if (this.phase !== "renewing") return;
+    this.phase = "starting";
     this.renewalReason = why;
     await this.begin();
   }

@@ -9,7 +9,7 @@ import { handOverShows, membersChange } from "./checks/step-effects.ts";
 export type RaftStep = "transfer-leader" | "add-node" | "remove-node" | "replace-node";
 
 /** How long an operator retries a step. Adding a node may require copying all data. */
-const PATIENCE: Duration = 10 * SECOND;
+const TIMEOUT: Duration = 10 * SECOND;
 const RETRY: Duration = 100 * MILLISECOND;
 
 /** Refusals that retrying does not change, with their explanations. */
@@ -26,7 +26,7 @@ const FINAL: ReadonlyMap<string, string> = new Map([
  * Refusals that pass once a step has begun. If a new member loses its disk, for example, its host still has the former member for a
  * moment, and no vote.
  */
-const PASSING: ReadonlySet<string> = new Set(["change-pending", "already-member"]);
+const RETRYABLE: ReadonlySet<string> = new Set(["change-pending", "already-member"]);
 
 /** Carries out an operator's steps on a cluster. */
 class Operator {
@@ -107,13 +107,13 @@ class Operator {
         if (isDone && begun) return;
         code = answer === undefined ? "no-answer" : isDone ? doneCode : answer.code;
         const reason = FINAL.get(code);
-        if (reason !== undefined && !(begun && PASSING.has(code))) {
+        if (reason !== undefined && !(begun && RETRYABLE.has(code))) {
           throw new OperationError("failed", code, `${what}: ${reason}`, leader);
         }
         // A request without an answer may have been carried out.
         begun ||= code === "under-way" || code === "no-answer";
       }
-      if (host.clock.monotonic() - since > PATIENCE) {
+      if (host.clock.monotonic() - since > TIMEOUT) {
         const problem = begun ? "it was begun, and is not done in time" : `there was no way to begin (${code})`;
         throw new OperationError(begun ? "unknown" : "failed", code, `${what}: ${problem}`, leader);
       }

@@ -11,7 +11,7 @@ import { settingsOf, type ModeSettings } from "./group/settings.ts";
 import type { ClusterConfig } from "../topology.ts";
 
 /** How long the client waits for one node. Another node may become leader meanwhile. */
-const ATTEMPT: Duration = SECOND;
+const ATTEMPT_TIMEOUT: Duration = SECOND;
 /** The pause before the next attempt, to give a new leader time to take over. */
 const PAUSE: Duration = 20 * MILLISECOND;
 /** Refusals that would be the same from any node at any time. */
@@ -28,26 +28,26 @@ export class RaftClient implements ClusterClient {
   private readonly nodes: readonly string[];
   private readonly caller: NodeCaller;
   private readonly readsAnywhere: boolean;
-  private readonly patience: Duration;
+  private readonly timeout: Duration;
   private readonly leader: KnownLeader;
   private session: Promise<number> | undefined;
   private sequence = 0;
   /** The sequence numbers of the writes that still wait for an answer. */
   private readonly open = new Set<number>();
 
-  /** @param patience how long to try to carry out an operation */
-  constructor(host: Host, config: ClusterConfig, mode: ModeSettings, patience: Duration = REQUEST_DEADLINE) {
+  /** @param timeout how long to try to carry out an operation */
+  constructor(host: Host, config: ClusterConfig, mode: ModeSettings, timeout: Duration = REQUEST_DEADLINE) {
     this.host = host;
     this.nodes = nodeNames(config);
     this.caller = new NodeCaller(host);
     const control = new ControlCaller(host, config);
     this.leader = new KnownLeader(host, this.nodes, async () => (await control.leader(this.nodes))?.[0]);
-    this.patience = patience;
+    this.timeout = timeout;
     this.readsAnywhere = settingsOf(config, mode).reads === "local";
   }
 
   execute(operation: ClientOperation, target: ReadTarget): Promise<Answer> {
-    const until = this.host.clock.monotonic() + this.patience;
+    const until = this.host.clock.monotonic() + this.timeout;
     if (!isReadOnly(operation)) return this.change(operation, until);
     if (this.readsAnywhere) return this.read(operation, this.host.random("reads").below(this.nodes.length), until);
     return target.role === "replica"
@@ -74,7 +74,7 @@ export class RaftClient implements ClusterClient {
   }
 
   private async change(operation: ClientOperation, until: MonotonicTime): Promise<Answer> {
-    const doubt = { uncertain: false };
+    const maybeApplied = { uncertain: false };
     for (;;) {
       const opened = this.begin(until);
       const session = await opened;
@@ -82,13 +82,13 @@ export class RaftClient implements ClusterClient {
       this.open.add(sequence);
       const received = Math.min(...this.open);
       try {
-        return await this.send(operation, { session, sequence, received }, until, doubt);
+        return await this.send(operation, { session, sequence, received }, until, maybeApplied);
       } catch (error) {
         if (!(error instanceof OperationError) || error.code !== "session-expired") throw error;
         // Another change may have opened the next session already. Further ones could expire those of other clients.
         if (this.session === opened) this.session = undefined;
         // With the session gone, nobody can tell whether an earlier attempt was applied.
-        if (doubt.uncertain) throw new OperationError("unknown", error.code, error.message, error.node);
+        if (maybeApplied.uncertain) throw new OperationError("unknown", error.code, error.message, error.node);
       } finally {
         this.open.delete(sequence);
       }
@@ -114,17 +114,17 @@ export class RaftClient implements ClusterClient {
   /**
    * Sends a request to the leader until it gets a final answer or time runs out.
    *
-   * @param doubt records whether an attempt may have been applied
+   * @param maybeApplied records whether an attempt may have been applied
    */
   private async send(
     operation: ClientOperation,
     terms: RequestTerms,
     until: MonotonicTime,
-    doubt: { uncertain: boolean },
+    maybeApplied: { uncertain: boolean },
   ): Promise<Answer> {
     const { leader } = this;
     for (let first = true; ; first = false) {
-      leader.look();
+      leader.poll();
       const asked = leader.index;
       try {
         const relay = leader.relays ? { relay: true } : {};
@@ -133,12 +133,12 @@ export class RaftClient implements ClusterClient {
         if (!(error instanceof OperationError)) throw error;
         const { code, message, node, primary } = error;
         if (this.isFinal(code) || code === "session-expired") throw error;
-        if (error.outcome === "unknown") doubt.uncertain = true;
-        // A client whose patience ends with the first attempt would otherwise ask the same silent node for ever.
+        if (error.outcome === "unknown") maybeApplied.uncertain = true;
+        // A client whose timeout ends with the first attempt would otherwise ask the same silent node for ever.
         if (asked === leader.index && (first || !this.isOver(until))) leader.reconsider(error);
         // If an earlier attempt may have been applied, a later refusal does not change that.
         if (this.isOver(until)) {
-          throw new OperationError(doubt.uncertain ? "unknown" : "failed", code, message, node, primary);
+          throw new OperationError(maybeApplied.uncertain ? "unknown" : "failed", code, message, node, primary);
         }
       }
       await this.host.clock.sleep(PAUSE);
@@ -152,7 +152,7 @@ export class RaftClient implements ClusterClient {
     until: MonotonicTime,
   ): Promise<Answer> {
     const left = until - this.host.clock.monotonic();
-    return this.caller.execute(node, operation, terms, Math.max(1, Math.min(ATTEMPT, left)));
+    return this.caller.execute(node, operation, terms, Math.max(1, Math.min(ATTEMPT_TIMEOUT, left)));
   }
 
   /** Whether every node would refuse the request for the same reason, at any time. */

@@ -79,7 +79,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
     cores: majorities,
     electorates,
     startNode: (host, config) => new RaftNode(host, config, settings, parts),
-    connect: (host, config, patience) => new RaftClient(host, config, settings, patience),
+    connect: (host, config, timeout) => new RaftClient(host, config, settings, timeout),
     survey,
     idlePackets: (config) => idleRate(settingsOf(config, settings)),
     leftovers: (_config, nodes, namesIn) => raftLeftovers(nodes, namesIn),

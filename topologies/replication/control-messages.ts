@@ -18,9 +18,9 @@ export class ControlMessages {
   /** @returns undefined if the bytes are not a survey answer */
   decodeSurvey(bytes: Uint8Array): SurveyAnswer | undefined {
     const { busy, position, digest, outside = false } = this.fields(bytes);
-    const sound =
+    const healthy =
       typeof busy === "boolean" && isNatural(position) && typeof digest === "string" && typeof outside === "boolean";
-    return sound ? { busy, position, digest, outside } : undefined;
+    return healthy ? { busy, position, digest, outside } : undefined;
   }
 
   /** Returns the fields of a message; none if the bytes are not a message. */

@@ -83,7 +83,7 @@ export class CopyReceiver<Context extends CopyContext> {
   }
 
   /** Reports whether a file arrived as it was sent. */
-  protected isSound(checksum: number, sent: number): boolean {
+  protected isValid(checksum: number, sent: number): boolean {
     return checksum === sent;
   }
 
@@ -134,7 +134,7 @@ export class CopyReceiver<Context extends CopyContext> {
           // An empty file has no pieces.
           if (bytes === 0) open = { file, handle: await create(file) };
           await finish();
-          if (sizes[file] === bytes && this.isSound(checksums[file] as number, part.checksums[file] as number))
+          if (sizes[file] === bytes && this.isValid(checksums[file] as number, part.checksums[file] as number))
             continue;
           throw new SnapshotError(`file ${name} did not come as it was sent`);
         }

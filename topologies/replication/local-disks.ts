@@ -7,12 +7,12 @@ import type { ClusterConfig, Placement, ReplicaReport } from "../topology.ts";
  * Returns a fault model that tolerates common faults and full disks on any number of hosts, and lost disks on a limited
  * number.
  *
- * @param most on how many hosts disks may be lost or damaged
+ * @param max on how many hosts disks may be lost or damaged
  * @param damage other kinds of lasting damage that count like a lost disk
  */
-export function toleratesLostDisks(most: FaultLimit, ...damage: readonly FaultKind[]): FaultModel {
+export function toleratesLostDisks(max: FaultLimit, ...damage: readonly FaultKind[]): FaultModel {
   const within = new Map<FaultKind, FaultLimit>(tolerates(...COMMON_AND_FOREIGN, "disk-full").within);
-  for (const kind of ["wipe", ...damage] as const) within.set(kind, most);
+  for (const kind of ["wipe", ...damage] as const) within.set(kind, max);
   return { within };
 }
 

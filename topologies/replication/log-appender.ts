@@ -132,7 +132,7 @@ export class LogAppender {
     const { writer } = this;
     this.writer = undefined;
     await writer?.close();
-    this.assertSound();
+    this.assertHealthy();
   }
 
   /** Stops all writing. Only the first failure is reported. */
@@ -147,7 +147,7 @@ export class LogAppender {
   }
 
   /** @throws LogFailedError after a failure */
-  assertSound(): void {
+  assertHealthy(): void {
     if (this.failed) throw this.failedError();
   }
 

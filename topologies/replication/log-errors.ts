@@ -5,7 +5,7 @@ export abstract class LogError extends Error {}
 
 /**
  * Stored entries are missing or differ from what was written. Nothing was truncated or repaired: the entries after
- * `sound` may have been acknowledged, and only another copy can restore them.
+ * `healthy` may have been acknowledged, and only another copy can restore them.
  */
 export class LogCorruptionError extends LogError {
   override readonly name = "LogCorruptionError";
@@ -14,25 +14,25 @@ export class LogCorruptionError extends LogError {
   /** The byte offset of the damage, if known. */
   readonly offset: number | undefined;
   /** The last entry before the damage, if known. */
-  readonly sound: Position | undefined;
+  readonly healthy: Position | undefined;
   readonly detail: string;
 
   constructor(
     segment: string,
     offset: number | undefined,
-    sound: Position | undefined,
+    healthy: Position | undefined,
     detail: string,
     options?: ErrorOptions,
   ) {
     const where = offset === undefined ? "" : ` at offset ${offset}`;
-    const behind = sound === undefined ? "" : `, behind entry ${positionText(sound)}`;
+    const behind = healthy === undefined ? "" : `, behind entry ${positionText(healthy)}`;
     super(
       `corruption in log segment ${segment}${where}${behind}: ${detail}; get the entries from another copy`,
       options,
     );
     this.segment = segment;
     this.offset = offset;
-    this.sound = sound;
+    this.healthy = healthy;
     this.detail = detail;
   }
 }

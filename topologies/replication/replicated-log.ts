@@ -364,7 +364,7 @@ export class ReplicatedLog {
     } catch (error) {
       if (error instanceof LogTrimmedError) throw error;
       this.appender.fail(error);
-      this.appender.assertSound();
+      this.appender.assertHealthy();
     }
   }
 
@@ -387,6 +387,6 @@ export class ReplicatedLog {
 
   private assertWritable(): void {
     if (this.closing !== undefined) throw new LogClosedError(this.context.directory);
-    this.appender.assertSound();
+    this.appender.assertHealthy();
   }
 }

@@ -33,7 +33,7 @@ interface WrittenState {
   readonly state: StoreState;
 }
 
-const EMPTY: StoreState = { applied: ORIGIN, digestLow: 0, digestHigh: 0, mark: undefined };
+const EMPTY: StoreState = { applied: ORIGIN, digestLow: 0, digestHigh: 0, marker: undefined };
 
 /**
  * The state machine of a replicated log: a database that also contains the position up to which the log was applied and
@@ -97,7 +97,7 @@ export class ReplicatedStore {
     try {
       const digest = new ContentDigest();
       for await (const [key, value] of database.iterator()) digest.add(key, value);
-      const state = { applied, digestLow: digest.lowWord, digestHigh: digest.highWord, mark: undefined };
+      const state = { applied, digestLow: digest.lowWord, digestHigh: digest.highWord, marker: undefined };
       await database.put(STATE_KEY, encodeState(state), { sync: true });
     } finally {
       await database.close();
@@ -124,8 +124,8 @@ export class ReplicatedStore {
   }
 
   /** Data that the owner stores next to the content; see {@link overwrite}. */
-  get mark(): Uint8Array | undefined {
-    return this.written.state.mark;
+  get marker(): Uint8Array | undefined {
+    return this.written.state.marker;
   }
 
   /** Why the store accepts no more writes; undefined while it does. It can still be read. */
@@ -156,7 +156,7 @@ export class ReplicatedStore {
         applied = entry;
       }
       if (applied === this.applied) return;
-      await this.write(changes, { epoch: applied.epoch, lsn: applied.lsn }, this.mark, false);
+      await this.write(changes, { epoch: applied.epoch, lsn: applied.lsn }, this.marker, false);
     });
   }
 
@@ -164,20 +164,20 @@ export class ReplicatedStore {
    * Sets keys to the values that another node has and moves {@link applied}, usually back, in one durable write. This
    * undoes entries of a diverged log, like pg_rewind. The digest is updated too.
    *
-   * @param mark replaces the owner's mark, for example with the position from which the content is consistent
+   * @param marker replaces the owner's mark, for example with the position from which the content is consistent
    * @throws DatabaseFailedError, DatabaseClosedError, and any error of the engine's reads
    */
-  overwrite(changes: readonly StoredChange[], applied: Position, mark: Uint8Array | undefined): Promise<void> {
+  overwrite(changes: readonly StoredChange[], applied: Position, marker: Uint8Array | undefined): Promise<void> {
     return this.writes.run(() =>
       // This write must be durable: the owner truncates the log next, and after that nothing shows which keys had to be
       // restored.
-      this.write(changes, { epoch: applied.epoch, lsn: applied.lsn }, mark, true),
+      this.write(changes, { epoch: applied.epoch, lsn: applied.lsn }, marker, true),
     );
   }
 
   /** Replaces the mark durably. @throws DatabaseFailedError, DatabaseClosedError */
-  setMark(mark: Uint8Array | undefined): Promise<void> {
-    return this.writes.run(() => this.write([], this.applied, mark, true));
+  setMarker(marker: Uint8Array | undefined): Promise<void> {
+    return this.writes.run(() => this.write([], this.applied, marker, true));
   }
 
   /**
@@ -188,7 +188,7 @@ export class ReplicatedStore {
    */
   makeDurable(): Promise<Position> {
     return this.writes.run(async () => {
-      if (!samePosition(this.durable, this.applied)) await this.write([], this.applied, this.mark, true);
+      if (!samePosition(this.durable, this.applied)) await this.write([], this.applied, this.marker, true);
       return this.durable;
     });
   }
@@ -203,11 +203,11 @@ export class ReplicatedStore {
    * Like {@link digestOfContent}, but also checks the digest that is updated with every change, by which nodes compare their
    * data.
    *
-   * @param look called with each key and value
+   * @param poll called with each key and value
    * @throws DigestError if the two differ
    */
-  async checkedContent(look?: (key: Uint8Array, value: Uint8Array) => void): Promise<StoreContent> {
-    const { content, state } = await this.readContent(look);
+  async checkedContent(poll?: (key: Uint8Array, value: Uint8Array) => void): Promise<StoreContent> {
+    const { content, state } = await this.readContent(poll);
     const updated = new ContentDigest();
     updated.restore(state.digestLow, state.digestHigh);
     if (updated.text !== content.digest) throw new DigestError(content.applied, content.digest, updated.text);
@@ -215,7 +215,7 @@ export class ReplicatedStore {
   }
 
   private async readContent(
-    look?: (key: Uint8Array, value: Uint8Array) => void,
+    poll?: (key: Uint8Array, value: Uint8Array) => void,
   ): Promise<{ readonly content: StoreContent; readonly state: StoreState }> {
     const digest = new ContentDigest();
     let state = EMPTY;
@@ -224,7 +224,7 @@ export class ReplicatedStore {
       if (isStateKey(key)) {
         state = decodeState(value);
       } else {
-        look?.(key, value);
+        poll?.(key, value);
         digest.add(key, value);
         entries++;
       }
@@ -293,7 +293,7 @@ export class ReplicatedStore {
   private async write(
     changes: readonly StoredChange[],
     applied: Position,
-    mark: Uint8Array | undefined,
+    marker: Uint8Array | undefined,
     sync: boolean,
   ): Promise<void> {
     const { batch, next } = this;
@@ -304,7 +304,7 @@ export class ReplicatedStore {
       const old = this.valueBefore(change, changed);
       this.follow(change, old instanceof Promise ? await old : old);
     }
-    const state = { applied, digestLow: next.lowWord, digestHigh: next.highWord, mark };
+    const state = { applied, digestLow: next.lowWord, digestHigh: next.highWord, marker };
     this.coming = applied;
     const sequence = await this.put(batch, state, sync);
     this.digest_.copy(next);

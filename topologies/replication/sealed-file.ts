@@ -22,7 +22,7 @@ export interface Seal {
   /** The file's name. */
   readonly name: string;
   /** The maximum size; a larger file is invalid. */
-  readonly mostBytes: number;
+  readonly maxBytes: number;
   /** What to do if the file cannot be read, for messages. */
   readonly remedy: string;
 }
@@ -102,10 +102,10 @@ export abstract class SealedFile<Content> {
    * @throws SealedFileError, FileSystemError
    */
   async load(): Promise<Content | undefined> {
-    const { name, mostBytes } = this.seal;
+    const { name, maxBytes } = this.seal;
     const path = joinPath(this.directory, name);
     try {
-      this.current_ = this.decode(await readSmallFile(this.fs, path, mostBytes));
+      this.current_ = this.decode(await readSmallFile(this.fs, path, maxBytes));
     } catch (error) {
       if (isFileSystemError(error, "ENOENT")) {
         this.isRead = true;

@@ -83,8 +83,8 @@ export class SegmentReader {
   /** Creates an error for damage at the current offset. */
   corruption(detail: string, options?: ErrorOptions): LogCorruptionError {
     const { last } = this;
-    const sound = last === undefined ? undefined : { epoch: last.epoch, lsn: last.lsn };
-    return new LogCorruptionError(this.log.name, this.at, sound, detail, options);
+    const healthy = last === undefined ? undefined : { epoch: last.epoch, lsn: last.lsn };
+    return new LogCorruptionError(this.log.name, this.at, healthy, detail, options);
   }
 
   close(): Promise<void> {

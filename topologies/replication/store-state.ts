@@ -9,7 +9,7 @@ export interface StoreState {
   readonly digestLow: number;
   readonly digestHigh: number;
   /** The owner's data, which has no meaning to the store. */
-  readonly mark: Uint8Array | undefined;
+  readonly marker: Uint8Array | undefined;
 }
 
 const FORMAT_VERSION = 1;
@@ -21,14 +21,14 @@ export function isStateKey(key: Uint8Array): boolean {
   return key.length === 2 && key[0] === STATE_KEY[0] && key[1] === STATE_KEY[1];
 }
 
-export function encodeState({ applied, digestLow, digestHigh, mark }: StoreState): Uint8Array {
+export function encodeState({ applied, digestLow, digestHigh, marker }: StoreState): Uint8Array {
   const writer = new ByteWriter();
   writer.varint(FORMAT_VERSION);
   writer.varint(applied.epoch);
   writer.varint(applied.lsn);
   writer.fixed32(digestLow);
   writer.fixed32(digestHigh);
-  if (mark !== undefined) writer.bytes(mark);
+  if (marker !== undefined) writer.bytes(marker);
   return writer.finish();
 }
 
@@ -40,5 +40,5 @@ export function decodeState(stored: Uint8Array): StoreState {
   const applied = { epoch: reader.varint(), lsn: reader.varint() };
   const digestLow = reader.fixed32();
   const digestHigh = reader.fixed32();
-  return { applied, digestLow, digestHigh, mark: reader.done ? undefined : reader.bytes() };
+  return { applied, digestLow, digestHigh, marker: reader.done ? undefined : reader.bytes() };
 }

@@ -4,13 +4,13 @@ import type { Host } from "../../host/host.ts";
 import { newBytes, partOf } from "../../host/slab.ts";
 import type { Duration } from "../../host/time.ts";
 import type { Message } from "../raft/core/messages.ts";
-import type { MessageMail } from "../raft/group/message-endpoint.ts";
-import { type Mail, type MessageTransport, Transport } from "../raft/group/transport.ts";
+import type { RaftEndpoint } from "../raft/group/message-endpoint.ts";
+import { type MessageEndpoint, type MessageTransport, Transport } from "../raft/group/transport.ts";
 
 /** A message with its group. */
 interface GroupMessage {
   readonly group: number;
-  readonly mail: MessageMail;
+  readonly endpoint: RaftEndpoint;
   readonly message: Message;
 }
 
@@ -18,11 +18,11 @@ interface GroupMessage {
  * Carries the messages of all groups between two nodes over the same connections. Heartbeats of different groups share a frame, so
  * that a further idle group costs no further frames. Each message begins with the number of its group.
  */
-export class GroupTransport implements Mail<GroupMessage> {
+export class GroupTransport implements MessageEndpoint<GroupMessage> {
   private readonly host: Host;
   private readonly transport: Transport<GroupMessage>;
   /** Who receives the messages of each group that has a replica here. */
-  private readonly mails = new Map<number, MessageMail>();
+  private readonly mails = new Map<number, RaftEndpoint>();
 
   /** @param silence see {@link Transport} */
   constructor(host: Host, silence: Duration) {
@@ -43,24 +43,24 @@ export class GroupTransport implements Mail<GroupMessage> {
   }
 
   /** Connects a replica of a group. Ending its transport leaves the connections to the other groups. */
-  connect(group: number, mail: MessageMail): MessageTransport {
+  connect(group: number, endpoint: RaftEndpoint): MessageTransport {
     const { transport, mails } = this;
     return {
-      start: () => void mails.set(group, mail),
-      send: (messages) => transport.send(messages.map((message) => ({ group, mail, message }))),
+      start: () => void mails.set(group, endpoint),
+      send: (messages) => transport.send(messages.map((message) => ({ group, endpoint, message }))),
       tick: () => undefined,
       end: () => {
-        if (mails.get(group) === mail) mails.delete(group);
+        if (mails.get(group) === endpoint) mails.delete(group);
       },
     };
   }
 
-  hostOf({ mail, message }: GroupMessage): string {
-    return mail.hostOf(message);
+  hostOf({ endpoint, message }: GroupMessage): string {
+    return endpoint.hostOf(message);
   }
 
-  encode({ group, mail, message }: GroupMessage): Uint8Array {
-    const encoded = mail.encode(message);
+  encode({ group, endpoint, message }: GroupMessage): Uint8Array {
+    const encoded = endpoint.encode(message);
     const bytes = newBytes(MAX_VARINT_BYTES + encoded.length);
     const at = putVarint(bytes, 0, group);
     copyRange(encoded, 0, encoded.length, bytes, at);

@@ -4,7 +4,7 @@ import type { Position } from "../replication/position.ts";
 import type { NodeState } from "../topology.ts";
 import type { BalancerAdvice } from "./coordinator/balancer.ts";
 import type { StoredMap } from "./shard/group-state.ts";
-import type { Holding } from "./shard/ownership.ts";
+import type { Ownership } from "./shard/ownership.ts";
 import { COORDINATOR } from "./layout.ts";
 import type { Replica } from "./replica.ts";
 import { machineOf } from "./shard-service.ts";
@@ -24,7 +24,7 @@ export interface GroupedNodeState extends NodeState {
 export interface ShardedNodeState extends GroupedNodeState {
   readonly groups: ReadonlyMap<number, ReplicaState & RaftNodeState>;
   /** The routes known to each of its groups except the coordinator's: the same map until they change. */
-  readonly holdings: ReadonlyMap<number, Holding>;
+  readonly ownerships: ReadonlyMap<number, Ownership>;
   /** The shard map, if the node has a replica of the coordinator's group. */
   readonly map: StoredMap | undefined;
   /** Whether a replica has decided a change of several groups that may still hold locks. */
@@ -46,7 +46,7 @@ export function newerMap(nodes: ReadonlyMap<string, NodeState>, after: number): 
 interface View {
   readonly group: number;
   readonly applied: Position;
-  readonly holding: Holding;
+  readonly ownership: Ownership;
   readonly map: StoredMap | undefined;
   readonly hasDecisions: boolean;
   readonly state: ReplicaState & RaftNodeState;
@@ -69,7 +69,7 @@ export class Inspection {
   }
 
   /** @param knowsGroups whether the node knows in which groups it has a replica */
-  look(knowsGroups: boolean, identity: string, advised: BalancerAdvice | undefined): ShardedNodeState {
+  sample(knowsGroups: boolean, identity: string, advised: BalancerAdvice | undefined): ShardedNodeState {
     const views: View[] = [];
     let ready = knowsGroups;
     for (const [group, { driver, spare }] of this.replicas) {
@@ -88,14 +88,14 @@ export class Inspection {
       return last;
     const hasSameRoles = areAlike(views, before, ({ state }, other) => state.role === other.state.role);
     const { role, fields } = last !== undefined && hasSameRoles ? last : partIn(views);
-    const hasSameHoldings = areAlike(views, before, ({ holding }, other) => holding === other.holding);
+    const hasSameOwnerships = areAlike(views, before, ({ ownership }, other) => ownership === other.ownership);
     const state: ShardedNodeState = {
       ready,
       role,
       fields,
       identity,
       groups: new Map(views.map((view) => [view.group, view.state])),
-      holdings: last !== undefined && hasSameHoldings ? last.holdings : holdingsIn(views),
+      ownerships: last !== undefined && hasSameOwnerships ? last.ownerships : ownershipsIn(views),
       map: views.find(({ group }) => group === COORDINATOR)?.map,
       hasDecisions: views.some(({ hasDecisions }) => hasDecisions),
       advised,
@@ -106,13 +106,13 @@ export class Inspection {
 
   private viewOf(group: number, driver: RaftDriver, ready: boolean): View {
     const { applied } = driver.storage.store;
-    const { holding, map, hasDecisions } = machineOf(driver);
+    const { ownership, map, hasDecisions } = machineOf(driver);
     const traced = this.hosts.get(group)?.traced ?? 0;
     const core = driver.inspect();
     const last = this.views.get(group);
     if (
       last?.applied === applied &&
-      last.holding === holding &&
+      last.ownership === ownership &&
       last.map === map &&
       last.hasDecisions === hasDecisions &&
       last.state.core === core &&
@@ -125,7 +125,7 @@ export class Inspection {
     const view: View = {
       group,
       applied,
-      holding,
+      ownership,
       map,
       hasDecisions,
       state: { ready, role, fields, core, driver, storage: driver.storage, traced },
@@ -159,6 +159,6 @@ function partIn(views: readonly View[]): Pick<NodeState, "role" | "fields"> {
   };
 }
 
-function holdingsIn(views: readonly View[]): ReadonlyMap<number, Holding> {
-  return new Map(views.filter(({ group }) => group !== COORDINATOR).map(({ group, holding }) => [group, holding]));
+function ownershipsIn(views: readonly View[]): ReadonlyMap<number, Ownership> {
+  return new Map(views.filter(({ group }) => group !== COORDINATOR).map(({ group, ownership }) => [group, ownership]));
 }

@@ -16,13 +16,13 @@ import { isFullDisk } from "../replication/disk-error.ts";
 import { ScopedHost } from "../scoped-host.ts";
 import type { ClusterConfig, TopologyNode } from "../topology.ts";
 import { ChangeCleaner } from "./client/change-cleaner.ts";
-import type { Conductor } from "./coordinator/procedure-runner.ts";
+import type { ProcedureRunner } from "./coordinator/procedure-runner.ts";
 import { GroupMembers } from "./group-members.ts";
 import { GroupTransport } from "./group-transport.ts";
 import { groupScope } from "./group-scope.ts";
 import { Inspection, type ShardedNodeState } from "./inspection.ts";
 import { COORDINATOR, foundersOf, groupsOf, seatOf } from "./layout.ts";
-import { MapKeeper } from "./coordinator/shard-map-store.ts";
+import { ShardMapStore } from "./coordinator/shard-map-store.ts";
 import { type ShardedParts } from "./parts.ts";
 import { Replica } from "./replica.ts";
 import { Router } from "./client/router.ts";
@@ -34,11 +34,11 @@ import { machineOf, type ServedNode, type ServedReplica, ShardService } from "./
 const RETRY: Duration = 100 * MILLISECOND;
 
 /** Events that one incarnation of a node traces at most. */
-const MOST_TRACED = 2 ** 32;
+const MAX_TRACED = 2 ** 32;
 
 /** The host of one replica. Counts the events that it traces, without those of its engine: invariants need not look after these. */
 export class GroupHost extends ScopedHost {
-  traced = this.incarnation * MOST_TRACED;
+  traced = this.incarnation * MAX_TRACED;
 
   override trace(event: TraceEvent): void {
     if (!isOfEngine(event)) this.traced++;
@@ -46,7 +46,7 @@ export class GroupHost extends ScopedHost {
   }
 }
 
-type NodeLife = "starting" | "running" | "full" | "renewing" | "failed" | "stopping";
+type NodePhase = "starting" | "running" | "full" | "renewing" | "failed" | "stopping";
 
 /** One node: hosts a replica of several groups, which share its disk and network and fail together. */
 export class ShardedNode implements TopologyNode, ServedNode {
@@ -62,10 +62,10 @@ export class ShardedNode implements TopologyNode, ServedNode {
   private readonly reads = new Map<number, ShardReads>();
   private readonly parts: ShardedParts;
   private readonly inspection = new Inspection(this.replicas, this.hosts);
-  private life_: NodeLife = "starting";
+  private phase_: NodePhase = "starting";
   private damaged = false;
   /** It stays when the coordinator's replica leaves, and idles. */
-  private conductor: Conductor | undefined;
+  private procedureRunner: ProcedureRunner | undefined;
   /** Whether the node knows in which groups it has a replica. */
   private knowsGroups = false;
   /** Serialises everything that opens or closes replicas. */
@@ -85,8 +85,8 @@ export class ShardedNode implements TopologyNode, ServedNode {
     }
   }
 
-  get life(): NodeLife {
-    return this.life_;
+  get phase(): NodePhase {
+    return this.phase_;
   }
 
   get served(): ReadonlyMap<number, ServedReplica> {
@@ -110,7 +110,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
     await host.stop.whenRequested;
     clients.close();
     control.close();
-    this.life_ = "stopping";
+    this.phase_ = "stopping";
     await this.steps.run(() => this.close("stopped"));
     this.transport.end();
   }
@@ -119,14 +119,14 @@ export class ShardedNode implements TopologyNode, ServedNode {
     const nothing = {
       role: "none",
       groups: new Map(),
-      holdings: new Map(),
+      ownerships: new Map(),
       map: undefined,
       hasDecisions: false,
       advised: undefined,
     } as const;
-    if (this.life === "failed") return { ready: false, fields: { failed: true }, ...nothing };
-    if (this.life !== "running") return { ready: false, fields: {}, ...nothing };
-    return this.inspection.look(this.knowsGroups, this.state.current?.member ?? "", this.conductor?.advised);
+    if (this.phase === "failed") return { ready: false, fields: { failed: true }, ...nothing };
+    if (this.phase !== "running") return { ready: false, fields: {}, ...nothing };
+    return this.inspection.sample(this.knowsGroups, this.state.current?.member ?? "", this.procedureRunner?.advised);
   }
 
   /**
@@ -134,21 +134,21 @@ export class ShardedNode implements TopologyNode, ServedNode {
    * stays down until an operator acts. Anything else is a bug, and fatal.
    */
   fail(error: unknown): void {
-    if (this.life !== "running" && this.life !== "starting") return;
+    if (this.phase !== "running" && this.phase !== "starting") return;
     if (!isDiskError(error)) {
       this.host.fatal(error);
       return;
     }
     const full = isFullDisk(error);
     const damaged = !full && isDamage(error);
-    this.life_ = full ? "full" : damaged ? "renewing" : "failed";
+    this.phase_ = full ? "full" : damaged ? "renewing" : "failed";
     const kind = full ? "disk-full" : damaged ? "data-damaged" : "node-failed";
     this.host.trace({ kind, reason: (error as Error).message });
     this.damaged ||= damaged;
     this.host.spawn("give up", async () => {
       await this.steps.run(() => this.close("disk-failed"));
-      if (this.life !== "full" && this.life !== "renewing") return;
-      this.life_ = "starting";
+      if (this.phase !== "full" && this.phase !== "renewing") return;
+      this.phase_ = "starting";
       await this.begin();
     });
   }
@@ -173,16 +173,16 @@ export class ShardedNode implements TopologyNode, ServedNode {
       } catch (error) {
         if (!isDiskError(error)) throw error;
         // A replica that was already open may have failed first. Then fail() is dealing with it.
-        if (this.life !== "starting") return;
+        if (this.phase !== "starting") return;
         if (!isFullDisk(error)) {
           this.fail(error);
           return;
         }
-        this.life_ = "full";
+        this.phase_ = "full";
         await this.steps.run(() => this.close("disk-full"));
       }
       await awaitRoom(host, RETRY);
-      this.life_ = "starting";
+      this.phase_ = "starting";
     }
   }
 
@@ -203,8 +203,8 @@ export class ShardedNode implements TopologyNode, ServedNode {
       else replicas.delete(group);
     }
     // A replica may have failed in the meantime.
-    if (this.life !== "starting") return;
-    this.life_ = "running";
+    if (this.phase !== "starting") return;
+    this.phase_ = "running";
     this.knowsGroups = founds;
     if (!founds) host.spawn("find groups", () => this.findGroups());
     host.trace({ kind: "node-ready" });
@@ -213,7 +213,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
   /** After the loss of its disk, the node does not know in which groups it had a replica, so it asks the groups. */
   private async findGroups(): Promise<void> {
     await Promise.all(groupsOf(this.settings).map((group) => this.rejoin(group)));
-    this.knowsGroups = this.life === "running";
+    this.knowsGroups = this.phase === "running";
   }
 
   /** Opens a replica of a group if the group counts this node among its members. */
@@ -221,38 +221,38 @@ export class ShardedNode implements TopologyNode, ServedNode {
     const { host, config } = this;
     const members = new GroupMembers(host, config, group);
     let hosts: readonly string[] | undefined;
-    while (this.life === "running" && (hosts = await members.hosts()) === undefined) await host.clock.sleep(RETRY);
+    while (this.phase === "running" && (hosts = await members.hosts()) === undefined) await host.clock.sleep(RETRY);
     if (hosts?.includes(host.name) === true) await this.join(group).catch((error: unknown) => this.fail(error));
   }
 
   private serve(group: number, { driver }: Replica): void {
     if (driver === undefined) return;
-    if (group === COORDINATOR) this.startConductor();
+    if (group === COORDINATOR) this.startProcedureRunner();
     this.reads.set(group, new this.parts.ShardReads(driver, seatOf(this.settings, group), () => machineOf(driver)));
   }
 
   /** Carries out changes of the shard map while this node leads the coordinator's group. */
-  private startConductor(): void {
-    if (this.conductor !== undefined) return;
+  private startProcedureRunner(): void {
+    if (this.procedureRunner !== undefined) return;
     const { host, config, settings } = this;
     const driver = (): RaftDriver | undefined => this.replicas.get(COORDINATOR)?.driver;
-    const leads = (): boolean => this.life === "running" && driver()?.leads === true;
+    const leads = (): boolean => this.phase === "running" && driver()?.leads === true;
     const latest = (): number => driver()?.core.applied ?? 0;
-    const conductor = (this.conductor = new this.parts.Conductor(
+    const procedureRunner = (this.procedureRunner = new this.parts.ProcedureRunner(
       host,
-      new MapKeeper(host, config, settings),
+      new ShardMapStore(host, config, settings),
       leads,
       latest,
       settings,
     ));
-    host.spawn("conduct", () => conductor.run());
+    host.spawn("conduct", () => procedureRunner.run());
   }
 
   /** Opens an empty replica of a group. The replica gets its vote when the coordinator asks the group to add it. */
   join(group: number): Promise<void> {
     return this.steps.run(async () => {
       const { host, replicas } = this;
-      if (this.life !== "running" || replicas.has(group)) return;
+      if (this.phase !== "running" || replicas.has(group)) return;
       await makeDirectories(host, [group]);
       const replica = this.replicaOf(group);
       replicas.set(group, replica);
@@ -266,7 +266,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
   private leave(group: number, replica: Replica): Promise<void> {
     return this.steps.run(async () => {
       const { host, replicas, reads } = this;
-      if (this.life !== "running" || replicas.get(group) !== replica) return;
+      if (this.phase !== "running" || replicas.get(group) !== replica) return;
       replicas.delete(group);
       reads.delete(group);
       await replica.close("removed");
@@ -301,7 +301,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
       config,
       settings: settings.raft,
       parts: this.partsOf(group),
-      shared: { connect: (mail) => this.transport.connect(group, mail) },
+      shared: { connect: (endpoint) => this.transport.connect(group, endpoint) },
       founders: foundersOf(config, settings, group),
       onFailure: (error) => this.fail(error),
       onRemoval: () => {

@@ -5,7 +5,7 @@ import { handOverShows } from "../raft/checks/step-effects.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type OperatorAction } from "../topology.ts";
 import { COORDINATOR, groupsOf } from "./layout.ts";
-import { MapKeeper } from "./coordinator/shard-map-store.ts";
+import { ShardMapStore } from "./coordinator/shard-map-store.ts";
 import { drained, filled } from "./coordinator/replica-plan.ts";
 import { FIRST_TOKEN, type Route } from "./route-table.ts";
 import { ScopedHost } from "../scoped-host.ts";
@@ -26,7 +26,7 @@ export type ShardStep =
   "split-shard" | "merge-shards" | "move-shard" | "move-replica" | "add-node" | "drain-node" | "transfer-leader";
 
 /** How long an operator waits for a step to finish. */
-const PATIENCE: Duration = 10 * SECOND;
+const TIMEOUT: Duration = 10 * SECOND;
 const RETRY: Duration = 100 * MILLISECOND;
 
 /** An operator of a sharded cluster. Steps that name a node act on a range owned by one of the groups that this node leads. */
@@ -34,13 +34,13 @@ class Operator {
   private readonly host: Host;
   private readonly config: ClusterConfig;
   private readonly settings: ShardedSettings;
-  private readonly keeper: MapKeeper;
+  private readonly mapStore: ShardMapStore;
 
   constructor(host: Host, config: ClusterConfig, mode: ModeSettings) {
     this.host = host;
     this.config = config;
     this.settings = settingsOf(config, mode);
-    this.keeper = new MapKeeper(host, config, this.settings);
+    this.mapStore = new ShardMapStore(host, config, this.settings);
   }
 
   /** Splits one of the ranges that have two keys or more. */
@@ -50,7 +50,7 @@ class Operator {
       const range = this.pick(ranges);
       ranges.splice(ranges.indexOf(range), 1);
       const { from, to, group } = range;
-      const { reply } = await this.keeper.ask(group, { middle: { from, to } });
+      const { reply } = await this.mapStore.ask(group, { middle: { from, to } });
       if (!reply.ok) throw new OperationError("failed", reply.code, reply.message, node);
       if (typeof reply.value === "string") return this.change({ change: "split", at: reply.value });
     }
@@ -75,7 +75,7 @@ class Operator {
   /** Replaces a node's replica of one group by a replica on another node. */
   async relocate(from: string): Promise<void> {
     const groups = groupsOf(this.settings);
-    const hosts = await Promise.all(groups.map((group) => this.keeper.membersOf(group).hosts()));
+    const hosts = await Promise.all(groups.map((group) => this.mapStore.membersOf(group).hosts()));
     const own = groups.filter((_, index) => hosts[index]?.includes(from) === true);
     if (own.length === 0)
       throw new OperationError("failed", "no-member", `${from} has no replica that anybody knows of`);
@@ -109,9 +109,9 @@ class Operator {
   /** The hosts of a group's members. Waits for a leader if there is none. */
   private async membersOf(group: number): Promise<readonly string[]> {
     const { clock } = this.host;
-    const until = clock.monotonic() + PATIENCE;
+    const until = clock.monotonic() + TIMEOUT;
     for (;;) {
-      const hosts = await this.keeper.membersOf(group).hosts();
+      const hosts = await this.mapStore.membersOf(group).hosts();
       if (hosts !== undefined) return hosts;
       if (clock.monotonic() > until) throw new OperationError("failed", "no-leader", `group ${group} has no leader`);
       await clock.sleep(RETRY);
@@ -121,7 +121,7 @@ class Operator {
   /** Asks the leader of a group to hand over to a node. */
   async transfer(to: string): Promise<void> {
     const group = this.pick(groupsOf(this.settings));
-    const problem = await this.keeper.membersOf(group).handOver(to);
+    const problem = await this.mapStore.membersOf(group).handOver(to);
     if (problem === undefined) return;
     throw new OperationError(
       "failed",
@@ -133,24 +133,24 @@ class Operator {
 
   /** Requests a change of the map, and waits until it is done. */
   private async change(request: MapRequest): Promise<void> {
-    const { host, keeper } = this;
+    const { host, mapStore } = this;
     const since = host.clock.monotonic();
     let begun: number | undefined;
     /** Whether the request may have been recorded although its answer was lost. */
     let inDoubt = false;
     for (;;) {
-      const read = await keeper.read();
+      const read = await mapStore.read();
       if (read !== undefined && begun === undefined) {
         const next = requested(read.map, request, this.shards());
         if (!("code" in next)) {
-          const replaced = await keeper.replace(read, next);
+          const replaced = await mapStore.replace(read, next);
           inDoubt ||= replaced === undefined;
           if (replaced === true) {
             begun = next.lastProcedure;
             host.trace({ kind: "shard-change-requested", procedure: begun, what: next.procedures.at(-1)?.kind });
           }
           // Somebody else has changed the map at the same moment.
-          else if ((await keeper.read())?.map.generation !== read.map.generation) continue;
+          else if ((await mapStore.read())?.map.generation !== read.map.generation) continue;
         } else if (next.code !== "group-busy") {
           if (inDoubt && (await this.isThere(read.map, request))) return;
           throw new OperationError(inDoubt ? "unknown" : "failed", next.code, next.message);
@@ -166,7 +166,7 @@ class Operator {
         if (isDone) return;
         throw new OperationError("failed", "called-off", "the groups could not do it in time; try again");
       }
-      if (host.clock.monotonic() - since > PATIENCE) {
+      if (host.clock.monotonic() - since > TIMEOUT) {
         const isOpen = begun !== undefined || inDoubt;
         const code = isOpen ? "under-way" : "no-coordinator";
         throw new OperationError(isOpen ? "unknown" : "failed", code, "it is not done in time");
@@ -179,7 +179,7 @@ class Operator {
   private async rangesOf(node: string): Promise<readonly Route[]> {
     const groups = this.shards();
     const statuses = await Promise.all(groups.map((group) => this.callerOf(group).status(node)));
-    const read = await this.keeper.read();
+    const read = await this.mapStore.read();
     if (read === undefined) throw new OperationError("failed", "no-coordinator", "the coordinator does not answer");
     const led = groups.filter((_, index) => statuses[index]?.leads === true);
     const routes = tableOf(read.map).routes.filter(({ group }) => led.includes(group));
@@ -191,7 +191,7 @@ class Operator {
   /** Whether the requested change has taken effect. */
   private async isThere(map: ShardMap, request: MapRequest): Promise<boolean> {
     if (request.change === "relocate") {
-      const hosts = await this.keeper.membersOf(request.group).hosts();
+      const hosts = await this.mapStore.membersOf(request.group).hosts();
       // Another operator may have moved another replica to the same node.
       return hosts?.includes(request.to) === true && !hosts.includes(request.from);
     }

@@ -1,5 +1,5 @@
 import { defaultRaftParts, type RaftParts } from "../raft/group/parts.ts";
-import { Conductor } from "./coordinator/procedure-runner.ts";
+import { ProcedureRunner } from "./coordinator/procedure-runner.ts";
 import { ShardMachine } from "./shard/shard-machine.ts";
 import { ShardReads } from "./shard/shard-reads.ts";
 
@@ -10,9 +10,9 @@ import { ShardReads } from "./shard/shard-reads.ts";
 export interface ShardedParts {
   /** The classes of each Raft group. */
   readonly raft: RaftParts;
-  readonly Conductor: typeof Conductor;
+  readonly ProcedureRunner: typeof ProcedureRunner;
   readonly ShardMachine: typeof ShardMachine;
   readonly ShardReads: typeof ShardReads;
 }
 
-export const defaultShardedParts: ShardedParts = { raft: defaultRaftParts, Conductor, ShardMachine, ShardReads };
+export const defaultShardedParts: ShardedParts = { raft: defaultRaftParts, ProcedureRunner, ShardMachine, ShardReads };

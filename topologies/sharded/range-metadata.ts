@@ -12,19 +12,27 @@ export interface RangeMetadata {
 
 type Check = (value: unknown) => boolean;
 
-const isText: Check = (value) => typeof value === "string";
-const isTruth: Check = (value) => typeof value === "boolean";
-const isTexts = listOf(isText);
-const isTextOrNothing: Check = (value) => value === null || typeof value === "string";
+const isString: Check = (value) => typeof value === "string";
+const isBoolean: Check = (value) => typeof value === "boolean";
+const isTexts = listOf(isString);
+const isStringOrNull: Check = (value) => value === null || typeof value === "string";
 
 const isOutcome: Check = (value) => {
   const { ok, position, code, message } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  return ok === true ? isNatural(position) : ok === false && isText(code) && isText(message);
+  return ok === true ? isNatural(position) : ok === false && isString(code) && isString(message);
 };
-const isSession = rowOf(isNatural, isNatural, listOf(rowOf(isNatural, isText, isOutcome)));
+const isSession = rowOf(isNatural, isNatural, listOf(rowOf(isNatural, isString, isOutcome)));
 const isClients = rowOf(isNatural, listOf(isSession));
-const isDecision = rowOf(isNatural, isNatural, isText, listOf(rowOf(isText, isTextOrNothing)), isText, isText, isTexts);
-const isLock = rowOf(isText, isText, isNatural, isNatural, isText, isTruth);
+const isDecision = rowOf(
+  isNatural,
+  isNatural,
+  isString,
+  listOf(rowOf(isString, isStringOrNull)),
+  isString,
+  isString,
+  isTexts,
+);
+const isLock = rowOf(isString, isString, isNatural, isNatural, isString, isBoolean);
 
 /**
  * Checks everything, because a group that has agreed on a step cannot refuse it any more: each replica would fail at it again after
@@ -35,8 +43,8 @@ const isLock = rowOf(isText, isText, isNatural, isNatural, isText, isTruth);
 export function rangeMetadataOf(fields: unknown): RangeMetadata | undefined {
   if (typeof fields !== "object" || fields === null) return undefined;
   const { clients, decisions, locks } = fields as RangeMetadata;
-  const isSound = isClients(clients) && listOf(isDecision)(decisions) && listOf(isLock)(locks);
-  return isSound ? { clients, decisions, locks } : undefined;
+  const isValid = isClients(clients) && listOf(isDecision)(decisions) && listOf(isLock)(locks);
+  return isValid ? { clients, decisions, locks } : undefined;
 }
 
 function listOf(check: Check): Check {

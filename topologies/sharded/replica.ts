@@ -6,11 +6,11 @@ import { initialConfiguration, NO_CONFIGURATION } from "../raft/core/configurati
 import { type ControlledNode, serveControl } from "../raft/group/control-service.ts";
 import { isDiskError } from "../raft/group/disk-error.ts";
 import { type DriverContext, RaftDriver, type SharedWork } from "../raft/group/driver.ts";
-import { Enrolment } from "../raft/group/membership-agent.ts";
+import { MembershipAgent } from "../raft/group/membership-agent.ts";
 import { clusterOf, coreIncarnation, furtherMember } from "../raft/group/members.ts";
 import type { RaftParts } from "../raft/group/parts.ts";
 import type { RaftSettings } from "../raft/group/settings.ts";
-import { acceptSnapshots, type SnapshotHome } from "../raft/group/snapshot-listener.ts";
+import { acceptSnapshots, type SnapshotOwner } from "../raft/group/snapshot-listener.ts";
 import type { NodeFile, StateFile } from "../raft/group/state-file.ts";
 import { DATA, type Storage } from "../raft/group/storage.ts";
 import type { ClusterConfig } from "../topology.ts";
@@ -19,7 +19,7 @@ import type { ClusterConfig } from "../topology.ts";
 const MEMBERSHIP_PERIOD: Duration = SECOND / 2;
 
 /** How long a new replica waits until its group adds it. By then, the coordinator has given up moving a replica there. */
-const SPARE_PATIENCE: Duration = 20 * SECOND;
+const SPARE_TIMEOUT: Duration = 20 * SECOND;
 
 /** What a replica needs to open. */
 export interface ReplicaContext {
@@ -38,21 +38,21 @@ export interface ReplicaContext {
 }
 
 /** One node's replica of one group: its copy of the data, and its vote. */
-export class Replica implements ControlledNode, SnapshotHome {
+export class Replica implements ControlledNode, SnapshotOwner {
   readonly context: DriverContext;
-  private readonly home: ReplicaContext;
+  private readonly owner: ReplicaContext;
   readonly state: StateFile;
   private control: Service | undefined;
   private snapshots: Listener | undefined;
   private storage: Storage | undefined;
   private driver_: RaftDriver | undefined;
-  private enrolment: Enrolment | undefined;
+  private membershipAgent: MembershipAgent | undefined;
   private generation = 0;
   private beginnings = 0;
 
-  constructor(home: ReplicaContext) {
-    const { host, config, settings, parts, shared } = home;
-    this.home = home;
+  constructor(owner: ReplicaContext) {
+    const { host, config, settings, parts, shared } = owner;
+    this.owner = owner;
     this.context = { host, config, settings, parts, shared, codec: new Codec() };
     this.state = new parts.StateFile(host.fs("local"), DATA.path);
   }
@@ -63,7 +63,7 @@ export class Replica implements ControlledNode, SnapshotHome {
 
   /** Whether the replica is not a member of the group: not yet, or no longer. */
   get spare(): boolean {
-    return this.enrolment?.spare === true;
+    return this.membershipAgent?.spare === true;
   }
 
   nextGeneration(): number {
@@ -72,7 +72,7 @@ export class Replica implements ControlledNode, SnapshotHome {
   }
 
   fail(error: unknown): void {
-    this.home.onFailure(error);
+    this.owner.onFailure(error);
   }
 
   /**
@@ -84,8 +84,8 @@ export class Replica implements ControlledNode, SnapshotHome {
    * @throws disk errors, and errors about damaged data
    */
   async open(founds: boolean, joins: boolean): Promise<boolean> {
-    const { home, context, state } = this;
-    const { host, parts, founders } = home;
+    const { owner, context, state } = this;
+    const { host, parts, founders } = owner;
     const fs = host.fs("local");
     await DATA.make(fs);
     let own = await state.load();
@@ -110,10 +110,10 @@ export class Replica implements ControlledNode, SnapshotHome {
     const driver = new RaftDriver(context, storage, member, stored, (error) => this.fail(error));
     this.driver_ = driver;
     driver.start();
-    const enrolment = new Enrolment(driver, MEMBERSHIP_PERIOD, SPARE_PATIENCE);
-    this.enrolment = enrolment;
+    const membershipAgent = new MembershipAgent(driver, MEMBERSHIP_PERIOD, SPARE_TIMEOUT);
+    this.membershipAgent = membershipAgent;
     host.spawn("enrol", async () => {
-      if (await enrolment.run()) home.onRemoval();
+      if (await membershipAgent.run()) owner.onRemoval();
     });
     return true;
   }
@@ -124,7 +124,7 @@ export class Replica implements ControlledNode, SnapshotHome {
    */
   async leave(): Promise<void> {
     await this.state.replace({ ...(this.state.current as NodeFile), generation: LET_GO, damaged: 0 });
-    await DATA.removeUnused(this.home.host.fs("local"));
+    await DATA.removeUnused(this.owner.host.fs("local"));
   }
 
   /** Closes the replica's files and network services. */
@@ -132,7 +132,7 @@ export class Replica implements ControlledNode, SnapshotHome {
     const { driver_: driver, storage } = this;
     this.driver_ = undefined;
     this.storage = undefined;
-    this.enrolment = undefined;
+    this.membershipAgent = undefined;
     this.control?.close();
     this.snapshots?.close();
     this.control = undefined;
@@ -146,7 +146,7 @@ export class Replica implements ControlledNode, SnapshotHome {
 
   /** Gives up the replica's identity and data in one step. Keeps damaged data until the replica is a voter again. */
   async giveUp(): Promise<void> {
-    const fs = this.home.host.fs("local");
+    const fs = this.owner.host.fs("local");
     await DATA.make(fs);
     const latest = await DATA.latestGeneration(fs);
     const { generation = latest, damaged = 0 } = this.state.current ?? {};
@@ -154,14 +154,14 @@ export class Replica implements ControlledNode, SnapshotHome {
   }
 
   private async found(): Promise<NodeFile> {
-    const { host, config } = this.home;
+    const { host, config } = this.owner;
     const cluster = clusterOf(config);
     await this.state.replace({ ...FRESH, cluster, member: host.name, phase: "formed", generation: 1, damaged: 0 });
     return this.state.current as NodeFile;
   }
 
   private async beginAnew(generation: number, damaged: number): Promise<NodeFile> {
-    const { host, config } = this.home;
+    const { host, config } = this.owner;
     const member = furtherMember(host.name, `${host.incarnation}-${host.random("member").below(2 ** 32)}`);
     await this.state.replace({
       ...FRESH,

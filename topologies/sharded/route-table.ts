@@ -119,8 +119,8 @@ export function decodeRoutes(fields: unknown): Route[] | undefined {
   for (const each of fields as readonly unknown[]) {
     if (!Array.isArray(each)) return undefined;
     const [from, to, epoch, group] = each as readonly unknown[];
-    const sound = typeof from === "string" && (to === null || typeof to === "string");
-    if (!sound || !isNatural(epoch) || !isNatural(group)) return undefined;
+    const healthy = typeof from === "string" && (to === null || typeof to === "string");
+    if (!healthy || !isNatural(epoch) || !isNatural(group)) return undefined;
     routes.push({ from, to: to ?? undefined, epoch, group });
   }
   return routes;

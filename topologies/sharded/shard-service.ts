@@ -36,7 +36,7 @@ export interface ServedNode {
   readonly host: Host;
   readonly settings: ShardedSettings;
   /** What the node is doing, such as "running". */
-  readonly life: string;
+  readonly phase: string;
   /** The replicas that take part in their groups, by group. */
   readonly served: ReadonlyMap<number, ServedReplica>;
   /** Opens an empty replica of a group. */
@@ -78,7 +78,7 @@ export class ShardService {
   private async answer({ group, ask }: ShardRequest): Promise<ShardReply> {
     const { node } = this;
     const { host } = node;
-    if (node.life === "full") return refusal("disk-full", `the disk of ${host.name} is full; free some space`);
+    if (node.phase === "full") return refusal("disk-full", `the disk of ${host.name} is full; free some space`);
     try {
       if ("join" in ask) {
         await node.join(group);
@@ -86,19 +86,19 @@ export class ShardService {
       }
       const replica = node.served.get(group);
       if (replica === undefined) {
-        return refusal("not-ready", `${host.name} has no part in group ${group}, or is ${node.life}`);
+        return refusal("not-ready", `${host.name} has no part in group ${group}, or is ${node.phase}`);
       }
       const { driver, reads } = replica;
       if ("read" in ask) reads.note(keysOf(ask.read));
       else if ("do" in ask && ask.do === "change") reads.note(keysOf(ask.operation));
       if ("load" in ask && !driver.leads) return this.notLeader(driver.leaderHost);
-      if (!("do" in ask)) return this.tell(await reads.find(ask), false);
+      if (!("do" in ask)) return this.outcomeReply(await reads.find(ask), false);
       const { fullDisk } = driver.storage.store;
       // The entry would only be applied once there is space, long after the client has stopped waiting.
       if (fullDisk !== undefined) return refusal("disk-full", `${fullDisk.message}; free some space`);
       const foreseen = driver.leads ? machineOf(driver).predictRefusal(ask) : undefined;
-      if (foreseen !== undefined) return this.tell(foreseen, false);
-      return this.told(driver.leaderHost, await driver.propose(this.protocol.encodeCommand(ask)));
+      if (foreseen !== undefined) return this.outcomeReply(foreseen, false);
+      return this.toReply(driver.leaderHost, await driver.propose(this.protocol.encodeCommand(ask)));
     } catch (error) {
       if (isDamage(error) || "join" in ask) node.fail(error);
       const reason = refusalOf(error, DATA.path);
@@ -126,10 +126,10 @@ export class ShardService {
     return keysIn(ask).map((key) => tokenOf(key));
   }
 
-  private told(primary: string | undefined, proposed: Proposed): ShardReply {
+  private toReply(primary: string | undefined, proposed: Proposed): ShardReply {
     switch (proposed.how) {
       case "applied":
-        return this.tell(proposed.applied.outcome as ShardOutcome, true);
+        return this.outcomeReply(proposed.applied.outcome as ShardOutcome, true);
       case "refused":
         if (proposed.code !== "not-leader") return refusal(proposed.code, "the leader cannot accept it now; try again");
         return this.notLeader(primary);
@@ -147,7 +147,7 @@ export class ShardService {
   }
 
   /** Converts an outcome to a reply. Adds the known routes if the client asked the wrong group. */
-  private tell(outcome: ShardOutcome, agreed: boolean): ShardReply {
+  private outcomeReply(outcome: ShardOutcome, agreed: boolean): ShardReply {
     if (outcome.ok) return outcome;
     const isLost = outcome.code === "not-owner" || outcome.code === "old-route";
     return { ...outcome, outcome: "failed", agreed, ...(isLost ? { routes: this.knownRoutes() } : {}) };
@@ -162,7 +162,7 @@ export class ShardService {
     let known: RouteTable | undefined;
     for (const [group, { driver }] of this.node.served) {
       if (group === COORDINATOR) continue;
-      const { table } = machineOf(driver).holding;
+      const { table } = machineOf(driver).ownership;
       known = known?.joined(table.routes) ?? table;
     }
     return known;

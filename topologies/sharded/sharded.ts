@@ -101,7 +101,7 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     cores,
     electorates,
     startNode: (host, config) => new ShardedNode(host, config, settingsOf(config, mode), parts),
-    connect: (host, config, patience) => new ShardedClient(host, config, settingsOf(config, mode), patience),
+    connect: (host, config, timeout) => new ShardedClient(host, config, settingsOf(config, mode), timeout),
     complexity: shardedComplexity(),
     survey: (host, config) => survey(host, config, settingsOf(config, mode)),
     idlePackets: (config) => {

@@ -33,7 +33,7 @@ export class EpochFence implements Fence {
   private readonly host: Host;
   private readonly claim: OpenClaim;
   private readonly onDeposed: () => void;
-  private readonly looks = new JoinedRuns(() => this.look());
+  private readonly polls = new JoinedRuns(() => this.poll());
 
   /** @param onDeposed called once, when the seal is found */
   constructor(host: Host, claim: OpenClaim, onDeposed: () => void) {
@@ -43,10 +43,10 @@ export class EpochFence implements Fence {
   }
 
   confirm(): Promise<void> {
-    return this.looks.run();
+    return this.polls.run();
   }
 
-  private async look(): Promise<void> {
+  private async poll(): Promise<void> {
     if (this.deposed !== undefined) throw this.deposed;
     const { epoch } = this.claim;
     const by = await this.claim.sealedBy();
@@ -67,7 +67,7 @@ export class ReservationFence implements Fence {
   private readonly host: Host;
   private readonly fs: FileSystem;
   private readonly onDeposed: () => void;
-  private readonly looks = new JoinedRuns(() => this.look());
+  private readonly polls = new JoinedRuns(() => this.poll());
 
   /** @param onDeposed called once, when another host is found to hold it */
   constructor(host: Host, fs: FileSystem, onDeposed: () => void) {
@@ -77,10 +77,10 @@ export class ReservationFence implements Fence {
   }
 
   confirm(): Promise<void> {
-    return this.looks.run();
+    return this.polls.run();
   }
 
-  private async look(): Promise<void> {
+  private async poll(): Promise<void> {
     if (this.deposed !== undefined) throw this.deposed;
     const { holder } = await reservationOf(this.fs);
     if (holder === this.host.name) return;

@@ -6,7 +6,7 @@ import { withMargin } from "./settings.ts";
 import type { View } from "./view.ts";
 
 /** How long a primary has to answer. */
-const PATIENCE: Duration = 500 * MILLISECOND;
+const TIMEOUT: Duration = 500 * MILLISECOND;
 
 /** The primary that grants leases, if it is known. */
 export interface LeaseKeepers {
@@ -94,7 +94,7 @@ export class LeaseHolder {
     if (this.epoch === view.epoch) this.leased = new Set(tables.filter((table) => this.leased.has(table)));
     const since = host.clock.monotonic();
     const statement = { holder: `${host.name}#${host.incarnation}`, number: ++this.number, tables };
-    const reply = await context.ask(keeper, { kind: "pin", epoch: view.epoch, statement }, PATIENCE);
+    const reply = await context.ask(keeper, { kind: "pin", epoch: view.epoch, statement }, TIMEOUT);
     if (reply?.kind !== "pinned") {
       if (reply?.kind === "refused") host.trace({ kind: "lease-refused", epoch: view.epoch, code: reply.code });
       this.last = "unanswered";

@@ -37,7 +37,7 @@ interface Promotion {
   /** The epoch of the new primary; undefined in modes without epochs. */
   readonly claim: EpochClaim | undefined;
   /** Reports the result to the operator. */
-  readonly tell: (reply: PeerReply) => void;
+  readonly resolve: (reply: PeerReply) => void;
 }
 
 /** A node on the shared disk. It is the primary or a replica, and can change its role if the mode allows that. */
@@ -148,7 +148,7 @@ export class SharedDiskNode implements TopologyNode {
     } catch (error) {
       if (promotion !== undefined) this.promotion = undefined;
       const locked = error instanceof DatabaseLockedError;
-      promotion?.tell(refused(locked ? "locked" : "promotion-failed", explain(error) ?? "the node crashes"));
+      promotion?.resolve(refused(locked ? "locked" : "promotion-failed", explain(error) ?? "the node crashes"));
       this.leave(role);
       // The database is locked, so another node writes and this one can read.
       if (locked && promotion === undefined) return this.takeRole(this.makeReplica());
@@ -161,7 +161,7 @@ export class SharedDiskNode implements TopologyNode {
     this.context.host.trace({ kind: "node-ready", role: role.state().role });
     if (promotion === undefined) return;
     this.promotion = undefined;
-    promotion.tell({ kind: "done" });
+    promotion.resolve({ kind: "done" });
   }
 
   /** Closes a role in the background, because an unresponsive disk must not delay the node's next role. */
@@ -258,11 +258,11 @@ export class SharedDiskNode implements TopologyNode {
         return refused("no-database", "there is no database on the disk that it could take over");
       host.trace({ kind: "promotion-began" });
       const claim = switches.epochs ? await beginEpoch(context) : undefined;
-      const told = new Promise<PeerReply>((tell) => {
-        this.promotion = { claim, tell };
+      const replied = new Promise<PeerReply>((resolve) => {
+        this.promotion = { claim, resolve };
       });
       this.onPromotion();
-      const reply = await Promise.race([told, host.clock.sleep(PROMOTION_TIMEOUT)]);
+      const reply = await Promise.race([replied, host.clock.sleep(PROMOTION_TIMEOUT)]);
       return reply ?? refused("not-in-time", `${host.name} is not the primary yet; check again later`);
     } catch (error) {
       const reason = explain(error);

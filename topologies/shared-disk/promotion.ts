@@ -6,7 +6,7 @@ import { askPeer } from "./node-context.ts";
 import { PeerProtocol } from "./peer-protocol.ts";
 
 /** How long an operator waits for a promotion. */
-const PATIENCE: Duration = 30 * SECOND;
+const TIMEOUT: Duration = 30 * SECOND;
 /** The time between two checks by the operator on call. */
 const CHECK_PERIOD: Duration = SECOND;
 /** How long a node has to answer such a check. */
@@ -38,7 +38,7 @@ export function promoteAction(
 
 /** @throws OperationError with the reason of the node that refuses */
 async function promote(host: Host, subject: string): Promise<void> {
-  const reply = await askPeer(host, new PeerProtocol(), subject, { kind: "promote" }, PATIENCE);
+  const reply = await askPeer(host, new PeerProtocol(), subject, { kind: "promote" }, TIMEOUT);
   if (reply === undefined) {
     throw new OperationError("unknown", "no-answer", `${subject} does not answer; check whether it is the primary now`);
   }

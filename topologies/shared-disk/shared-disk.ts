@@ -143,10 +143,10 @@ export function sharedDisk(
       const group = groups(config).find(({ nodes }) => nodes.includes(host.name)) as NodeGroup;
       return new SharedDiskNode(new NodeContext(host, config, switches, group, parts));
     },
-    connect: (host, config, patience) =>
+    connect: (host, config, timeout) =>
       groupedClient(
         groups(config).map((group) =>
-          dynamic ? new RoutedClient(host, group.nodes, patience) : fixedClient(host, group, switches, patience),
+          dynamic ? new RoutedClient(host, group.nodes, timeout) : fixedClient(host, group, switches, timeout),
         ),
       ),
     leftovers: (config, nodes, namesIn) =>
@@ -197,8 +197,8 @@ function coresOf(groups: readonly NodeGroup[], switches: Switches): string[][] {
 }
 
 /** Returns a client for modes in which roles never change. */
-function fixedClient(host: Host, { nodes }: NodeGroup, switches: Switches, patience?: Duration): ClusterClient {
-  const caller = new NodeCaller(host, patience);
+function fixedClient(host: Host, { nodes }: NodeGroup, switches: Switches, timeout?: Duration): ClusterClient {
+  const caller = new NodeCaller(host, timeout);
   const [primary = "", ...replicas] = nodes;
   // If nothing prevents replicas from writing, each client chooses one of the nodes to write to.
   const writers = switches["exclusive-open"] && !switches.lock ? nodes : [primary];

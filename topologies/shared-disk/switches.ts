@@ -115,7 +115,7 @@ export function formatSwitches(switches: Switches): string {
       switches[name] ? name : `no-${name}`,
     ),
   ]);
-  const shortest = names.reduce((least, each) => (each.length < least.length ? each : least));
+  const shortest = names.reduce((min, each) => (each.length < min.length ? each : min));
   return shortest.join("+");
 }
 

@@ -10,8 +10,8 @@ import type { ClusterClient, ClusterConfig, Topology } from "../topology.ts";
 
 const NODE = "primary";
 
-function connect(host: Host, _config: ClusterConfig, patience?: Duration): ClusterClient {
-  const caller = new NodeCaller(host, patience);
+function connect(host: Host, _config: ClusterConfig, timeout?: Duration): ClusterClient {
+  const caller = new NodeCaller(host, timeout);
   return { execute: (operation) => caller.execute(NODE, operation) };
 }
 

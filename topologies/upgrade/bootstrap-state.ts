@@ -8,7 +8,7 @@ import { LAST_EPOCH } from "../position.ts";
  * copies, not hosts: a copy that was recreated after a lost disk does not know what the old one may have promised as a
  * voter.
  */
-export interface Foundation {
+export interface BootstrapState {
   /** The last entry of WAL streaming. Raft's log starts after it. */
   readonly last: Position;
   /** The digest of the data at that entry. */
@@ -23,7 +23,7 @@ export interface Foundation {
  * Reports whether two foundations are equal. If two operators have different ones, they found the cluster in different
  * states.
  */
-export function sameFoundation(a: Foundation, b: Foundation): boolean {
+export function sameBootstrapState(a: BootstrapState, b: BootstrapState): boolean {
   return (
     samePosition(a.last, b.last) &&
     a.digest === b.digest &&
@@ -36,19 +36,19 @@ export function sameFoundation(a: Foundation, b: Foundation): boolean {
  * Returns the history for checking clients' positions once Raft serves. All terms of Raft count as one epoch, because
  * they have a common order of writes. It is the highest possible epoch, so it follows every epoch of WAL streaming.
  */
-export function historyBehind({ epochs, last }: Foundation): EpochHistory {
+export function historyBehind({ epochs, last }: BootstrapState): EpochHistory {
   return new EpochHistory([...epochs, { epoch: LAST_EPOCH, after: last.lsn }]);
 }
 
 /** @returns undefined if the value is not a foundation */
-export function foundationOf(value: unknown): Foundation | undefined {
+export function bootstrapStateOf(value: unknown): BootstrapState | undefined {
   if (typeof value !== "object" || value === null) return undefined;
-  const { last, digest, copies, epochs } = value as Readonly<Record<keyof Foundation, unknown>>;
+  const { last, digest, copies, epochs } = value as Readonly<Record<keyof BootstrapState, unknown>>;
   const [position, starts] = [positionOf(last), epochsOf(epochs)];
   const areCopies = Array.isArray(copies) && copies.every(isNatural);
   if (position === undefined || starts === undefined || typeof digest !== "string" || !areCopies) return undefined;
-  const foundation = { last: position, digest, copies, epochs: starts };
-  return isHistory(foundation) ? foundation : undefined;
+  const bootstrap = { last: position, digest, copies, epochs: starts };
+  return isHistory(bootstrap) ? bootstrap : undefined;
 }
 
 /** @returns undefined if the value is not a list of epochs */
@@ -71,7 +71,7 @@ function startOf(value: unknown): EpochStart | undefined {
 }
 
 /** Reports whether the epochs are ordered and start no later than the last entry. */
-function isHistory({ epochs, last }: Foundation): boolean {
+function isHistory({ epochs, last }: BootstrapState): boolean {
   const rise = epochs.every((start, index) => follows(start, epochs[index - 1]));
   const end = epochs.at(-1);
   return rise && (end === undefined || (end.epoch < LAST_EPOCH && end.after <= last.lsn));

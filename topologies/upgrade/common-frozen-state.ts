@@ -1,5 +1,5 @@
-import type { Standing, StreamStanding } from "./control-protocol.ts";
-import type { Foundation } from "./bootstrap-state.ts";
+import type { UpgradeStatus, StreamStatus } from "./control-protocol.ts";
+import type { BootstrapState } from "./bootstrap-state.ts";
 
 /**
  * Returns the data that all nodes have, if it is the same on all of them and they are frozen. It then stays the same:
@@ -11,13 +11,16 @@ import type { Foundation } from "./bootstrap-state.ts";
  * @param nodes the names of all nodes, in order
  * @returns undefined if this is not the case, or not known for every node
  */
-export function levelOf(standings: readonly Standing[], nodes: readonly string[]): Foundation | undefined {
+export function commonFrozenState(
+  statuses: readonly UpgradeStatus[],
+  nodes: readonly string[],
+): BootstrapState | undefined {
   const copies: number[] = [];
-  let first: StreamStanding | undefined;
+  let first: StreamStatus | undefined;
   for (const node of nodes) {
-    const standing = standings.find((each) => each.node === node);
-    const stream = standing?.stream;
-    if (standing?.frozen !== true || stream?.whole !== true || stream.copy === 0) return undefined;
+    const status = statuses.find((each) => each.node === node);
+    const stream = status?.stream;
+    if (status?.frozen !== true || stream?.whole !== true || stream.copy === 0) return undefined;
     first ??= stream;
     if (!holdsSame(stream, first)) return undefined;
     copies.push(stream.copy);
@@ -27,7 +30,7 @@ export function levelOf(standings: readonly Standing[], nodes: readonly string[]
   return { last: { epoch: lastEpoch, lsn: lastLsn }, digest, copies, epochs };
 }
 
-function holdsSame(stream: StreamStanding, other: StreamStanding): boolean {
+function holdsSame(stream: StreamStatus, other: StreamStatus): boolean {
   return (
     stream.cluster === other.cluster &&
     stream.epoch === other.epoch &&

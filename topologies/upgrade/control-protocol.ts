@@ -3,7 +3,7 @@ import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { isNatural } from "../protocol.ts";
 import { askNode, type ControlFields, ControlMessages } from "../replication/control-messages.ts";
 import type { EpochStart } from "../wal-stream/epoch-history.ts";
-import { epochsOf, type Foundation, foundationOf } from "./bootstrap-state.ts";
+import { epochsOf, type BootstrapState, bootstrapStateOf } from "./bootstrap-state.ts";
 
 /** The port on which nodes report their protocol and are told to switch to another one. */
 export const CONTROL_PORT = 7301;
@@ -11,7 +11,7 @@ export const CONTROL_PORT = 7301;
 const STATUS_DEADLINE: Duration = 300 * MILLISECOND;
 
 /** A node's report about its data while it runs WAL streaming. */
-export interface StreamStanding {
+export interface StreamStatus {
   /** The id of its cluster, or 0 if its disk is empty. */
   readonly cluster: number;
   /** The id of its copy of the data, or 0 if it has none. */
@@ -32,17 +32,17 @@ export interface StreamStanding {
 }
 
 /** A node's report about itself. */
-export interface Standing {
+export interface UpgradeStatus {
   readonly node: string;
   /** "undecided": its disk is empty, and it does not know yet what the other nodes run. */
   readonly protocol: "undecided" | "wal-stream" | "raft";
   readonly frozen: boolean;
   /** The foundation with which it will start Raft, or has started it. */
-  readonly foundation: Foundation | undefined;
+  readonly foundation: BootstrapState | undefined;
   /** Whether it is a primary or leader that serves clients. It may refuse changes because it is frozen. */
   readonly leads: boolean;
   /** Undefined unless the node runs WAL streaming. */
-  readonly stream: StreamStanding | undefined;
+  readonly stream: StreamStatus | undefined;
 }
 
 export type ControlRequest =
@@ -50,31 +50,31 @@ export type ControlRequest =
   /** Stop accepting changes. */
   | { readonly ask: "freeze" }
   /** Commit to starting Raft with this foundation. */
-  | { readonly ask: "seal"; readonly foundation: Foundation }
+  | { readonly ask: "seal"; readonly foundation: BootstrapState }
   /**
    * Switch to Raft with this foundation. `decided` means that another node already runs Raft. In that case, a node
    * without the required data joins as a new member.
    */
-  | { readonly ask: "convert"; readonly foundation: Foundation; readonly decided: boolean };
+  | { readonly ask: "convert"; readonly foundation: BootstrapState; readonly decided: boolean };
 
 /** Whether the request was carried out, and if not, why. */
 export interface ControlAnswer {
   readonly done: boolean;
   /** The reason for a refusal, for example "not-level" or "sealed-otherwise"; "" if the request was carried out. */
   readonly code: string;
-  readonly standing: Standing;
+  readonly standing: UpgradeStatus;
 }
 
 /** Encodes and decodes control messages. Each host uses one instance. */
 export class ControlProtocol extends ControlMessages {
-  encode(message: ControlRequest | ControlAnswer | Standing): Uint8Array {
+  encode(message: ControlRequest | ControlAnswer | UpgradeStatus): Uint8Array {
     return this.codec.encode(message);
   }
 
   /** @returns undefined if the bytes are not a request */
   decodeRequest(bytes: Uint8Array): ControlRequest | undefined {
-    const { ask, foundation, decided } = this.fields(bytes);
-    const wanted = foundationOf(foundation);
+    const { ask, foundation: bootstrap, decided } = this.fields(bytes);
+    const wanted = bootstrapStateOf(bootstrap);
     switch (ask) {
       case "status":
       case "freeze":
@@ -89,16 +89,16 @@ export class ControlProtocol extends ControlMessages {
   }
 
   /** @returns undefined if the bytes are not a node's report */
-  decodeStanding(bytes: Uint8Array): Standing | undefined {
-    return standingOf(this.fields(bytes));
+  decodeStatus(bytes: Uint8Array): UpgradeStatus | undefined {
+    return upgradeStatusOf(this.fields(bytes));
   }
 
   /** @returns undefined if the bytes are not an answer */
   decodeAnswer(bytes: Uint8Array): ControlAnswer | undefined {
-    const { done, code, standing } = this.fields(bytes);
-    const told = typeof standing === "object" && standing !== null ? standingOf(standing) : undefined;
-    return typeof done === "boolean" && typeof code === "string" && told !== undefined
-      ? { done, code, standing: told }
+    const { done, code, standing: status } = this.fields(bytes);
+    const decoded = typeof status === "object" && status !== null ? upgradeStatusOf(status) : undefined;
+    return typeof done === "boolean" && typeof code === "string" && decoded !== undefined
+      ? { done, code, standing: decoded }
       : undefined;
   }
 }
@@ -116,11 +116,11 @@ export class ControlCaller {
   }
 
   /** Returns the reports of all nodes that answer, in the order of `nodes`. */
-  async standings(nodes: readonly string[]): Promise<Standing[]> {
+  async statuses(nodes: readonly string[]): Promise<UpgradeStatus[]> {
     const answers = await Promise.all(
       nodes.map(async (node) => {
         const bytes = await this.ask(node, { ask: "status" }, STATUS_DEADLINE);
-        return bytes === undefined ? undefined : this.protocol.decodeStanding(bytes);
+        return bytes === undefined ? undefined : this.protocol.decodeStatus(bytes);
       }),
     );
     return answers.filter((answer) => answer !== undefined);
@@ -136,24 +136,26 @@ export class ControlCaller {
   }
 }
 
-function standingOf(fields: object): Standing | undefined {
-  const { node, protocol, frozen, foundation, leads, stream } = fields as ControlFields;
-  const [decodedFoundation, decodedStream] = [foundationOf(foundation), streamOf(stream)];
-  const sound =
+function upgradeStatusOf(fields: object): UpgradeStatus | undefined {
+  const { node, protocol, frozen, foundation: bootstrap, leads, stream } = fields as ControlFields;
+  const [decodedBootstrapState, decodedStream] = [bootstrapStateOf(bootstrap), streamOf(stream)];
+  const healthy =
     typeof node === "string" &&
     (protocol === "undecided" || protocol === "wal-stream" || protocol === "raft") &&
     typeof frozen === "boolean" &&
     typeof leads === "boolean" &&
-    (decodedFoundation !== undefined || foundation === undefined) &&
+    (decodedBootstrapState !== undefined || bootstrap === undefined) &&
     (decodedStream !== undefined || stream === undefined);
-  return sound ? { node, protocol, frozen, foundation: decodedFoundation, leads, stream: decodedStream } : undefined;
+  return healthy
+    ? { node, protocol, frozen, foundation: decodedBootstrapState, leads, stream: decodedStream }
+    : undefined;
 }
 
-function streamOf(value: unknown): StreamStanding | undefined {
+function streamOf(value: unknown): StreamStatus | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const { cluster, copy, epoch, promised, lastEpoch, lastLsn, applied, digest, whole, epochs } = value as ControlFields;
   const starts = epochsOf(epochs);
-  const sound =
+  const healthy =
     isNatural(cluster) &&
     isNatural(copy) &&
     isNatural(epoch) &&
@@ -164,7 +166,7 @@ function streamOf(value: unknown): StreamStanding | undefined {
     typeof digest === "string" &&
     typeof whole === "boolean" &&
     starts !== undefined;
-  return sound
+  return healthy
     ? { cluster, copy, epoch, promised, lastEpoch, lastLsn, applied, digest, whole, epochs: starts }
     : undefined;
 }

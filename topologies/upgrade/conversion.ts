@@ -8,7 +8,7 @@ import { makeEmptyLog } from "../replication/empty-log.ts";
 import { samePosition } from "../replication/position.ts";
 import type { ClusterConfig } from "../topology.ts";
 import type { LocalCopy } from "../wal-stream/local-copy.ts";
-import type { Foundation } from "./bootstrap-state.ts";
+import type { BootstrapState } from "./bootstrap-state.ts";
 
 /** A node's data does not match the foundation. */
 export class ConversionError extends Error {
@@ -43,7 +43,7 @@ export class Conversion {
    *   and a term with the same number could be confused
    * @throws ConversionError, and any error of reading the copy or writing the new one
    */
-  async run(copy: LocalCopy, { last, digest }: Foundation, promised: number): Promise<void> {
+  async run(copy: LocalCopy, { last, digest }: BootstrapState, promised: number): Promise<void> {
     const { host, config, parts } = this.context;
     const fs = host.fs("local");
     await RAFT.make(fs);

@@ -19,22 +19,22 @@ import {
   CONTROL_PORT,
   ControlProtocol,
   type ControlRequest,
-  type Standing,
+  type UpgradeStatus,
 } from "./control-protocol.ts";
 import { ConversionError, type Conversion } from "./conversion.ts";
-import { type Foundation, historyBehind, sameFoundation } from "./bootstrap-state.ts";
+import { type BootstrapState, historyBehind, sameBootstrapState } from "./bootstrap-state.ts";
 import { defaultUpgradeParts, type UpgradeParts } from "./parts.ts";
 import { ProgramHost } from "./program-host.ts";
-import { HOME, type NodeProtocol, type ProtocolFile } from "./protocol-file.ts";
-import { type Restraint, RestrainedNode } from "./upgrade-fence.ts";
-import { decided, DescribedFoundation, streamStanding } from "./upgrade-statuses.ts";
+import { UPGRADE_DIRECTORY, type NodeProtocol, type ProtocolFile } from "./protocol-file.ts";
+import { type UpgradeFence, RestrainedNode } from "./upgrade-fence.ts";
+import { decided, DescribedBootstrapState, streamStatus } from "./upgrade-statuses.ts";
 
 /** The time between two questions to other nodes, or two checks of a full disk. */
 const RETRY: Duration = 100 * MILLISECOND;
 /** How often a frozen node asks whether other nodes already run Raft. */
 const WATCH: Duration = 500 * MILLISECOND;
 /** How long WAL streaming may take to stop its current role. */
-const PATIENCE: Duration = 2 * SECOND;
+const TIMEOUT: Duration = 2 * SECOND;
 /** The name under which a node makes itself promise to follow nobody. */
 const SEALER = "upgrade";
 
@@ -67,21 +67,21 @@ export class UpgradableNode implements TopologyNode {
   private readonly conversion: Conversion;
   private readonly nodes: readonly string[];
   private readonly caller: ControlCaller;
-  private readonly restraint: Restraint = { frozen: false, sealedBy: undefined };
+  private readonly fence: UpgradeFence = { frozen: false, sealedBy: undefined };
   private readonly steps = new Mutex();
   private streaming: Streaming | undefined;
   private raft: RaftNode | undefined;
   /** The foundation from which this incarnation has completely created Raft's data. */
-  private preparedFor: Foundation | undefined;
+  private preparedFor: BootstrapState | undefined;
   private failed = false;
-  private readonly described = new DescribedFoundation();
+  private readonly described = new DescribedBootstrapState();
 
   constructor(host: Host, config: ClusterConfig, modes: UpgradeModes, parts: UpgradeParts = defaultUpgradeParts) {
     this.host = host;
     this.config = config;
     this.modes = modes;
     this.parts = parts;
-    this.file = new parts.ProtocolFile(host.fs("local"), HOME.path);
+    this.file = new parts.ProtocolFile(host.fs("local"), UPGRADE_DIRECTORY.path);
     const settings = raftSettingsOf(config, modes.raft);
     this.conversion = new parts.Conversion({ host, config, settings, parts: parts.raft });
     this.nodes = nodeNames(config);
@@ -110,10 +110,10 @@ export class UpgradableNode implements TopologyNode {
     const state = program.inspect();
     const protocol = raft === undefined ? "wal-stream" : "raft";
     const { current } = this.file;
-    const foundation = current?.protocol === "raft" ? current.begunWith : current?.sealed;
+    const bootstrap = current?.protocol === "raft" ? current.begunWith : current?.sealed;
     return {
       ...state,
-      fields: { ...state.fields, protocol, frozen: this.restraint.frozen, ...this.described.of(foundation) },
+      fields: { ...state.fields, protocol, frozen: this.fence.frozen, ...this.described.of(bootstrap) },
     };
   }
 
@@ -122,7 +122,7 @@ export class UpgradableNode implements TopologyNode {
     const { host } = this;
     while (!host.stop.requested) {
       try {
-        await HOME.make(host.fs("local"));
+        await UPGRADE_DIRECTORY.make(host.fs("local"));
         if ((await this.file.load()) === undefined) {
           const found = await this.protocolOfOthers();
           if (found === undefined) return;
@@ -150,7 +150,7 @@ export class UpgradableNode implements TopologyNode {
     const { host, nodes, caller } = this;
     const peers = nodes.filter((name) => name !== host.name);
     while (!host.stop.requested) {
-      const others = await caller.standings(peers);
+      const others = await caller.statuses(peers);
       const begunWith = decided(others);
       if (begunWith !== undefined) return { protocol: "raft", begunWith };
       const streaming = others.filter(({ protocol }) => protocol === "wal-stream");
@@ -163,19 +163,19 @@ export class UpgradableNode implements TopologyNode {
   }
 
   private async runStreaming({ frozen, sealed }: Extract<NodeProtocol, { protocol: "wal-stream" }>): Promise<void> {
-    const { config, modes, parts, restraint } = this;
+    const { config, modes, parts, fence } = this;
     const host = new ProgramHost(this.host);
-    restraint.frozen = frozen;
-    restraint.sealedBy = sealed === undefined ? undefined : SEALER;
-    const node = new RestrainedNode(host, config, modes.stream, parts.walStream, restraint);
+    fence.frozen = frozen;
+    fence.sealedBy = sealed === undefined ? undefined : SEALER;
+    const node = new RestrainedNode(host, config, modes.stream, parts.walStream, fence);
     this.streaming = { host, node };
     await node.run();
     this.streaming = undefined;
   }
 
-  private async runRaft(begunWith: Foundation): Promise<void> {
-    const { host, config, modes, parts, restraint } = this;
-    restraint.frozen = false;
+  private async runRaft(begunWith: BootstrapState): Promise<void> {
+    const { host, config, modes, parts, fence } = this;
+    fence.frozen = false;
     const raft = new parts.RaftMember(host, config, modes.raft, parts.raft, historyBehind(begunWith));
     this.raft = raft;
     host.spawn("remove what was streamed", () => this.removeStreamed());
@@ -199,14 +199,14 @@ export class UpgradableNode implements TopologyNode {
     const protocol = new ControlProtocol();
     return this.host.net.serve(CONTROL_PORT, async (bytes) => {
       const request = protocol.decodeRequest(bytes);
-      if (request?.ask === "status") return protocol.encode(this.standing());
+      if (request?.ask === "status") return protocol.encode(this.status());
       if (request === undefined) this.host.trace({ kind: "control-refused", reason: "not a request of this protocol" });
       const outcome = request === undefined ? refused("bad-request") : await this.carryOut(request);
-      return protocol.encode({ ...outcome, standing: this.standing() });
+      return protocol.encode({ ...outcome, standing: this.status() });
     });
   }
 
-  private standing(): Standing {
+  private status(): UpgradeStatus {
     const { host, file, raft, streaming } = this;
     const { current } = file;
     const node = host.name;
@@ -221,7 +221,7 @@ export class UpgradableNode implements TopologyNode {
     const { frozen, sealed } = current;
     const status = streaming?.node.status();
     const leads = status?.role === "primary" && status.serving;
-    const stream = streaming === undefined ? undefined : streamStanding(streaming.node);
+    const stream = streaming === undefined ? undefined : streamStatus(streaming.node);
     return { node, protocol: "wal-stream", frozen, foundation: sealed, leads, stream };
   }
 
@@ -246,83 +246,83 @@ export class UpgradableNode implements TopologyNode {
   }
 
   private async freeze(): Promise<Outcome> {
-    const { file, restraint } = this;
+    const { file, fence } = this;
     const { current } = file;
     if (current === undefined) return refused("undecided");
     if (current.protocol === "raft" || current.frozen) return DONE;
     // Freeze before writing the file. A change accepted in between would come after the data that all nodes are found
     // to have.
-    restraint.frozen = true;
+    fence.frozen = true;
     try {
       // Make this durable before reporting it, for the same reason: after a crash the node would accept changes again.
       await file.replace({ ...current, frozen: true });
     } catch (error) {
       // The node reports failure, so nobody would complete the upgrade and unfreeze it.
-      restraint.frozen = false;
+      fence.frozen = false;
       throw error;
     }
     this.host.trace({ kind: "node-frozen" });
     return DONE;
   }
 
-  private async seal(foundation: Foundation): Promise<Outcome> {
-    const { file, restraint, streaming, nodes, host } = this;
+  private async seal(bootstrap: BootstrapState): Promise<Outcome> {
+    const { file, fence, streaming, nodes, host } = this;
     const { current } = file;
     if (current === undefined) return refused("undecided");
     const bound = current.protocol === "raft" ? current.begunWith : current.sealed;
-    if (bound !== undefined) return sameFoundation(bound, foundation) ? DONE : refused("sealed-otherwise");
+    if (bound !== undefined) return sameBootstrapState(bound, bootstrap) ? DONE : refused("sealed-otherwise");
     if (current.protocol === "raft" || !current.frozen) return refused("not-frozen");
     if (streaming === undefined || streaming.node.status().role === "none") return refused("not-ready");
-    if (!this.isFounder(streaming, foundation)) return refused("not-level");
-    restraint.sealedBy = SEALER;
+    if (!this.isFounder(streaming, bootstrap)) return refused("not-level");
+    fence.sealedBy = SEALER;
     const { promised, epoch } = streaming.node.status();
     const round = nextRound(Math.max(promised, epoch), nodes.length);
     // This ends the node's role. It answers no more reads as a primary, and nothing is appended to its log.
     const promise = await this.inTime(streaming.node.promise(round, SEALER));
     const isBound = promise?.done === true;
-    if (!isBound || !this.isFounder(streaming, foundation)) {
-      restraint.sealedBy = undefined;
+    if (!isBound || !this.isFounder(streaming, bootstrap)) {
+      fence.sealedBy = undefined;
       return refused(isBound ? "not-level" : "not-ready");
     }
     try {
       // Make this durable before reporting it: the other nodes rely on this log not changing and on nobody leading this
       // node.
-      await file.replace({ ...current, sealed: foundation });
+      await file.replace({ ...current, sealed: bootstrap });
     } catch (error) {
-      restraint.sealedBy = undefined;
+      fence.sealedBy = undefined;
       throw error;
     }
-    host.trace({ kind: "node-sealed", epoch: foundation.last.epoch, lsn: foundation.last.lsn });
+    host.trace({ kind: "node-sealed", epoch: bootstrap.last.epoch, lsn: bootstrap.last.lsn });
     return DONE;
   }
 
-  private async convert(foundation: Foundation, isDecided: boolean): Promise<Outcome> {
+  private async convert(bootstrap: BootstrapState, isDecided: boolean): Promise<Outcome> {
     const { file, host } = this;
     const { current } = file;
     if (current === undefined) return refused("undecided");
     if (current.protocol === "raft") {
-      return sameFoundation(current.begunWith, foundation) ? DONE : refused("begun-otherwise");
+      return sameBootstrapState(current.begunWith, bootstrap) ? DONE : refused("begun-otherwise");
     }
-    const sealed = await this.sealedFor(foundation, isDecided);
+    const sealed = await this.sealedFor(bootstrap, isDecided);
     if (!sealed.done && !(isDecided && sealed.code === "not-level")) return sealed;
     const { streaming } = this;
     if (streaming === undefined) return refused("not-ready");
     if (!sealed.done) await this.conversion.clear();
-    else if (this.preparedFor === undefined || !sameFoundation(this.preparedFor, foundation)) {
+    else if (this.preparedFor === undefined || !sameBootstrapState(this.preparedFor, bootstrap)) {
       const { copy } = streaming.node;
       if (copy === undefined) return refused("not-ready");
-      await this.conversion.run(copy, foundation, streaming.node.status().promised);
+      await this.conversion.run(copy, bootstrap, streaming.node.status().promised);
       // Do not repeat this in the same incarnation. If the next write succeeds but reports an error, this data is in
       // use after the next crash.
-      this.preparedFor = foundation;
+      this.preparedFor = bootstrap;
     }
     // From this write on, Raft's data counts. It must be durable before Raft runs: a voter that forgets its role could
     // vote twice.
-    await file.replace({ protocol: "raft", begunWith: foundation });
-    const { epoch, lsn } = foundation.last;
+    await file.replace({ protocol: "raft", begunWith: bootstrap });
+    const { epoch, lsn } = bootstrap.last;
     host.trace({ kind: "protocol-changed", epoch, lsn, joins: !sealed.done });
     if (sealed.done) {
-      const { last, beforeLast } = historyBehind(foundation);
+      const { last, beforeLast } = historyBehind(bootstrap);
       host.trace({ kind: "epoch-began", epoch: last, after: lsn, follows: beforeLast });
     }
     streaming.host.end();
@@ -333,20 +333,20 @@ export class UpgradableNode implements TopologyNode {
    * Checks that the node is committed to a foundation, or commits it now. "not-level" means that its data does not
    * match and never will.
    */
-  private async sealedFor(foundation: Foundation, isDecided: boolean): Promise<Outcome> {
+  private async sealedFor(bootstrap: BootstrapState, isDecided: boolean): Promise<Outcome> {
     const { current } = this.file;
     if (current?.protocol !== "wal-stream") return refused("undecided");
     if (current.sealed !== undefined) {
-      if (sameFoundation(current.sealed, foundation)) return DONE;
+      if (sameBootstrapState(current.sealed, bootstrap)) return DONE;
       return refused(isDecided ? "not-level" : "sealed-otherwise");
     }
     if (!isDecided) return refused("not-sealed");
     await this.freeze();
-    return this.seal(foundation);
+    return this.seal(bootstrap);
   }
 
   /** Reports whether the node still has the copy named in the foundation, and its log ends there. */
-  private isFounder({ node }: Streaming, { last, copies }: Foundation): boolean {
+  private isFounder({ node }: Streaming, { last, copies }: BootstrapState): boolean {
     const { copy, context } = node;
     const own = context.metadata.current?.copy;
     return (
@@ -364,15 +364,15 @@ export class UpgradableNode implements TopologyNode {
       if (current?.protocol === "raft") return;
       const isEmpty = this.streaming?.node.status().cluster === 0;
       if (current === undefined || (!current.frozen && !isEmpty)) continue;
-      const foundation = decided(await caller.standings(peers));
-      if (foundation !== undefined) await this.carryOut({ ask: "convert", foundation, decided: true });
+      const bootstrap = decided(await caller.statuses(peers));
+      if (bootstrap !== undefined) await this.carryOut({ ask: "convert", foundation: bootstrap, decided: true });
     }
   }
 
   /** Waits with a time limit, because a node whose disk has failed never answers. @returns undefined after the limit */
   private inTime<T>(promise: Promise<T>): Promise<T | undefined> {
     return new Promise((resolve, reject) => {
-      const timer = this.host.clock.timer(PATIENCE, () => resolve(undefined));
+      const timer = this.host.clock.timer(TIMEOUT, () => resolve(undefined));
       promise.then((value) => {
         timer.cancel();
         resolve(value);

@@ -3,7 +3,7 @@ import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.
 import { OperationError, type OnCall } from "../topology.ts";
 import type { Failover } from "../wal-stream/failover.ts";
 import { isStarting } from "../wal-stream/on-call.ts";
-import type { Standing } from "./control-protocol.ts";
+import type { UpgradeStatus } from "./control-protocol.ts";
 import type { Upgrade } from "./upgrade.ts";
 
 /** How often the operator's monitoring checks the cluster. */
@@ -18,7 +18,7 @@ export async function onCall(host: Host, upgrade: Upgrade, failover: Failover, {
   let promoted: MonotonicTime | undefined;
   for (;;) {
     await host.clock.sleep(WATCH);
-    const seen = await upgrade.look();
+    const seen = await upgrade.poll();
     const now = host.clock.monotonic();
     const task = taskOf(seen);
     if (task === undefined) {
@@ -27,7 +27,7 @@ export async function onCall(host: Host, upgrade: Upgrade, failover: Failover, {
     }
     alarm ??= now;
     if (now - alarm < reaction) continue;
-    if (task === "failover" && isStarting(promoted, now, await failover.look())) continue;
+    if (task === "failover" && isStarting(promoted, now, await failover.poll())) continue;
     try {
       if (task === "upgrade") await upgrade.run();
       else {
@@ -46,7 +46,7 @@ export async function onCall(host: Host, upgrade: Upgrade, failover: Failover, {
 }
 
 /** Returns the task that the reports call for, if any. */
-function taskOf(seen: readonly Standing[]): "upgrade" | "failover" | undefined {
+function taskOf(seen: readonly UpgradeStatus[]): "upgrade" | "failover" | undefined {
   const isBegun = seen.some(({ frozen, protocol }) => frozen || protocol === "raft");
   if (isBegun) return seen.some(({ protocol }) => protocol !== "raft") ? "upgrade" : undefined;
   return seen.some(({ leads }) => leads) ? undefined : "failover";

@@ -2,10 +2,10 @@ import { type ByteReader, type ByteWriter, MalformedBytesError } from "../../eng
 import { DataDirectory } from "../replication/data-directory.ts";
 import { beginSealed, finishSealed, openSealed, type Seal, SealedFile } from "../replication/sealed-file.ts";
 import { encodeUtf8, decodeUtf8 } from "../../host/utf8.ts";
-import type { Foundation } from "./bootstrap-state.ts";
+import type { BootstrapState } from "./bootstrap-state.ts";
 
 /** The directory of the protocol file. */
-export const HOME = new DataDirectory("/upgrade");
+export const UPGRADE_DIRECTORY = new DataDirectory("/upgrade");
 
 /** The protocol that a node runs, and its progress towards switching. */
 export type NodeProtocol =
@@ -17,16 +17,16 @@ export type NodeProtocol =
        * The foundation with which the node has committed to start Raft. Its log no longer changes, and it neither leads
        * nor follows. Undefined before that.
        */
-      readonly sealed: Foundation | undefined;
+      readonly sealed: BootstrapState | undefined;
     }
-  | { readonly protocol: "raft"; readonly begunWith: Foundation };
+  | { readonly protocol: "raft"; readonly begunWith: BootstrapState };
 
 const SEAL: Seal = {
   magic: 0x44475055,
   version: 1,
   what: "the file that says which protocol the node runs",
   name: "PROTOCOL",
-  mostBytes: 1 << 16,
+  maxBytes: 1 << 16,
   remedy: "empty the disk, so that the node begins as whatever the others are",
 };
 
@@ -34,12 +34,12 @@ export function encodeProtocol(content: NodeProtocol): Uint8Array {
   const writer = beginSealed(SEAL);
   if (content.protocol === "raft") {
     writer.byte(1);
-    putFoundation(writer, content.begunWith);
+    putBootstrapState(writer, content.begunWith);
   } else {
     writer.byte(0);
     writer.byte(content.frozen ? 1 : 0);
     writer.byte(content.sealed === undefined ? 0 : 1);
-    if (content.sealed !== undefined) putFoundation(writer, content.sealed);
+    if (content.sealed !== undefined) putBootstrapState(writer, content.sealed);
   }
   return finishSealed(writer);
 }
@@ -48,10 +48,10 @@ export function encodeProtocol(content: NodeProtocol): Uint8Array {
 export function decodeProtocol(bytes: Uint8Array): NodeProtocol {
   const reader = openSealed(bytes, SEAL);
   const protocol = reader.byte();
-  if (protocol === 1) return { protocol: "raft", begunWith: takeFoundation(reader) };
+  if (protocol === 1) return { protocol: "raft", begunWith: takeBootstrapState(reader) };
   if (protocol !== 0) throw new MalformedBytesError("it names no known protocol");
   const frozen = reader.byte() === 1;
-  return { protocol: "wal-stream", frozen, sealed: reader.byte() === 1 ? takeFoundation(reader) : undefined };
+  return { protocol: "wal-stream", frozen, sealed: reader.byte() === 1 ? takeBootstrapState(reader) : undefined };
 }
 
 /** The file that names a node's protocol, and thereby the data that is in use if there are two sets. */
@@ -76,7 +76,7 @@ export class ProtocolFile extends SealedFile<NodeProtocol> {
   }
 }
 
-function putFoundation(writer: ByteWriter, { last, digest, copies, epochs }: Foundation): void {
+function putBootstrapState(writer: ByteWriter, { last, digest, copies, epochs }: BootstrapState): void {
   writer.varint(last.epoch);
   writer.varint(last.lsn);
   writer.bytes(encodeUtf8(digest));
@@ -89,7 +89,7 @@ function putFoundation(writer: ByteWriter, { last, digest, copies, epochs }: Fou
   }
 }
 
-function takeFoundation(reader: ByteReader): Foundation {
+function takeBootstrapState(reader: ByteReader): BootstrapState {
   const last = { epoch: reader.varint(), lsn: reader.varint() };
   const digest = decodeUtf8(reader.bytes());
   const copies = Array.from({ length: reader.varint() }, () => reader.varint());

@@ -43,9 +43,9 @@ class ShardingClient implements ClusterClient {
   private readonly shards: ClusterClient;
   private moved = false;
 
-  constructor(host: Host, config: ClusterConfig, patience: Duration | undefined) {
-    this.former = new FormerClient(host, config, RAFT_MODE, patience);
-    this.shards = shardedReadIndex.connect(new ScopedHost(host, SHARDS), config, patience);
+  constructor(host: Host, config: ClusterConfig, timeout: Duration | undefined) {
+    this.former = new FormerClient(host, config, RAFT_MODE, timeout);
+    this.shards = shardedReadIndex.connect(new ScopedHost(host, SHARDS), config, timeout);
   }
 
   async execute(operation: ClientOperation, target: ReadTarget): Promise<Answer> {
@@ -100,13 +100,13 @@ const shardsHaveData: StepInvariant = {
     return {
       check(nodes) {
         const states = [...nodes.values()] as ShardedNodeState[];
-        for (const { holdings } of states) {
-          for (const [group, { over, table }] of holdings) {
+        for (const { ownerships } of states) {
+          for (const [group, { over, table }] of ownerships) {
             if (over > 0 || table.of(group).length === 0) filled.add(group);
           }
         }
         if (!states.some(({ fields }) => fields["stage"] === "moved")) return undefined;
-        const group = states.flatMap(({ holdings }) => [...holdings.keys()]).find((each) => !filled.has(each));
+        const group = states.flatMap(({ ownerships }) => [...ownerships.keys()]).find((each) => !filled.has(each));
         return group === undefined ? undefined : { kind: "invariant-shard-without-data", group };
       },
     };
@@ -166,7 +166,7 @@ export const raftToSharded: Topology = {
   place: (config) => shardedReadIndex.place(config),
   cores: (config, nodes, damaged) => shardedReadIndex.cores(config, nodes, damaged),
   startNode: (host, config) => new ShardingNode(host, config),
-  connect: (host, config, patience) => new ShardingClient(host, config, patience),
+  connect: (host, config, timeout) => new ShardingClient(host, config, timeout),
   onCall,
   survey,
   leftovers: (config, nodes, namesIn) =>

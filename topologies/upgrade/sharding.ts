@@ -5,7 +5,7 @@ import { askNode } from "../replication/control-messages.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { ScopedHost } from "../scoped-host.ts";
 import { COORDINATOR, groupsOf } from "../sharded/layout.ts";
-import { MapKeeper } from "../sharded/coordinator/shard-map-store.ts";
+import { ShardMapStore } from "../sharded/coordinator/shard-map-store.ts";
 import { initialRoutes, placementOf } from "../sharded/placement.ts";
 import { rowsPerPart, type StoredRow } from "../sharded/procedure-command.ts";
 import { encodeRoutes, type Route } from "../sharded/route-table.ts";
@@ -17,7 +17,7 @@ import type { Stage } from "./closing-group.ts";
 import { SHARDED_MODE, SHARDS, STAGE_PORT, type StageReply, type StageRequest } from "./sharding-node.ts";
 
 /** How long each step may take. After that, the operator can run the action again. */
-const PATIENCE: Duration = 10 * SECOND;
+const TIMEOUT: Duration = 10 * SECOND;
 const ANSWER: Duration = SECOND;
 const RETRY: Duration = 20 * MILLISECOND;
 /** The procedure by which the groups get their first data. Those of the shard map have higher numbers. */
@@ -35,14 +35,14 @@ export class Sharding {
   private readonly host: Host;
   private readonly nodes: readonly string[];
   private readonly settings: ShardedSettings;
-  private readonly keeper: MapKeeper;
+  private readonly mapStore: ShardMapStore;
   private readonly codec = new Codec();
 
   constructor(host: Host, config: ClusterConfig) {
     this.host = host;
     this.nodes = nodeNames(config);
     this.settings = settingsOf(config, SHARDED_MODE);
-    this.keeper = new MapKeeper(new ScopedHost(host, SHARDS), config, this.settings);
+    this.mapStore = new ShardMapStore(new ScopedHost(host, SHARDS), config, this.settings);
   }
 
   /** @throws OperationError if a step could not be done in time */
@@ -111,21 +111,21 @@ export class Sharding {
     const expected = await this.tell(group, { do: "expect", procedure, route, attempt });
     if (expected === "over") return;
     if (expected !== true) {
-      const most = rowsPerPart(this.settings.partBytes);
-      for (let part = 0; part * most < own.length; part++) {
-        const some = own.slice(part * most, (part + 1) * most);
+      const max = rowsPerPart(this.settings.partBytes);
+      for (let part = 0; part * max < own.length; part++) {
+        const some = own.slice(part * max, (part + 1) * max);
         await this.tell(group, { do: "fill", procedure, attempt, part, rows: some });
       }
       // Clients begin new sessions with the shards, and no transaction is open.
       const luggage = { clients: [0, []], decisions: [], locks: [] };
-      const part = Math.ceil(own.length / most);
+      const part = Math.ceil(own.length / max);
       await this.tell(group, { do: "fill", procedure, attempt, part, rows: [], luggage });
     }
     await this.tell(group, { do: "hand-over", procedure, route });
   }
 
   private async isRecorded(): Promise<boolean> {
-    const read = await this.untilOneDoes("the coordinator does not answer", () => this.keeper.read());
+    const read = await this.untilOneDoes("the coordinator does not answer", () => this.mapStore.read());
     return read.map.lastProcedure >= PROCEDURE;
   }
 
@@ -135,11 +135,11 @@ export class Sharding {
         .routes,
     );
     await this.untilOneDoes("the shard map is not replaced yet", async () => {
-      const read = await this.keeper.read();
+      const read = await this.mapStore.read();
       if (read === undefined) return undefined;
       if (read.map.lastProcedure >= PROCEDURE) return true;
       const next = { ...read.map, generation: read.map.generation + 1, lastProcedure: PROCEDURE, routes };
-      return (await this.keeper.replace(read, next)) ? true : undefined;
+      return (await this.mapStore.replace(read, next)) ? true : undefined;
     });
   }
 
@@ -154,7 +154,7 @@ export class Sharding {
   /** @returns the value of the answer, or "over" if another operator has finished the procedure */
   private async tell(group: number, ask: ShardRequest["ask"]): Promise<unknown> {
     return this.untilOneDoes(`group ${group} does not answer`, async () => {
-      const { reply } = await this.keeper.ask(group, ask);
+      const { reply } = await this.mapStore.ask(group, ask);
       if (reply.ok) return { value: reply.value };
       if (!reply.agreed) return undefined;
       if (reply.code === "procedure-over") return { value: "over" };
@@ -165,7 +165,7 @@ export class Sharding {
   /** Repeats an attempt, with one node after the other, until it gives a result. */
   private async untilOneDoes<T>(problem: string, attempt: (node: string) => Promise<T | undefined>): Promise<T> {
     const { host, nodes } = this;
-    const until = host.clock.monotonic() + PATIENCE;
+    const until = host.clock.monotonic() + TIMEOUT;
     for (let at = 0; host.clock.monotonic() < until; at++) {
       const result = await attempt(nodes[at % nodes.length] as string);
       if (result !== undefined) return result;

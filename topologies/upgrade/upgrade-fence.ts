@@ -7,7 +7,7 @@ import type { ClusterConfig } from "../topology.ts";
 import type { ModeSettings } from "../wal-stream/settings.ts";
 
 /** What a node no longer does during an upgrade. The protocol file stores the durable part. */
-export interface Restraint {
+export interface UpgradeFence {
   /** Whether the node refuses changes as a primary. */
   frozen: boolean;
   /**
@@ -20,13 +20,13 @@ export interface Restraint {
 /** The code with which changes are refused during an upgrade. */
 export const UPGRADING = "upgrading";
 
-/** Returns the classes of a node that respects the restraint. */
-export function restrained(parts: WalStreamParts, restraint: Restraint): WalStreamParts {
+/** Returns the classes of a node that respects the fence. */
+export function restrained(parts: WalStreamParts, fence: UpgradeFence): WalStreamParts {
   return {
     ...parts,
     Primary: class extends parts.Primary {
       override refusal(): ReturnType<Primary["refusal"]> {
-        return restraint.frozen
+        return fence.frozen
           ? { code: UPGRADING, message: "the cluster goes over to another protocol; try again in a moment" }
           : super.refusal();
       }
@@ -34,19 +34,19 @@ export function restrained(parts: WalStreamParts, restraint: Restraint): WalStre
     Replica: class extends parts.Replica {
       /** Follows no primary once the node is sealed, because its log must not change. */
       protected override choose(statuses: readonly NodeStatus[]): NodeStatus | undefined {
-        return restraint.sealedBy === undefined ? super.choose(statuses) : undefined;
+        return fence.sealedBy === undefined ? super.choose(statuses) : undefined;
       }
     },
   };
 }
 
-/** A WAL streaming node that respects the restraint. */
+/** A WAL streaming node that respects the fence. */
 export class RestrainedNode extends WalStreamNode {
-  private readonly restraint: Restraint;
+  private readonly fence: UpgradeFence;
 
-  constructor(host: Host, config: ClusterConfig, mode: ModeSettings, parts: WalStreamParts, restraint: Restraint) {
-    super(host, config, mode, restrained(parts, restraint));
-    this.restraint = restraint;
+  constructor(host: Host, config: ClusterConfig, mode: ModeSettings, parts: WalStreamParts, fence: UpgradeFence) {
+    super(host, config, mode, restrained(parts, fence));
+    this.fence = fence;
   }
 
   /**
@@ -58,7 +58,7 @@ export class RestrainedNode extends WalStreamNode {
     by: string,
     made: { readonly promised: number; readonly promisedTo: string },
   ): boolean {
-    const { sealedBy } = this.restraint;
+    const { sealedBy } = this.fence;
     return (sealedBy === undefined || sealedBy === by) && super.mayPromise(epoch, by, made);
   }
 }

@@ -1,16 +1,16 @@
 import { ORIGIN } from "../replication/position.ts";
 import type { NodeState } from "../topology.ts";
-import type { Standing, StreamStanding } from "./control-protocol.ts";
-import type { Foundation } from "./bootstrap-state.ts";
+import type { UpgradeStatus, StreamStatus } from "./control-protocol.ts";
+import type { BootstrapState } from "./bootstrap-state.ts";
 import type { RestrainedNode } from "./upgrade-fence.ts";
 
 /** Returns the foundation of Raft once at least one node runs it. */
-export function decided(standings: readonly Standing[]): Foundation | undefined {
-  return standings.find(({ protocol }) => protocol === "raft")?.foundation;
+export function decided(statuses: readonly UpgradeStatus[]): BootstrapState | undefined {
+  return statuses.find(({ protocol }) => protocol === "raft")?.foundation;
 }
 
 /** Returns what a node with WAL streaming tells others about itself. */
-export function streamStanding(node: RestrainedNode): StreamStanding {
+export function streamStatus(node: RestrainedNode): StreamStatus {
   const { cluster, epoch, promised, whole, copying } = node.status();
   const { copy, history } = node;
   const last = copy?.log.last ?? ORIGIN;
@@ -29,19 +29,19 @@ export function streamStanding(node: RestrainedNode): StreamStanding {
 }
 
 /** Describes a foundation for invariants, which look after nearly every step. */
-export class DescribedFoundation {
-  private last: { readonly foundation: Foundation; readonly fields: NodeState["fields"] } | undefined;
+export class DescribedBootstrapState {
+  private last: { readonly foundation: BootstrapState; readonly fields: NodeState["fields"] } | undefined;
 
-  of(foundation: Foundation | undefined): NodeState["fields"] {
-    if (foundation === undefined) return {};
-    if (this.last?.foundation !== foundation) {
-      const { last, digest, epochs } = foundation;
+  of(bootstrap: BootstrapState | undefined): NodeState["fields"] {
+    if (bootstrap === undefined) return {};
+    if (this.last?.foundation !== bootstrap) {
+      const { last, digest, epochs } = bootstrap;
       const fields = {
         foundation: `${last.epoch}/${last.lsn} ${digest}`,
         foundationEnd: last.lsn,
         foundationEpoch: epochs.at(-1)?.epoch,
       };
-      this.last = { foundation, fields };
+      this.last = { foundation: bootstrap, fields };
     }
     return this.last.fields;
   }

@@ -3,9 +3,9 @@ import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type SyncMode } from "../topology.ts";
 import { Failover } from "../wal-stream/failover.ts";
-import { ControlCaller, type ControlAnswer, type ControlRequest, type Standing } from "./control-protocol.ts";
-import { type Foundation, sameFoundation } from "./bootstrap-state.ts";
-import { levelOf } from "./common-frozen-state.ts";
+import { ControlCaller, type ControlAnswer, type ControlRequest, type UpgradeStatus } from "./control-protocol.ts";
+import { type BootstrapState, sameBootstrapState } from "./bootstrap-state.ts";
+import { commonFrozenState } from "./common-frozen-state.ts";
 import { decided } from "./upgrade-statuses.ts";
 
 /** How long a node may take for one step, including stopping its role and copying files that cannot be shared. */
@@ -54,43 +54,43 @@ export class Upgrade {
   }
 
   /** Returns the reports of all reachable nodes. */
-  look(): Promise<Standing[]> {
-    return this.caller.standings(this.nodes);
+  poll(): Promise<UpgradeStatus[]> {
+    return this.caller.statuses(this.nodes);
   }
 
   /** @throws OperationError with the reason if the upgrade cannot be completed now; it can be run again later */
   async run(): Promise<void> {
-    const seen = await this.look();
-    let foundation = decided(seen) ?? this.begun(seen);
-    if (foundation === undefined) {
+    const seen = await this.poll();
+    let bootstrap = decided(seen) ?? this.begun(seen);
+    if (bootstrap === undefined) {
       if (seen.length < this.nodes.length) throw refusal("node-missing", `${this.missing(seen)} does not answer`);
-      foundation = await this.level();
+      bootstrap = await this.level();
     }
-    if (decided(seen) === undefined) await this.seal(foundation);
-    await this.convert(foundation);
-    await this.finish(foundation);
+    if (decided(seen) === undefined) await this.seal(bootstrap);
+    await this.convert(bootstrap);
+    await this.finish(bootstrap);
   }
 
   /** Returns the foundation of an earlier attempt: the one that most of the sealed nodes have committed to. */
-  private begun(seen: readonly Standing[]): Foundation | undefined {
-    const bound = seen.flatMap(({ foundation }) => (foundation === undefined ? [] : [foundation]));
-    const count = (each: Foundation): number => bound.filter((other) => sameFoundation(each, other)).length;
-    return bound.reduce<Foundation | undefined>(
-      (most, next) => (most === undefined || count(next) > count(most) ? next : most),
+  private begun(seen: readonly UpgradeStatus[]): BootstrapState | undefined {
+    const bound = seen.flatMap(({ foundation: bootstrap }) => (bootstrap === undefined ? [] : [bootstrap]));
+    const count = (each: BootstrapState): number => bound.filter((other) => sameBootstrapState(each, other)).length;
+    return bound.reduce<BootstrapState | undefined>(
+      (max, next) => (max === undefined || count(next) > count(max) ? next : max),
       undefined,
     );
   }
 
   /** Waits until all nodes have the same data and none can receive more. */
-  private async level(): Promise<Foundation> {
+  private async level(): Promise<BootstrapState> {
     const { host, nodes } = this;
     await this.freeze();
     const since = host.clock.monotonic();
     let vacant = since;
     while (host.clock.monotonic() - since < LEVELLING) {
-      const seen = await this.look();
-      const foundation = levelOf(seen, nodes) ?? decided(seen) ?? this.begun(seen);
-      if (foundation !== undefined) return foundation;
+      const seen = await this.poll();
+      const bootstrap = commonFrozenState(seen, nodes) ?? decided(seen) ?? this.begun(seen);
+      if (bootstrap !== undefined) return bootstrap;
       const now = host.clock.monotonic();
       if (this.isLed(seen)) vacant = now;
       if (now - vacant >= FAILOVER_DELAY) {
@@ -110,7 +110,7 @@ export class Upgrade {
   }
 
   /** Reports whether all nodes can follow the current primary. A node that has promised to ignore its epoch cannot. */
-  private isLed(seen: readonly Standing[]): boolean {
+  private isLed(seen: readonly UpgradeStatus[]): boolean {
     const leader = seen.find(({ leads }) => leads);
     if (leader?.stream === undefined) return false;
     const { epoch } = leader.stream;
@@ -130,11 +130,11 @@ export class Upgrade {
    * Seals one node after the other, so that concurrent operators with different foundations meet at the first node.
    * Otherwise each could seal half of the nodes.
    */
-  private async seal(foundation: Foundation): Promise<void> {
+  private async seal(bootstrap: BootstrapState): Promise<void> {
     let bound = 0;
     let refusedBy: OperationError | undefined;
     for (const node of this.nodes) {
-      const answer = await this.command(node, { ask: "seal", foundation });
+      const answer = await this.command(node, { ask: "seal", foundation: bootstrap });
       if (answer?.done === true) {
         bound++;
         continue;
@@ -155,20 +155,24 @@ export class Upgrade {
   }
 
   /** Converts the sealed nodes first. Once one of them runs Raft, the others follow, as new members if necessary. */
-  private async convert(foundation: Foundation): Promise<void> {
-    const seen = await this.look();
-    const first = seen.filter(({ foundation: own }) => own !== undefined && sameFoundation(own, foundation));
-    await Promise.all(first.map(({ node }) => this.command(node, { ask: "convert", foundation, decided: false })));
+  private async convert(bootstrap: BootstrapState): Promise<void> {
+    const seen = await this.poll();
+    const first = seen.filter(({ foundation: own }) => own !== undefined && sameBootstrapState(own, bootstrap));
+    await Promise.all(
+      first.map(({ node }) => this.command(node, { ask: "convert", foundation: bootstrap, decided: false })),
+    );
     const others = this.nodes.filter((node) => !first.some((each) => each.node === node));
-    if (decided(await this.look()) === undefined) throw refusal("not-converted", "no node has gone over; run it again");
-    await Promise.all(others.map((node) => this.command(node, { ask: "convert", foundation, decided: true })));
+    if (decided(await this.poll()) === undefined) throw refusal("not-converted", "no node has gone over; run it again");
+    await Promise.all(
+      others.map((node) => this.command(node, { ask: "convert", foundation: bootstrap, decided: true })),
+    );
   }
 
   /** Waits until there is a leader and all nodes run Raft. */
-  private async finish(foundation: Foundation): Promise<void> {
+  private async finish(bootstrap: BootstrapState): Promise<void> {
     const { host, nodes } = this;
     const since = host.clock.monotonic();
-    let seen = await this.look();
+    let seen = await this.poll();
     let led = false;
     while (host.clock.monotonic() - since < FINISHING) {
       led = seen.some(({ protocol, leads }) => protocol === "raft" && leads);
@@ -178,10 +182,10 @@ export class Upgrade {
         return;
       }
       await host.clock.sleep(CHECK_PERIOD);
-      seen = await this.look();
+      seen = await this.poll();
     }
     if (!led) throw new OperationError("unknown", "no-leader", "no leader serves yet; look again");
-    const { last } = foundation;
+    const { last } = bootstrap;
     throw refusal("node-behind", `Raft serves from ${last.lsn} on, without ${this.missing(seen)}; run it again`);
   }
 
@@ -193,7 +197,7 @@ export class Upgrade {
     return this.caller.command(node, request, COMMAND_DEADLINE);
   }
 
-  private missing(seen: readonly Standing[]): string {
+  private missing(seen: readonly UpgradeStatus[]): string {
     return this.nodes.filter((name) => !seen.some(({ node }) => node === name)).join(", ");
   }
 

@@ -23,7 +23,7 @@ import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { DATA as STREAM } from "../wal-stream/local-copy.ts";
 import { walStreamAsync, walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { alsoRefused } from "./also-refused.ts";
-import { foundationInvariants } from "./checks/bootstrap-invariants.ts";
+import { bootstrapInvariants } from "./checks/bootstrap-invariants.ts";
 import { UpgradableNode } from "./node.ts";
 import { onCall } from "./on-call.ts";
 import { defaultUpgradeParts, type UpgradeParts } from "./parts.ts";
@@ -93,7 +93,7 @@ export function walStreamToRaft({ id, summary, sync, begins, parts = defaultUpgr
       { role: "disk", holders: () => [], whenVacant: "primary" },
     ],
     // Each invariant uses fields that the nodes of one protocol report, or those of both.
-    invariants: [...begins.invariants, ...raftInvariants, oneProtocolTakesChanges, ...foundationInvariants],
+    invariants: [...begins.invariants, ...raftInvariants, oneProtocolTakesChanges, ...bootstrapInvariants],
     actions: [
       ...begins.actions.map((action) => alsoRefused(action, ...(REFUSALS_BY_RAFT.get(action.name) ?? []))),
       upgrade,
@@ -105,7 +105,7 @@ export function walStreamToRaft({ id, summary, sync, begins, parts = defaultUpgr
     place: (config) => begins.place(config),
     cores: (config, nodes, damaged) => begins.cores(config, nodes, damaged),
     startNode: (host, config) => new UpgradableNode(host, config, modes, parts),
-    connect: (host, config, patience) => begins.connect(host, config, patience),
+    connect: (host, config, timeout) => begins.connect(host, config, timeout),
     onCall: (host, config, how) =>
       onCall(host, operatorTool(host, config), new parts.walStream.Failover(host, config, sync), how),
     survey,

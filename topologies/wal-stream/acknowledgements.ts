@@ -47,14 +47,11 @@ export class Acknowledgements {
       case "async":
         return Number.POSITIVE_INFINITY;
       case "semi":
-        return this.configured.reduce((most, node) => Math.max(most, this.acknowledged(node)), 0);
+        return this.configured.reduce((max, node) => Math.max(max, this.acknowledged(node)), 0);
       case "full":
         // Wait for every configured replica, not only the connected ones. Otherwise a change could count as replicated
         // everywhere while it is on one disk only.
-        return this.configured.reduce(
-          (least, node) => Math.min(least, this.acknowledged(node)),
-          Number.POSITIVE_INFINITY,
-        );
+        return this.configured.reduce((min, node) => Math.min(min, this.acknowledged(node)), Number.POSITIVE_INFINITY);
     }
   }
 

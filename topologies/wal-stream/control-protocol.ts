@@ -110,11 +110,11 @@ export class ControlProtocol extends ControlMessages {
   /** @returns undefined if the bytes are not an answer */
   decodeAnswer(bytes: Uint8Array): ControlAnswer | undefined {
     const { done, code, reason, status, copy } = this.fields(bytes);
-    const told = typeof status === "object" && status !== null ? statusOf(status) : undefined;
-    if (typeof done !== "boolean" || typeof code !== "string" || typeof reason !== "string" || told === undefined) {
+    const decoded = typeof status === "object" && status !== null ? statusOf(status) : undefined;
+    if (typeof done !== "boolean" || typeof code !== "string" || typeof reason !== "string" || decoded === undefined) {
       return undefined;
     }
-    return { done, code, reason, status: told, ...(isNatural(copy) ? { copy } : {}) };
+    return { done, code, reason, status: decoded, ...(isNatural(copy) ? { copy } : {}) };
   }
 }
 
@@ -165,7 +165,7 @@ export class ControlCaller {
 function statusOf(fields: object): NodeStatus | undefined {
   const { node, cluster, role, epoch, promised, lastEpoch, lastLsn, whole, copying, serving, renewing } =
     fields as ControlFields;
-  const sound =
+  const healthy =
     typeof node === "string" &&
     isNatural(cluster) &&
     (role === "primary" || role === "replica" || role === "none") &&
@@ -176,7 +176,7 @@ function statusOf(fields: object): NodeStatus | undefined {
     typeof whole === "boolean" &&
     typeof copying === "boolean" &&
     typeof serving === "boolean";
-  if (!sound) return undefined;
+  if (!healthy) return undefined;
   const status: NodeStatus = { node, cluster, role, epoch, promised, lastEpoch, lastLsn, whole, copying, serving };
   return renewing === true ? { ...status, renewing } : status;
 }

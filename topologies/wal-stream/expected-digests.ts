@@ -1,7 +1,7 @@
 import type { LocalCopy } from "./local-copy.ts";
 
 /** The maximum number of digests that are remembered. */
-const MOST_DIGESTS = 64;
+const MAX_DIGESTS = 64;
 
 /** Remembers the primary's digests by LSN until the replica has applied the same entries and can compare its own. */
 export class ExpectedDigests {
@@ -12,7 +12,7 @@ export class ExpectedDigests {
     const { digests } = this;
     if (lsn < applied) return;
     digests.set(lsn, digest);
-    if (digests.size > MOST_DIGESTS) for (const oldest of digests.keys()) if (digests.delete(oldest)) return;
+    if (digests.size > MAX_DIGESTS) for (const oldest of digests.keys()) if (digests.delete(oldest)) return;
   }
 
   /**

@@ -14,7 +14,7 @@ import { comparePositions, nextRound } from "./epoch-history.ts";
 /** How long a node may take to stop its role and make that durable. */
 const COMMAND_DEADLINE: Duration = 2 * SECOND;
 /** How long a node may take to receive a copy of all data, and how often the operator checks it. */
-const COPY_PATIENCE: Duration = 10 * SECOND;
+const COPY_TIMEOUT: Duration = 10 * SECOND;
 const CHECK_PERIOD: Duration = 100 * MILLISECOND;
 
 /** What the operator wants. */
@@ -54,7 +54,7 @@ export class Failover {
   }
 
   /** Returns the status of all reachable nodes. */
-  look(): Promise<NodeStatus[]> {
+  poll(): Promise<NodeStatus[]> {
     return this.caller.statuses(this.nodes);
   }
 
@@ -64,9 +64,9 @@ export class Failover {
    *   the result is unclear
    */
   async run(request: FailoverRequest = {}): Promise<string> {
-    const seen = await this.look();
+    const seen = await this.poll();
     this.check(seen, request);
-    const latest = seen.reduce((most, { epoch, promised }) => Math.max(most, epoch, promised), this.begun);
+    const latest = seen.reduce((max, { epoch, promised }) => Math.max(max, epoch, promised), this.begun);
     const round = nextRound(latest, this.nodes.length);
     this.begun = round;
     const by = `${this.host.name}/${this.host.random("failover").uint32()}`;
@@ -101,7 +101,7 @@ export class Failover {
     if (answer === undefined || answer.code === DISK_FAILED) throw unclear(subject, answer);
     if (!answer.done) throw refusal(answer.code, answer.reason);
     const since = clock.monotonic();
-    while (clock.monotonic() - since < COPY_PATIENCE) {
+    while (clock.monotonic() - since < COPY_TIMEOUT) {
       await clock.sleep(CHECK_PERIOD);
       const now = await this.caller.copy(subject, STATUS_DEADLINE);
       // Compare with the copy that it had when it agreed: an earlier one may have arrived just before.

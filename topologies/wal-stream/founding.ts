@@ -54,7 +54,7 @@ export class Founding {
     }
     const latest = others
       .filter((other: NodeStatus) => other.cluster === cluster)
-      .reduce((most, { epoch, promised }) => Math.max(most, epoch, promised), 0);
+      .reduce((max, { epoch, promised }) => Math.max(max, epoch, promised), 0);
     this.heard_ = Math.max(this.heard_, latest);
     return latest > history.last ? latest : undefined;
   }

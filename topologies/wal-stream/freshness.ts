@@ -7,7 +7,7 @@ interface PublishedLsn {
 }
 
 /** The maximum number of readings that wait for their entries. */
-const MOST_WAITING = 16;
+const MAX_WAITING = 16;
 
 /**
  * Tracks how old a replica's data can be at most. The replica sends its clock to the primary, which returns it with the
@@ -34,7 +34,7 @@ export class Freshness {
   promise(clock: MonotonicTime, lsn: number): void {
     if (this.waiting.at(-1)?.clock === clock) return;
     this.waiting.push({ clock, lsn });
-    if (this.waiting.length > MOST_WAITING) this.waiting.splice(MOST_WAITING / 2, 1);
+    if (this.waiting.length > MAX_WAITING) this.waiting.splice(MAX_WAITING / 2, 1);
   }
 
   /** Records that all entries up to `lsn` are applied. */

@@ -29,7 +29,7 @@ interface Sample {
 /**
  * The maximum number of flush times that are kept. A replica that is further behind is compared with the oldest one.
  */
-const MOST_SAMPLES = 1_024;
+const MAX_SAMPLES = 1_024;
 
 /** Remembers when the primary flushed which entries, to calculate the lag of replicas. */
 export class FlushTimes {
@@ -39,7 +39,7 @@ export class FlushTimes {
   flushed(lsn: number, bytes: number, at: MonotonicTime): void {
     const { samples } = this;
     samples.push({ lsn, bytes: (samples.at(-1) as Sample).bytes + bytes, at });
-    if (samples.length > 2 * MOST_SAMPLES) this.samples = samples.slice(-MOST_SAMPLES);
+    if (samples.length > 2 * MAX_SAMPLES) this.samples = samples.slice(-MAX_SAMPLES);
   }
 
   /** Returns the size of the entries after `lsn`. */

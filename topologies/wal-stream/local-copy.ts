@@ -54,7 +54,7 @@ export class LocalCopy {
     this.log = log;
     this.store = store;
     this.progressed = progressed;
-    this.consistentFrom_ = store.mark === undefined ? ORIGIN : decodeMark(store.mark);
+    this.consistentFrom_ = store.marker === undefined ? ORIGIN : decodeMarker(store.marker);
     this.durable = store.applied;
   }
 
@@ -150,7 +150,7 @@ export class LocalCopy {
   /** See {@link ReplicatedStore.overwrite}. */
   overwrite(changes: readonly StoredChange[], applied: Position, consistentFrom: Position): Promise<void> {
     return this.writes.run(async () => {
-      await this.store.overwrite(changes, applied, encodeMark(consistentFrom));
+      await this.store.overwrite(changes, applied, encodeMarker(consistentFrom));
       this.consistentFrom_ = consistentFrom;
       this.durable = applied;
     });
@@ -189,14 +189,14 @@ export class LocalCopy {
   }
 }
 
-function encodeMark({ epoch, lsn }: Position): Uint8Array {
+function encodeMarker({ epoch, lsn }: Position): Uint8Array {
   const writer = new ByteWriter();
   writer.varint(epoch);
   writer.varint(lsn);
   return writer.finish();
 }
 
-function decodeMark(bytes: Uint8Array): Position {
+function decodeMarker(bytes: Uint8Array): Position {
   const reader = new ByteReader(bytes);
   return { epoch: reader.varint(), lsn: reader.varint() };
 }

@@ -31,7 +31,7 @@ const SEAL: Seal = {
   version: 1,
   what: "the metadata",
   name: "METADATA",
-  mostBytes: 1 << 20,
+  maxBytes: 1 << 20,
   remedy: "empty the disk, so that the node copies all data anew",
 };
 

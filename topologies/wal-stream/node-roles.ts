@@ -13,27 +13,27 @@ import type { Metadata } from "./metadata.ts";
 import type { NodeContext } from "./node-context.ts";
 import type { NodeData } from "./node-data.ts";
 import type { Primary } from "./primary.ts";
-import type { ReadHome } from "./reads.ts";
-import type { ReplicaHome } from "./receiver.ts";
+import type { ReadOwner } from "./reads.ts";
+import type { ReplicaOwner } from "./receiver.ts";
 import type { Replica } from "./replica.ts";
 
 /** The time between two checks of a full disk. */
 const RETRY: Duration = 50 * MILLISECOND;
 
 /** The phase of a node's life. */
-export type NodeLife = "starting" | "replica" | "primary" | "full" | "failed" | "stopping";
+export type NodePhase = "starting" | "replica" | "primary" | "full" | "failed" | "stopping";
 
 /**
  * The roles of a node, one after the other, and its copy of the data. All changes to these run one at a time.
  */
-export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
+export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
   readonly context: NodeContext;
   readonly progressed = new Condition();
   readonly freshness = new Freshness(() => this.progressed.notify());
   readonly data: NodeData;
   private readonly founding: Founding;
   private readonly changes = new Mutex();
-  private life_: NodeLife = "starting";
+  private phase_: NodePhase = "starting";
   private primary_: Primary | undefined;
   private executor_: ChangeExecutor | undefined;
   private replica_: Replica | undefined;
@@ -44,8 +44,8 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
     this.data = new context.parts.NodeData(context, this.progressed, this.freshness);
   }
 
-  get life(): NodeLife {
-    return this.life_;
+  get phase(): NodePhase {
+    return this.phase_;
   }
 
   /** Executes changes while the node is the primary. */
@@ -64,8 +64,8 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
   get readable(): LocalCopy | undefined {
     const { copy } = this.data;
     if (copy?.consistent !== true) return undefined;
-    if (this.life_ === "primary") return this.leads ? copy : undefined;
-    return this.life_ === "replica" ? copy : undefined;
+    if (this.phase_ === "primary") return this.leads ? copy : undefined;
+    return this.phase_ === "replica" ? copy : undefined;
   }
 
   get leads(): boolean {
@@ -73,7 +73,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
   }
 
   get primaryHint(): string | undefined {
-    return this.life_ === "replica" ? this.replica_?.primary : undefined;
+    return this.phase_ === "replica" ? this.replica_?.primary : undefined;
   }
 
   get history(): EpochHistory {
@@ -100,7 +100,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
   }
 
   get rewinding(): boolean {
-    return this.life_ === "replica" && this.replica_?.receiver?.rewinding === true;
+    return this.phase_ === "replica" && this.replica_?.receiver?.rewinding === true;
   }
 
   ping(): void {
@@ -120,7 +120,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
   }
 
   install(generation: number, cluster: number, history: EpochHistory): Promise<boolean> {
-    return this.alone(async () => this.life_ === "replica" && this.data.install(generation, cluster, history));
+    return this.alone(async () => this.phase_ === "replica" && this.data.install(generation, cluster, history));
   }
 
   distrust(): void {
@@ -132,13 +132,13 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
    * operator steps in. Any other error is a bug and ends the process.
    */
   fail(error: unknown): void {
-    if (this.life_ === "failed" || this.life_ === "full" || this.life_ === "stopping") return;
+    if (this.phase_ === "failed" || this.phase_ === "full" || this.phase_ === "stopping") return;
     if (!isDiskError(error)) {
       this.context.host.fatal(error);
       return;
     }
     const full = isFullDisk(error);
-    this.life_ = full ? "full" : "failed";
+    this.phase_ = full ? "full" : "failed";
     this.context.host.trace({ kind: full ? "disk-full" : "node-failed", reason: (error as Error).message });
     this.context.host.spawn("give up", async () => {
       await this.changes.run(() => this.end("disk-failed"));
@@ -170,7 +170,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
   async begin(): Promise<void> {
     for (;;) {
       try {
-        this.life_ = "starting";
+        this.phase_ = "starting";
         await this.changes.run(() => this.open());
         return;
       } catch (error) {
@@ -179,7 +179,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
           this.fail(error);
           return;
         }
-        this.life_ = "full";
+        this.phase_ = "full";
       }
       await awaitRoom(this.context.host, RETRY);
     }
@@ -219,7 +219,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
     );
     this.primary_ = primary;
     this.executor_ = new parts.ChangeExecutor(primary);
-    this.life_ = "primary";
+    this.phase_ = "primary";
     // A crash can prevent the trace of when the epoch began, so say it again.
     const { last: epoch, lastStart: after, beforeLast: follows } = history;
     context.host.trace({ kind: "became-primary", epoch, last: copy.log.last.lsn, after, follows });
@@ -229,7 +229,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
   becomeReplica(): void {
     const known = this.replica_?.primary;
     this.replica_ = new this.context.parts.Replica(this, known);
-    this.life_ = "replica";
+    this.phase_ = "replica";
     this.context.host.trace({ kind: "became-replica", epoch: this.history.last });
     this.replica_.start();
   }
@@ -253,7 +253,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
 
   /** Stops using the data, so that all of it is copied again. */
   async discardCopy(): Promise<void> {
-    if (this.life_ !== "replica" || this.copy === undefined) return;
+    if (this.phase_ !== "replica" || this.copy === undefined) return;
     await this.replica_?.end();
     await this.data.distrust();
     this.becomeReplica();
@@ -261,7 +261,7 @@ export class NodeRoles implements ReplicaHome, ReadHome, FreshReader {
 
   /** Ends the current role and closes the data. */
   async stop(): Promise<void> {
-    this.life_ = "stopping";
+    this.phase_ = "stopping";
     await this.changes.run(async () => {
       await this.end("stopped");
       const failure = await this.data.close();

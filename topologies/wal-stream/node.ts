@@ -98,9 +98,9 @@ export class WalStreamNode implements TopologyNode {
 
   inspect(): WalStreamNodeState {
     const { roles, ticked } = this;
-    const { primary, life } = roles;
+    const { primary, phase } = roles;
     const { copy, metadata } = roles.data;
-    if (life === "failed") return { ready: false, role: "none", fields: { failed: true }, roles, ticked };
+    if (phase === "failed") return { ready: false, role: "none", fields: { failed: true }, roles, ticked };
     if (metadata === undefined) return { ready: false, role: "none", fields: {}, roles, ticked };
     const { cluster, promised, branch, history } = metadata;
     // Create the object in a single literal, because this runs after every step.
@@ -124,7 +124,7 @@ export class WalStreamNode implements TopologyNode {
       sync: primary?.context.settings.sync,
     };
     if (primary !== undefined) return { ready: primary.serving, role: "primary", fields, roles, ticked };
-    if (life !== "replica") return { ready: false, role: "none", fields, roles, ticked };
+    if (phase !== "replica") return { ready: false, role: "none", fields, roles, ticked };
     const streaming = roles.replica?.receiver?.streaming === true;
     return { ready: streaming && roles.readable !== undefined, role: "replica", fields, roles, ticked };
   }
@@ -133,9 +133,9 @@ export class WalStreamNode implements TopologyNode {
 
   status(): NodeStatus {
     const { roles } = this;
-    const { primary, life } = roles;
+    const { primary, phase } = roles;
     const { copy, metadata } = roles.data;
-    const role = primary !== undefined ? "primary" : life === "replica" ? "replica" : "none";
+    const role = primary !== undefined ? "primary" : phase === "replica" ? "replica" : "none";
     const lastLsn = copy?.log.last.lsn ?? 0;
     return {
       node: this.host.name,
@@ -145,7 +145,7 @@ export class WalStreamNode implements TopologyNode {
       promised: metadata?.promised ?? 0,
       lastEpoch: roles.history.epochReachedAt(lastLsn),
       lastLsn,
-      whole: copy?.consistent === true && (life === "replica" || life === "primary"),
+      whole: copy?.consistent === true && (phase === "replica" || phase === "primary"),
       copying: roles.replica?.receiver?.copying === true,
       serving: role === "primary" ? roles.leads : roles.readable !== undefined,
       ...(metadata?.renewing === true ? { renewing: true } : {}),
@@ -164,7 +164,7 @@ export class WalStreamNode implements TopologyNode {
     if (!beginsRound(epoch, this.context.nodes.length))
       return refused("no-round", `no failover begins with epoch ${epoch}`);
     return roles.alone(async () => {
-      if (roles.life !== "replica" && roles.life !== "primary") return refused("not-ready", `it is ${roles.life}`);
+      if (roles.phase !== "replica" && roles.phase !== "primary") return refused("not-ready", `it is ${roles.phase}`);
       const { promised, promisedTo, history } = data.metadata ?? current;
       if (!this.mayPromise(epoch, by, { promised: Math.max(promised, history.last), promisedTo })) {
         return refused(
@@ -187,7 +187,7 @@ export class WalStreamNode implements TopologyNode {
       const { copy, metadata: current } = roles.data;
       if (roles.primary !== undefined) return refused("already-primary", "it is the primary");
       if (current === undefined || copy === undefined) return refused("no-data", "it has no data");
-      if (roles.life !== "replica") return refused("not-ready", `it is ${roles.life}`);
+      if (roles.phase !== "replica") return refused("not-ready", `it is ${roles.phase}`);
       if (current.promised !== promised || current.promisedTo !== by) {
         return refused("overtaken", `it has promised epoch ${current.promised} since`);
       }
@@ -206,7 +206,7 @@ export class WalStreamNode implements TopologyNode {
     const { roles } = this;
     return roles.alone(async () => {
       if (roles.primary !== undefined) return refused("is-primary", "the primary does not copy data from others");
-      if (roles.life !== "replica") return refused("not-ready", `it is ${roles.life}`);
+      if (roles.phase !== "replica") return refused("not-ready", `it is ${roles.phase}`);
       if (roles.replica?.receiver?.copying === true || roles.data.metadata?.renewing === true)
         return refused("synchronising", "a copy of all data is already under way");
       // An operator learns this at once, instead of waiting for a copy that nobody sends.
@@ -246,7 +246,7 @@ export class WalStreamNode implements TopologyNode {
     const { host, roles } = this;
     const { primary, executor } = roles;
     try {
-      if (roles.life === "full") return failed("disk-full", `the disk of ${host.name} is full; free some space`);
+      if (roles.phase === "full") return failed("disk-full", `the disk of ${host.name} is full; free some space`);
       if (isReadOnly(operation)) return await this.reads.answer(operation, terms);
       if (primary === undefined || executor === undefined) {
         const hint = roles.primaryHint;
@@ -277,7 +277,7 @@ export class WalStreamNode implements TopologyNode {
       this.ticked = now;
       roles.tick(now);
       streams.tick(now);
-      if (roles.life === "primary" || roles.life === "replica") this.housekeeping.tick(now);
+      if (roles.phase === "primary" || roles.phase === "replica") this.housekeeping.tick(now);
     }
   }
 }

@@ -10,7 +10,7 @@ const WATCH: Duration = 100 * MILLISECOND;
  * How long a new primary may wait for its replicas to confirm its log. Another failover would start that wait again, so
  * that over a slow network no primary would ever serve.
  */
-const START: Duration = 10 * SECOND;
+const START_TIMEOUT: Duration = 10 * SECOND;
 
 /** Reports whether a primary that an operator has promoted may still be waiting for its replicas. */
 export function isStarting(
@@ -18,7 +18,7 @@ export function isStarting(
   now: MonotonicTime,
   seen: readonly NodeStatus[],
 ): boolean {
-  return promoted !== undefined && now - promoted < START && seen.some(({ role }) => role === "primary");
+  return promoted !== undefined && now - promoted < START_TIMEOUT && seen.some(({ role }) => role === "primary");
 }
 
 /** Monitors a cluster and starts a failover when no primary has served for as long as the operator takes to react. */
@@ -27,7 +27,7 @@ export async function onCall(host: Host, failover: Failover, { reaction }: OnCal
   let promoted: MonotonicTime | undefined;
   for (;;) {
     await host.clock.sleep(WATCH);
-    const seen = await failover.look();
+    const seen = await failover.poll();
     const now = host.clock.monotonic();
     if (seen.some(({ role, serving }) => role === "primary" && serving)) {
       alarm = undefined;

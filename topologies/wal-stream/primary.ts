@@ -118,7 +118,7 @@ export class Primary {
 
   /** Returns why changes are refused at the moment, or undefined if they are accepted. */
   refusal(): { readonly code: string; readonly message: string } | undefined {
-    const { unpublishedEntries, unpublishedBytes, mostLag } = this.context.settings;
+    const { unpublishedEntries, unpublishedBytes, mostLag: maxLag } = this.context.settings;
     // The change may have waited for a lock until this term ended. Its client must turn to another node.
     if (this.over) return { code: NOT_PRIMARY, message: `${this.context.host.name} is no longer the primary` };
     if (!this.serving)
@@ -129,8 +129,8 @@ export class Primary {
     if (waiting >= unpublishedEntries || bytes >= unpublishedBytes) {
       return { code: "replication-behind", message: `${waiting} changes are waiting for replicas; try again later` };
     }
-    if (mostLag > 0 && this.flushed_ - this.acknowledgements.reached("semi") > mostLag) {
-      return { code: "replication-behind", message: `no replica is within ${mostLag} entries; try again later` };
+    if (maxLag > 0 && this.flushed_ - this.acknowledgements.reached("semi") > maxLag) {
+      return { code: "replication-behind", message: `no replica is within ${maxLag} entries; try again later` };
     }
     return undefined;
   }

@@ -12,7 +12,7 @@ import type { LocalCopy } from "./local-copy.ts";
 import type { NodeContext } from "./node-context.ts";
 
 /** What reads need from their node. */
-export interface ReadHome {
+export interface ReadOwner {
   readonly context: NodeContext;
   /** Data that may be read: consistent, and as recent as the node's role requires. Undefined if there is none. */
   readonly readable: LocalCopy | undefined;
@@ -30,18 +30,18 @@ export interface ReadHome {
 
 /** Answers reads that may require a minimum position or freshness. */
 export class Reads {
-  protected readonly home: ReadHome;
+  protected readonly owner: ReadOwner;
 
-  constructor(home: ReadHome) {
-    this.home = home;
+  constructor(owner: ReadOwner) {
+    this.owner = owner;
   }
 
   /** @throws any error of the engine's reads */
   async answer(operation: ClientOperation, terms: RequestTerms): Promise<ClientReply> {
-    const { home } = this;
-    const { name } = home.context.host;
-    if (terms.fromPrimary === true && !home.leads) {
-      const { primaryHint: primary } = home;
+    const { owner } = this;
+    const { name } = owner.context.host;
+    if (terms.fromPrimary === true && !owner.leads) {
+      const { primaryHint: primary } = owner;
       const message = `${name} is not the primary`;
       return {
         ok: false,
@@ -53,19 +53,19 @@ export class Reads {
     }
     for (;;) {
       // A replica has no data for a moment while it switches to a new copy.
-      await this.until(() => home.readable !== undefined);
+      await this.until(() => owner.readable !== undefined);
       const refused = (await this.awaitPositions(terms)) ?? (await this.awaitFreshness(terms.staleness));
       if (refused !== undefined) return refused;
-      const { readable } = home;
+      const { readable } = owner;
       if (readable === undefined) return failed("not-consistent", `${name} has no data that can be read now`);
-      if (terms.fromPrimary === true && !home.leads) return failed(NOT_PRIMARY, `${name} is no longer the primary`);
+      if (terms.fromPrimary === true && !owner.leads) return failed(NOT_PRIMARY, `${name} is no longer the primary`);
       // Take the position and start the read without an await in between, so that both refer to the same state.
       const position = this.positionAt(readable.visible.lsn);
       try {
         return { ok: true, value: await readOperation(readable.database, operation), position };
       } catch (error) {
         // Read again if the data was closed meanwhile, because a new copy has replaced it.
-        if (home.readable === readable) throw error;
+        if (owner.readable === readable) throw error;
       }
     }
   }
@@ -75,13 +75,13 @@ export class Reads {
    * start. Otherwise a node that lags behind would appear to be ahead of clients that read in earlier epochs.
    */
   protected positionAt(lsn: number): number {
-    return positionOf(this.home.history.epochReachedAt(lsn), lsn);
+    return positionOf(this.owner.history.epochReachedAt(lsn), lsn);
   }
 
   /** Reports whether the data is at most `bound` nanoseconds old, even if this node's clock is inaccurate. */
   protected isFresh(asOf: number | undefined, now: number, bound: Duration): boolean {
     if (asOf === undefined) return false;
-    const { clockError } = this.home.context.settings;
+    const { clockError } = this.owner.context.settings;
     return Math.ceil(((now - asOf) * (1_000_000 + clockError)) / 1_000_000) <= bound;
   }
 
@@ -92,15 +92,15 @@ export class Reads {
    */
   protected async awaitPositions({ atLeast, earlier = [] }: RequestTerms): Promise<ClientReply | undefined> {
     if (atLeast === undefined) return undefined;
-    const { home } = this;
+    const { owner } = this;
     const seen = [...earlier, atLeast].map((position) => ({ epoch: epochOf(position), lsn: placeOf(position) }));
     const lost = (): (typeof seen)[number] | undefined =>
-      home.readable === undefined
+      owner.readable === undefined
         ? undefined
-        : seen.find(({ epoch, lsn }) => home.history.contains(epoch, lsn) === false);
+        : seen.find(({ epoch, lsn }) => owner.history.contains(epoch, lsn) === false);
     const isHere = (): boolean =>
       seen.every(
-        ({ epoch, lsn }) => home.history.contains(epoch, lsn) === true && (home.readable?.visible.lsn ?? -1) >= lsn,
+        ({ epoch, lsn }) => owner.history.contains(epoch, lsn) === true && (owner.readable?.visible.lsn ?? -1) >= lsn,
       );
     await this.until(() => lost() !== undefined || isHere());
     const gone = lost();
@@ -117,13 +117,13 @@ export class Reads {
 
   private async awaitFreshness(bound: Duration | undefined): Promise<ClientReply | undefined> {
     if (bound === undefined) return undefined;
-    const { home } = this;
+    const { owner } = this;
     // Staleness counts from the start of a read. If the waiting counted too, an answer of the primary that takes longer than the bound
     // would be too old when it arrives, and the read would be refused although nothing is wrong.
-    const asked = home.context.host.clock.monotonic();
-    const fresh = (): boolean => home.leads || this.isFresh(home.freshness.asOf, asked, bound);
+    const asked = owner.context.host.clock.monotonic();
+    const fresh = (): boolean => owner.leads || this.isFresh(owner.freshness.asOf, asked, bound);
     if (fresh()) return undefined;
-    home.ping();
+    owner.ping();
     await this.until(fresh);
     return fresh()
       ? undefined
@@ -133,7 +133,7 @@ export class Reads {
   /** Waits for a condition, but at most as long as a read may take. */
   private async until(condition: () => boolean): Promise<void> {
     if (condition()) return;
-    const { context, progressed } = this.home;
+    const { context, progressed } = this.owner;
     const wait = { over: false };
     const timer = context.host.clock.timer(context.settings.readPatience, () => {
       wait.over = true;

@@ -2,7 +2,7 @@ import type { Position } from "../replication/position.ts";
 import { ExpectedDigests } from "./expected-digests.ts";
 import { GroupWriter } from "./group-writer.ts";
 import type { LocalCopy } from "./local-copy.ts";
-import type { ReplicaHome } from "./receiver.ts";
+import type { ReplicaOwner } from "./receiver.ts";
 import type { Entries } from "./stream-protocol.ts";
 
 /** What the stream does when its entries make progress. */
@@ -17,7 +17,7 @@ interface Stream {
 
 /** The entries of a stream: writes them to the replica's log, and applies those that the primary has published. */
 export class ReceivedEntries {
-  private readonly home: ReplicaHome;
+  private readonly owner: ReplicaOwner;
   private readonly copy: LocalCopy;
   private readonly stream: Stream;
   private readonly writer: GroupWriter;
@@ -28,8 +28,8 @@ export class ReceivedEntries {
   private applying = false;
   private over = false;
 
-  constructor(home: ReplicaHome, copy: LocalCopy, stream: Stream) {
-    this.home = home;
+  constructor(owner: ReplicaOwner, copy: LocalCopy, stream: Stream) {
+    this.owner = owner;
     this.copy = copy;
     this.stream = stream;
     this.last_ = copy.log.last;
@@ -60,7 +60,7 @@ export class ReceivedEntries {
     if (last !== undefined) this.last_ = { epoch: last.epoch, lsn: last.lsn };
     this.published = Math.max(this.published, published);
     if (digest !== "") this.digests.expect(published, digest, this.copy.store.applied.lsn);
-    if (this.home.context.settings.acknowledge === "received" && last !== undefined) this.stream.acknowledge();
+    if (this.owner.context.settings.acknowledge === "received" && last !== undefined) this.stream.acknowledge();
     this.writer.add(entries);
     this.apply();
   }
@@ -79,7 +79,7 @@ export class ReceivedEntries {
   /** The last LSN that may be applied: it must be durable here and published by the primary. */
   private get applicable(): number {
     // If the primary waits for replicas to apply entries, they cannot wait for it to publish them.
-    const waits = this.home.context.settings.acknowledge !== "applied";
+    const waits = this.owner.context.settings.acknowledge !== "applied";
     return waits ? Math.min(this.flushed_, this.published) : this.flushed_;
   }
 
@@ -89,7 +89,7 @@ export class ReceivedEntries {
     const { lsn } = this.copy.store.applied;
     if (this.applicable > lsn) void this.applyAll();
     else {
-      this.home.freshness.reached(lsn);
+      this.owner.freshness.reached(lsn);
       // Otherwise a difference would stay unnoticed as long as nobody writes.
       this.isAsExpected();
     }
@@ -97,17 +97,17 @@ export class ReceivedEntries {
 
   private async applyAll(): Promise<void> {
     this.applying = true;
-    const { copy, home, stream } = this;
+    const { copy, owner, stream } = this;
     try {
       for (;;) {
         const target = this.applicable;
         if (target <= copy.store.applied.lsn || this.over) break;
         const { consistent } = copy;
         await copy.applyUpTo(target);
-        home.freshness.reached(target);
+        owner.freshness.reached(target);
         if (!this.isAsExpected()) break;
         // Report this at once if the primary waits for it. Otherwise the next regular acknowledgement includes it.
-        if (home.context.settings.acknowledge === "applied" || consistent !== copy.consistent) stream.acknowledge();
+        if (owner.context.settings.acknowledge === "applied" || consistent !== copy.consistent) stream.acknowledge();
       }
     } catch (error) {
       stream.failed(error);
@@ -117,12 +117,12 @@ export class ReceivedEntries {
 
   /** Reports whether the content has the primary's digest for the same position. */
   private isAsExpected(): boolean {
-    const { copy, home } = this;
+    const { copy, owner } = this;
     const expected = this.digests.mismatch(copy);
     if (expected === undefined) return true;
     const { epoch, lsn } = copy.store.applied;
-    home.context.host.trace({ kind: "digest-mismatch", epoch, lsn, own: copy.digest, primary: expected });
-    home.distrust();
+    owner.context.host.trace({ kind: "digest-mismatch", epoch, lsn, own: copy.digest, primary: expected });
+    owner.distrust();
     this.stream.differs();
     return false;
   }

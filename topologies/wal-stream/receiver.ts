@@ -13,7 +13,7 @@ import { SnapshotError } from "../replication/copy-receiver.ts";
 import {
   decodeMessage,
   encodeMessage,
-  LIFE_SIGN,
+  HEARTBEAT,
   type Entries,
   type Fetched,
   type SnapshotBegin,
@@ -21,7 +21,7 @@ import {
 } from "./stream-protocol.ts";
 
 /** What the receiver needs from its node. */
-export interface ReplicaHome {
+export interface ReplicaOwner {
   readonly context: NodeContext;
   /** Undefined if there is no usable copy. */
   readonly copy: LocalCopy | undefined;
@@ -53,7 +53,7 @@ export interface ReplicaHome {
 export type ReceiverPhase = "greeting" | "rewinding" | "copying" | "streaming";
 
 /** How often a replica without a stream gives a sign of life, within the time that the primary waits. */
-const LIFE_SIGNS = 4;
+const HEARTBEATS = 4;
 
 const ignore = (): void => undefined;
 
@@ -64,7 +64,7 @@ class StreamGapError extends Error {
 
 /** The replica's side of the connection to its primary. */
 export class Receiver {
-  protected readonly home: ReplicaHome;
+  protected readonly owner: ReplicaOwner;
   readonly primary: string;
   private readonly connection: Connection;
   private over = false;
@@ -82,11 +82,11 @@ export class Receiver {
   private reportedFlushed = -1;
   private heardCluster = 0;
 
-  constructor(home: ReplicaHome, connection: Connection, primary: string) {
-    this.home = home;
+  constructor(owner: ReplicaOwner, connection: Connection, primary: string) {
+    this.owner = owner;
     this.connection = connection;
     this.primary = primary;
-    const now = home.context.host.clock.monotonic();
+    const now = owner.context.host.clock.monotonic();
     this.heard_ = now;
     this.lastSent = now;
   }
@@ -121,10 +121,10 @@ export class Receiver {
 
   /** Receives messages until the connection ends. Network and disk errors do not reject the promise. */
   async run(): Promise<void> {
-    const { host } = this.home.context;
+    const { host } = this.owner.context;
     let code = "closed";
     try {
-      const { copy, context } = this.home;
+      const { copy, context } = this.owner;
       await this.introduce(copy === undefined || context.metadata.current?.renewing === true);
       for (;;) {
         const message = await this.receive();
@@ -151,7 +151,7 @@ export class Receiver {
     this.over = true;
     this.entries?.end();
     this.connection.reset();
-    this.home.context.host.trace({ kind: "stream-left", primary: this.primary, code });
+    this.owner.context.host.trace({ kind: "stream-left", primary: this.primary, code });
   }
 
   /**
@@ -167,16 +167,16 @@ export class Receiver {
 
   /** Runs periodic work. */
   tick(now: MonotonicTime): void {
-    const { settings } = this.home.context;
+    const { settings } = this.owner.context;
     if (!this.waiting) this.heard_ = now;
     if (now - this.heard_ > (this.phase === "streaming" ? settings.silence : settings.copySilence)) {
       this.end("silent");
     } else if (this.streaming) {
-      const applied = this.home.copy?.store.applied.lsn ?? 0;
+      const applied = this.owner.copy?.store.applied.lsn ?? 0;
       if (applied > this.reportedApplied || now - this.lastSent >= settings.heartbeat) this.acknowledge(false);
-    } else if (!this.over && now - this.lastSent >= settings.copySilence / LIFE_SIGNS) {
+    } else if (!this.over && now - this.lastSent >= settings.copySilence / HEARTBEATS) {
       // Also while it waits: a primary that has lost power only resets a connection on which something is sent.
-      this.tell(LIFE_SIGN);
+      this.tell(HEARTBEAT);
     }
   }
 
@@ -191,7 +191,7 @@ export class Receiver {
   }
 
   private async introduce(empty: boolean): Promise<void> {
-    const { context, copy } = this.home;
+    const { context, copy } = this.owner;
     const metadata = context.metadata.current;
     this.cluster = metadata?.cluster ?? 0;
     this.phase = "greeting";
@@ -208,7 +208,7 @@ export class Receiver {
 
   /** @returns whether to expect more messages */
   private async handle(message: StreamMessage): Promise<boolean> {
-    const { host } = this.home.context;
+    const { host } = this.owner.context;
     switch (message.kind) {
       case "entries":
         this.take(message);
@@ -228,30 +228,30 @@ export class Receiver {
   }
 
   private async begin(history: EpochHistory): Promise<boolean> {
-    const { home } = this;
-    const { copy } = home;
+    const { owner } = this;
+    const { copy } = owner;
     if (copy === undefined || this.phase !== "greeting")
       throw new FrameError("out-of-place", "an unexpected 'welcome'");
-    if (!(await home.follow(history))) return false;
-    this.entries = new ReceivedEntries(home, copy, {
+    if (!(await owner.follow(history))) return false;
+    this.entries = new ReceivedEntries(owner, copy, {
       acknowledge: () => this.acknowledge(false),
       differs: () => this.end("digest-mismatch"),
       failed: (error) => this.broken(error),
     });
     this.epoch = history.last;
     this.phase = "streaming";
-    home.context.host.trace({ kind: "stream-joined", primary: this.primary, at: positionText(this.entries.last) });
+    owner.context.host.trace({ kind: "stream-joined", primary: this.primary, at: positionText(this.entries.last) });
     this.acknowledge(false);
     return true;
   }
 
   private async rewind(epoch: number, ancestor: number): Promise<boolean> {
-    const { context, copy } = this.home;
+    const { context, copy } = this.owner;
     if (copy === undefined) throw new FrameError("out-of-place", "no data to rewind");
     this.phase = "rewinding";
     // Switch timelines before truncating anything, because this node has acknowledged these entries to a primary of an
     // earlier epoch.
-    if (!(await this.home.leaveBranch(epoch)) || this.ended) return false;
+    if (!(await this.owner.leaveBranch(epoch)) || this.ended) return false;
     const rewind = new context.parts.Rewind(context, copy);
     const undoing = rewind.run(ancestor, { epoch, fetch: (keys) => this.fetch(keys) });
     this.undoing = undoing;
@@ -272,13 +272,13 @@ export class Receiver {
   }
 
   private async copyAll(begin: SnapshotBegin): Promise<boolean> {
-    const { home, cluster } = this;
-    const { parts } = home.context;
+    const { owner, cluster } = this;
+    const { parts } = owner.context;
     this.phase = "copying";
     const sender = this.heardCluster;
     if (cluster !== 0 && cluster !== sender) throw new FrameError("out-of-place", `a copy of cluster ${sender}`);
-    const generation = home.nextGeneration();
-    const receiver = new parts.SnapshotReceiver(home.context, generation);
+    const generation = owner.nextGeneration();
+    const receiver = new parts.SnapshotReceiver(owner.context, generation);
     let whole: boolean;
     try {
       whole = await receiver.run(begin, () => this.receive());
@@ -288,7 +288,7 @@ export class Receiver {
       throw error;
     }
     // From here on, the new copy may be in use even if an error occurs, so it must not be deleted.
-    if (!whole || this.over || !(await home.install(generation, sender, begin.history))) {
+    if (!whole || this.over || !(await owner.install(generation, sender, begin.history))) {
       await receiver.clear();
       return false;
     }
@@ -306,19 +306,19 @@ export class Receiver {
     if (!this.continues(previous, entries.last)) {
       throw new StreamGapError(`entries continue after ${positionText(previous)}, not ${positionText(entries.last)}`);
     }
-    if (echo > 0) this.home.freshness.promise(echo, published);
+    if (echo > 0) this.owner.freshness.promise(echo, published);
     entries.take(frame);
   }
 
   private broken(error: unknown): void {
     if (this.over) return;
     this.end("failed");
-    this.home.fail(error);
+    this.owner.fail(error);
   }
 
   private acknowledge(ping: boolean): void {
     const { entries } = this;
-    const { context, copy } = this.home;
+    const { context, copy } = this.owner;
     if (this.over || copy === undefined || entries === undefined) return;
     const { clock } = context.host;
     this.reportedApplied = copy.store.applied.lsn;
@@ -337,13 +337,13 @@ export class Receiver {
   private tell(message: StreamMessage): void {
     // The reading task sees connection errors as well.
     this.send(message).catch((error: unknown) => {
-      if (!isNetworkError(error)) this.home.context.host.fatal(error);
+      if (!isNetworkError(error)) this.owner.context.host.fatal(error);
     });
   }
 
   private send(message: StreamMessage): Promise<void> {
-    this.lastSent = this.home.context.host.clock.monotonic();
-    return this.connection.send(encodeMessage(this.home.context.frames, this.cluster, message));
+    this.lastSent = this.owner.context.host.clock.monotonic();
+    return this.connection.send(encodeMessage(this.owner.context.frames, this.cluster, message));
   }
 
   /** @throws FrameError, also for a message from another cluster */
@@ -352,7 +352,7 @@ export class Receiver {
     const bytes = await this.connection.receive();
     this.waiting = false;
     if (bytes === undefined || this.over) return undefined;
-    this.heard_ = this.home.context.host.clock.monotonic();
+    this.heard_ = this.owner.context.host.clock.monotonic();
     const { cluster, message } = decodeMessage(bytes);
     if (this.cluster !== 0 && cluster !== this.cluster)
       throw new FrameError("out-of-place", `a frame of cluster ${cluster}`);

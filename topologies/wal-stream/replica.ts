@@ -4,7 +4,7 @@ import type { Connection } from "../../host/network.ts";
 import { isNetworkError } from "../../host/network-error.ts";
 import { ControlCaller, type NodeStatus, STATUS_DEADLINE } from "./control-protocol.ts";
 import { peersOf } from "./node-context.ts";
-import type { Receiver, ReplicaHome } from "./receiver.ts";
+import type { Receiver, ReplicaOwner } from "./receiver.ts";
 import { STREAM_PORT } from "./stream-protocol.ts";
 
 /** The first and the longest pause before the next search for the primary. */
@@ -16,7 +16,7 @@ export const LONGEST_SEARCH: Duration = STATUS_DEADLINE + CONNECT_DEADLINE + LON
 
 /** A node's time as a replica: it repeatedly looks for the primary and follows it. */
 export class Replica {
-  protected readonly home: ReplicaHome;
+  protected readonly owner: ReplicaOwner;
   private readonly caller: ControlCaller;
   private readonly awake = new Condition();
   private over = false;
@@ -25,14 +25,14 @@ export class Replica {
   private searches = 0;
   private following = false;
 
-  constructor(home: ReplicaHome, primary: string | undefined) {
-    this.home = home;
-    this.caller = new ControlCaller(home.context.host);
+  constructor(owner: ReplicaOwner, primary: string | undefined) {
+    this.owner = owner;
+    this.caller = new ControlCaller(owner.context.host);
     this.primary_ = primary;
   }
 
   start(): void {
-    this.home.context.host.spawn("follow the primary", () => this.follow());
+    this.owner.context.host.spawn("follow the primary", () => this.follow());
   }
 
   /** The primary that the node follows or last followed. */
@@ -64,7 +64,7 @@ export class Replica {
 
   /** Returns the primary of the latest epoch among the answers, unless this node has promised an even later epoch. */
   protected choose(statuses: readonly NodeStatus[]): NodeStatus | undefined {
-    const { cluster = 0, promised = 0 } = this.home.context.metadata.current ?? {};
+    const { cluster = 0, promised = 0 } = this.owner.context.metadata.current ?? {};
     return statuses
       .filter((status) => status.role === "primary" && status.epoch >= promised)
       .filter((status) => cluster === 0 || status.cluster === cluster)
@@ -75,25 +75,25 @@ export class Replica {
   }
 
   private async follow(): Promise<void> {
-    const { home } = this;
+    const { owner } = this;
     let pause = FIRST_PAUSE;
     while (!this.over) {
       this.searches++;
-      const found = this.choose(await this.caller.statuses(peersOf(home.context)));
+      const found = this.choose(await this.caller.statuses(peersOf(owner.context)));
       if (this.isOver()) break;
       if (found !== undefined) {
         this.primary_ = found.node;
         const connection = await this.connect(found.node);
         if (connection !== undefined && this.isOver()) connection.reset();
         else if (connection !== undefined) {
-          const since = home.context.host.clock.monotonic();
-          this.receiver_ = new home.context.parts.Receiver(home, connection, found.node);
+          const since = owner.context.host.clock.monotonic();
+          this.receiver_ = new owner.context.parts.Receiver(owner, connection, found.node);
           this.following = true;
           await this.receiver_.run();
           // Two receivers must not append at the same time.
           await this.receiver_.settled();
           this.following = false;
-          if (home.context.host.clock.monotonic() - since > LONGEST_PAUSE) pause = FIRST_PAUSE;
+          if (owner.context.host.clock.monotonic() - since > LONGEST_PAUSE) pause = FIRST_PAUSE;
         }
       }
       if (this.isOver()) break;
@@ -108,7 +108,7 @@ export class Replica {
   }
 
   private async connect(node: string): Promise<Connection | undefined> {
-    const { host } = this.home.context;
+    const { host } = this.owner.context;
     let patient = true;
     return new Promise((resolve) => {
       const timer = host.clock.timer(CONNECT_DEADLINE, () => {
@@ -131,7 +131,7 @@ export class Replica {
   }
 
   private async rest(pause: Duration): Promise<void> {
-    const timer = this.home.context.host.clock.timer(pause, () => this.awake.notify());
+    const timer = this.owner.context.host.clock.timer(pause, () => this.awake.notify());
     await this.awake.wait();
     timer.cancel();
   }

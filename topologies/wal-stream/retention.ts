@@ -41,9 +41,9 @@ export class Retention {
 
   /** The lowest LSN after which some holder needs all entries; undefined if there are no holders. */
   get needed(): number | undefined {
-    let least: number | undefined;
-    for (const lsn of this.holds.values()) if (least === undefined || lsn < least) least = lsn;
-    return least;
+    let min: number | undefined;
+    for (const lsn of this.holds.values()) if (min === undefined || lsn < min) min = lsn;
+    return min;
   }
 
   /** Reports whether the log is large enough to delete some of it. */

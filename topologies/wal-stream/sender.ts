@@ -11,7 +11,7 @@ import type { LogHolder } from "./retention.ts";
 import {
   decodeMessage,
   encodeMessage,
-  isLifeSign,
+  isHeartbeat,
   type Acknowledgement,
   type Entries,
   type Fetch,
@@ -41,7 +41,7 @@ export class Sender implements LogHolder {
   private heard_: MonotonicTime;
   /** Whether this node prepares a copy. The replica has nothing to say until it gets the first part. */
   private preparing = false;
-  private spoken: MonotonicTime;
+  private lastSent: MonotonicTime;
   private sent = 0;
   private sentPublished = -1;
   private caughtUpAt = 0;
@@ -57,7 +57,7 @@ export class Sender implements LogHolder {
     this.lag = new LagTracker(primary.times);
     const now = primary.context.host.clock.monotonic();
     this.heard_ = now;
-    this.spoken = now;
+    this.lastSent = now;
   }
 
   /** Whether the replica has caught up, so that its acknowledgements count. */
@@ -112,10 +112,10 @@ export class Sender implements LogHolder {
   tick(now: MonotonicTime): void {
     const { settings } = this.primary.context;
     if (this.preparing) this.heard_ = now;
-    const patience = this.phase === "copying" ? settings.copySilence : settings.silence;
-    if (now - this.heard_ > patience) {
+    const timeout = this.phase === "copying" ? settings.copySilence : settings.silence;
+    if (now - this.heard_ > timeout) {
       this.end("silent");
-    } else if (now - this.spoken >= settings.heartbeat && this.phase !== "copying") {
+    } else if (now - this.lastSent >= settings.heartbeat && this.phase !== "copying") {
       this.heartbeatDue = true;
       this.primary.work.notify();
     }
@@ -330,7 +330,7 @@ export class Sender implements LogHolder {
 
   private send(message: StreamMessage): Promise<void> {
     const { primary } = this;
-    this.spoken = primary.context.host.clock.monotonic();
+    this.lastSent = primary.context.host.clock.monotonic();
     return this.connection.send(encodeMessage(primary.context.frames, primary.cluster, message));
   }
 
@@ -343,7 +343,7 @@ export class Sender implements LogHolder {
       this.heard_ = primary.context.host.clock.monotonic();
       const { cluster, message } = decodeMessage(bytes);
       // A new replica belongs to no cluster until its first copy is complete.
-      if (isLifeSign(message)) continue;
+      if (isHeartbeat(message)) continue;
       if (cluster !== primary.cluster) throw new FrameError("foreign", `a frame of cluster ${cluster}`);
       return message;
     }

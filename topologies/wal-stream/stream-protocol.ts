@@ -38,7 +38,7 @@ export interface Acknowledgement {
 }
 
 /** What a replica sends before its stream begins, to show that it is still there. Its next hello says what it has. */
-export const LIFE_SIGN: Acknowledgement = {
+export const HEARTBEAT: Acknowledgement = {
   kind: "ack",
   received: 0,
   flushed: 0,
@@ -49,7 +49,7 @@ export const LIFE_SIGN: Acknowledgement = {
 };
 
 /** Whether a message tells nothing but that its sender is still there. */
-export function isLifeSign(message: StreamMessage): boolean {
+export function isHeartbeat(message: StreamMessage): boolean {
   return message.kind === "ack" && message.received === 0 && !message.consistent && !message.ping;
 }
 
@@ -376,8 +376,8 @@ function readView(reader: ByteReader, source: Uint8Array): Uint8Array {
   return source.subarray(start, start + length);
 }
 
-function readFlags(reader: ByteReader, most: number): number {
+function readFlags(reader: ByteReader, max: number): number {
   const flags = reader.byte();
-  if (flags > most) throw new MalformedBytesError(`${flags} where flags should be`);
+  if (flags > max) throw new MalformedBytesError(`${flags} where flags should be`);
   return flags;
 }

@@ -33,7 +33,7 @@ import { onCall } from "./on-call.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "./parts.ts";
 import { settingsOf, type ModeSettings } from "./settings.ts";
 import { beginsToLead, getsCopy } from "./checks/step-effects.ts";
-import { holdsMoveOn, newsIsTold, silenceEndsStreams } from "./checks/stream-invariants.ts";
+import { holdsMoveOn, progressIsSent, silenceEndsStreams } from "./checks/stream-invariants.ts";
 import { logsAreTrimmed, searchesGoOn } from "./checks/upkeep-invariants.ts";
 
 /** Long enough to read all data of a node. */
@@ -130,7 +130,7 @@ export function walStream({
       acknowledgementsAreTrue,
       changesUnlock,
       freshnessIsTrue({ readerOf: rolesOf, published: "published", applied: "applied" }),
-      newsIsTold,
+      progressIsSent,
       holdsMoveOn,
       silenceEndsStreams,
       epochsAreRemembered,
@@ -169,7 +169,7 @@ export function walStream({
     place: (config) => onLocalDisks(nodeNames(config)),
     cores: (config) => [nodeNames(config)],
     startNode: (host, config) => new WalStreamNode(host, config, settings, parts),
-    connect: (host, config, patience) => new RoutedClient(host, nodeNames(config), patience),
+    connect: (host, config, timeout) => new RoutedClient(host, nodeNames(config), timeout),
     ...(attended
       ? { onCall: (host: Host, config: ClusterConfig, how: OnCall) => onCall(host, operatorTool(host, config), how) }
       : {}),

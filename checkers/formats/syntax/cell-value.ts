@@ -1,5 +1,5 @@
 import { withExactIntegers } from "../../exact-json.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 import { parseEdn } from "./edn.ts";
 import { HistoryFormatError } from "../format-error.ts";
 import { pythonLiteral } from "./python-literal.ts";
@@ -42,7 +42,7 @@ export function cellValue(text: string, line: number): unknown {
   const [, decimals = "", exponent] = SHORTENED.exec(plain) ?? [];
   if (exponent !== undefined) {
     if (Number(exponent) <= decimals.length) return Number(plain.replace(",", "."));
-    throw new HistoryFormatError(line, said`${plain} may stand for several values: export the column as text`);
+    throw new HistoryFormatError(line, msg`${plain} may stand for several values: export the column as text`);
   }
   const whole = WHOLE.exec(plain)?.[1] ?? plain;
   const number = Number(whole);

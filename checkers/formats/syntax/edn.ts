@@ -2,7 +2,7 @@ import type { HistoryValue } from "../../history.ts";
 import { beginsStep, EdnSet, type EdnNames, type Spelling } from "./edn-names.ts";
 import { excerpt, HistoryFormatError } from "../format-error.ts";
 import { MAX_DEPTH } from "./plain-value.ts";
-import { said, type Said } from "../../said.ts";
+import { msg, type Translatable } from "../../translatable.ts";
 
 // Why there is a parser of our own: edn-data silently reads "{:a 1" as nil and "{:a}" as an empty map, and a checker
 // must not accept damaged input. jsedn is unmaintained and reads fewer than 20,000 operations per second. Neither
@@ -70,7 +70,7 @@ const RATIO = /^[+-]?\d+\/\d+$/;
 export function parseEdn(text: string, line = 1, names?: EdnNames): HistoryValue | undefined {
   const reader = new EdnReader(text, line, names);
   const value = reader.next();
-  if (value !== undefined && reader.next() !== undefined) throw reader.error(said`unexpected second value`);
+  if (value !== undefined && reader.next() !== undefined) throw reader.error(msg`unexpected second value`);
   return value;
 }
 
@@ -116,12 +116,12 @@ class EdnReader {
     return this.at >= this.text.length ? undefined : this.value();
   }
 
-  error(reason: Said): HistoryFormatError {
+  error(reason: Translatable): HistoryFormatError {
     let line = this.firstLine;
     for (let at = this.text.indexOf("\n"); at !== -1 && at < this.at; at = this.text.indexOf("\n", at + 1)) line++;
     return new HistoryFormatError(
       line,
-      said`not EDN: ${reason}: ${excerpt(this.text.slice(Math.max(0, this.at - 20)))}`,
+      msg`not EDN: ${reason}: ${excerpt(this.text.slice(Math.max(0, this.at - 20)))}`,
     );
   }
 
@@ -141,9 +141,9 @@ class EdnReader {
   }
 
   /** Returns the next value, and throws if there is none. */
-  private required(after: string | Said): HistoryValue {
+  private required(after: string | Translatable): HistoryValue {
     this.skip();
-    if (this.at >= this.text.length) throw this.error(said`${after} must be followed by a value`);
+    if (this.at >= this.text.length) throw this.error(msg`${after} must be followed by a value`);
     return this.value();
   }
 
@@ -167,7 +167,7 @@ class EdnReader {
       case CLOSE_CURLY:
       case CLOSE_SQUARE:
       case CLOSE_ROUND:
-        throw this.error(said`${String.fromCharCode(code)} does not match the opening bracket`);
+        throw this.error(msg`${String.fromCharCode(code)} does not match the opening bracket`);
       default:
         return this.atom(code);
     }
@@ -195,13 +195,13 @@ class EdnReader {
       this.isKey = this.isField = false;
       const name = typeof key === "string" ? key : JSON.stringify(key);
       this.skip();
-      if (this.text.charCodeAt(this.at) === CLOSE_CURLY) throw this.error(said`key ${name} has no value`);
+      if (this.text.charCodeAt(this.at) === CLOSE_CURLY) throw this.error(msg`key ${name} has no value`);
       const begins = this.valueDepth === undefined && (name === "value" || name === "key");
       if (begins) this.valueDepth = this.depth;
       this.isKey = begins && name === "key";
-      const value = this.required(said`key ${name}`);
+      const value = this.required(msg`key ${name}`);
       if (begins) this.valueDepth = undefined;
-      if (Object.hasOwn(fields, name)) throw this.error(said`a map contains the key ${name} twice`);
+      if (Object.hasOwn(fields, name)) throw this.error(msg`a map contains the key ${name} twice`);
       if (name === "__proto__") Object.defineProperty(fields, name, { value, enumerable: true });
       else fields[name] = value;
     }
@@ -230,13 +230,13 @@ class EdnReader {
   private enter(): void {
     this.at++;
     this.depth++;
-    if (this.depth > MAX_DEPTH) throw this.error(said`nested more than ${MAX_DEPTH} levels deep`);
+    if (this.depth > MAX_DEPTH) throw this.error(msg`nested more than ${MAX_DEPTH} levels deep`);
   }
 
   /** Consumes the closing bracket if it is next, and returns whether it was. */
   private closes(closing: number): boolean {
     this.skip();
-    if (this.at >= this.text.length) throw this.error(said`${String.fromCharCode(closing)} is missing at the end`);
+    if (this.at >= this.text.length) throw this.error(msg`${String.fromCharCode(closing)} is missing at the end`);
     if (this.text.charCodeAt(this.at) !== closing) return false;
     this.at++;
     this.depth--;
@@ -253,9 +253,9 @@ class EdnReader {
     if (next === HASH) return this.token();
     if (next === QUOTE) return this.pattern();
     const tag = this.token();
-    if (tag.length === 1) throw this.error(said`# must be followed by a tag`);
+    if (tag.length === 1) throw this.error(msg`# must be followed by a tag`);
     this.depth++;
-    if (this.depth > MAX_DEPTH) throw this.error(said`nested more than ${MAX_DEPTH} levels deep`);
+    if (this.depth > MAX_DEPTH) throw this.error(msg`nested more than ${MAX_DEPTH} levels deep`);
     const value = this.required(tag);
     this.depth--;
     return value;
@@ -264,7 +264,7 @@ class EdnReader {
   /** Parses a regular expression, as Clojure prints it. Its backslashes do not escape characters of the text. */
   private pattern(): string {
     const [whole = ""] = /^#"(?:[^"\\]|\\[^])*"/.exec(this.text.slice(this.at)) ?? [];
-    if (whole === "") throw this.error(said`" is missing at the end`);
+    if (whole === "") throw this.error(msg`" is missing at the end`);
     this.at += whole.length;
     return detached(whole.slice(2, -1));
   }
@@ -272,7 +272,7 @@ class EdnReader {
   private keyword(): string {
     this.at++;
     const name = this.token();
-    if (name === "") throw this.error(said`: must be followed by a name`);
+    if (name === "") throw this.error(msg`: must be followed by a name`);
     // An auto-resolved keyword such as ::name becomes its name. The namespace of a map, as in #:ns{:name 1}, is dropped
     // like a tag.
     return this.nameOf(name.startsWith(":") ? name.slice(1) : name, "keyword");
@@ -281,13 +281,13 @@ class EdnReader {
   private character(): string {
     this.at++;
     const first = this.text.charAt(this.at);
-    if (first.trim() === "") throw this.error(said`\\ must be followed by a character`);
+    if (first.trim() === "") throw this.error(msg`\\ must be followed by a character`);
     this.at++;
     const name = first + this.token();
     if (name.length === 1) return name;
     const code = /^u([0-9a-fA-F]{4})$/.exec(name)?.[1];
     const named = code === undefined ? CHARACTER_NAMES.get(name) : String.fromCharCode(parseInt(code, 16));
-    if (named === undefined) throw this.error(said`unknown character \\${excerpt(name)}`);
+    if (named === undefined) throw this.error(msg`unknown character \\${excerpt(name)}`);
     return named;
   }
 
@@ -298,7 +298,7 @@ class EdnReader {
       const from = this.at;
       let code = this.text.charCodeAt(from);
       while (code !== QUOTE && code !== BACKSLASH && this.at < this.text.length) code = this.text.charCodeAt(++this.at);
-      if (this.at >= this.text.length) throw this.error(said`" is missing at the end`);
+      if (this.at >= this.text.length) throw this.error(msg`" is missing at the end`);
       content += detached(this.text.slice(from, this.at));
       if (code === QUOTE) break;
       content += this.escape();
@@ -321,7 +321,7 @@ class EdnReader {
       this.at += 1 + octal.length;
       return String.fromCharCode(parseInt(octal, 8));
     }
-    if (named === undefined) throw this.error(said`unknown escape sequence \\${excerpt(following.charAt(0))}`);
+    if (named === undefined) throw this.error(msg`unknown escape sequence \\${excerpt(following.charAt(0))}`);
     this.at += 2;
     return named;
   }
@@ -381,7 +381,7 @@ class EdnReader {
       return this.isKey && this.names !== undefined && Number.isInteger(value) ? `${value}.0` : Number(digits);
     }
     if (RATIO.test(token) || HEXADECIMAL.test(token)) return token;
-    if (!/^[+-](?!\d)/.test(token)) throw this.error(said`${excerpt(token)} is not a number`);
+    if (!/^[+-](?!\d)/.test(token)) throw this.error(msg`${excerpt(token)} is not a number`);
     return undefined;
   }
 

@@ -1,6 +1,6 @@
 import { excerpt, HistoryFormatError } from "../format-error.ts";
 import { MAX_PART_LENGTH, type TakePart, type TextParts } from "./text-parts.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
@@ -120,7 +120,7 @@ export class ElementSplitter implements TextParts {
     if (this.carried.length > MAX_PART_LENGTH) {
       throw new HistoryFormatError(
         this.partLine,
-        said`the value that begins here is not closed within ${MAX_PART_LENGTH} characters: ${excerpt(this.carried)}`,
+        msg`the value that begins here is not closed within ${MAX_PART_LENGTH} characters: ${excerpt(this.carried)}`,
       );
     }
   }
@@ -130,7 +130,7 @@ export class ElementSplitter implements TextParts {
       if (this.depth > 0 || this.within === "string") {
         throw new HistoryFormatError(
           this.partLine,
-          said`the file ends inside this value: ${excerpt(this.carried)}; if the recording was cut off, remove it`,
+          msg`the file ends inside this value: ${excerpt(this.carried)}; if the recording was cut off, remove it`,
         );
       }
       this.give(this.carried);
@@ -138,7 +138,7 @@ export class ElementSplitter implements TextParts {
     if (this.closing !== undefined && !this.closed) {
       throw new HistoryFormatError(
         this.line,
-        said`the file ends before the list is closed; if the recording was cut off, add the bracket`,
+        msg`the file ends before the list is closed; if the recording was cut off, add the bracket`,
       );
     }
   }
@@ -152,11 +152,11 @@ export class ElementSplitter implements TextParts {
       this.closed = false;
       return true;
     }
-    if (this.closed) throw new HistoryFormatError(this.line, said`there is more text after the end of the list`);
+    if (this.closed) throw new HistoryFormatError(this.line, msg`there is more text after the end of the list`);
     this.started = true;
     if (code !== CLOSE_SQUARE && code !== CLOSE_ROUND && code !== CLOSE_CURLY) return false;
     if (code !== this.closing) {
-      throw new HistoryFormatError(this.line, said`${String.fromCharCode(code)} has no matching opening bracket`);
+      throw new HistoryFormatError(this.line, msg`${String.fromCharCode(code)} has no matching opening bracket`);
     }
     this.closed = true;
     return true;

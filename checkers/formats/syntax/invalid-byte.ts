@@ -1,5 +1,5 @@
 import { HistoryFormatError } from "../format-error.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 /**
  * Stands in decoded text for bytes that are not valid in its encoding. Valid text never contains this character, so a
@@ -13,6 +13,6 @@ export function requireValid(text: string, line: number): void {
   if (at === -1) return;
   throw new HistoryFormatError(
     line + text.slice(0, at).split("\n").length - 1,
-    said`this line is not valid UTF-8: save the file as UTF-8, or convert it with iconv`,
+    msg`this line is not valid UTF-8: save the file as UTF-8, or convert it with iconv`,
   );
 }

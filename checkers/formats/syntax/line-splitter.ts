@@ -1,6 +1,6 @@
 import { HistoryFormatError } from "../format-error.ts";
 import { MAX_PART_LENGTH, type TakePart, type TextParts } from "./text-parts.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 /** Splits text into lines without their line endings. Blank lines are counted but not passed on. */
 export class LineSplitter implements TextParts {
@@ -23,7 +23,7 @@ export class LineSplitter implements TextParts {
     }
     this.carried += text.slice(from);
     if (this.carried.length > MAX_PART_LENGTH) {
-      throw new HistoryFormatError(this.line, said`the line is longer than ${MAX_PART_LENGTH} characters`);
+      throw new HistoryFormatError(this.line, msg`the line is longer than ${MAX_PART_LENGTH} characters`);
     }
   }
 

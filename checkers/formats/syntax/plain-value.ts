@@ -1,6 +1,6 @@
 import type { HistoryValue } from "../../history.ts";
 import { HistoryFormatError } from "../format-error.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 /** The maximum nesting depth of a value. Functions that traverse values are recursive and would overflow the stack. */
 export const MAX_DEPTH = 100;
@@ -8,7 +8,7 @@ export const MAX_DEPTH = 100;
 /** Thrown if a number has lost digits. The reader of JSON then reads the text again, and keeps all of them. */
 export class InexactNumberError extends HistoryFormatError {
   constructor(line: number, value: number) {
-    super(line, said`${value} is not exact: write integers beyond 2^53 as text`);
+    super(line, msg`${value} is not exact: write integers beyond 2^53 as text`);
   }
 }
 
@@ -22,7 +22,7 @@ export function plainValue(value: unknown, line: number, depth = 0): HistoryValu
   requireExact(value, line);
   if (value === null || typeof value !== "object") return value as HistoryValue;
   if (depth >= MAX_DEPTH) {
-    throw new HistoryFormatError(line, said`the value is nested more than ${MAX_DEPTH} levels deep`);
+    throw new HistoryFormatError(line, msg`the value is nested more than ${MAX_DEPTH} levels deep`);
   }
   for (const part of (Array.isArray(value) ? value : Object.values(value)) as unknown[]) {
     // Long lists consist mostly of small integers.

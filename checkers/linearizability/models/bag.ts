@@ -4,7 +4,7 @@ import { ILLEGAL, NEVER } from "../machine.ts";
 import { ModelError, type Model, type ModelFactory, type Subject } from "../model.ts";
 import { canonicalText, isList, ValueTable } from "../value-table.ts";
 import { unknownFunction, valueOf } from "./operations.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 const NAME = "unordered-queue";
 
@@ -13,7 +13,7 @@ const NAME = "unordered-queue";
  * queue is empty. The queue starts empty, or with the values of the list `init`.
  */
 export const bagModel: ModelFactory = (init = []): Model => {
-  if (!isList(init)) throw new ModelError(NAME, undefined, said`the initial value must be a list`);
+  if (!isList(init)) throw new ModelError(NAME, undefined, msg`the initial value must be a list`);
   const machine = new BagMachine();
   let foundEmpty = false;
   return {

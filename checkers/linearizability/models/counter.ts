@@ -3,7 +3,7 @@ import { InternedMachine } from "../interned-machine.ts";
 import { ILLEGAL } from "../machine.ts";
 import { ModelError, type ModelFactory, type Subject } from "../model.ts";
 import { numberOf, unknownFunction } from "./operations.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 const FUNCTIONS = ["add", "increment", "decrement", "read"];
 
@@ -18,7 +18,7 @@ export interface CounterChange extends Operation {
  */
 export const counterModel: ModelFactory = (init = 0) => {
   if (!Number.isSafeInteger(init))
-    throw new ModelError("counter", undefined, said`the initial value must be a whole number`);
+    throw new ModelError("counter", undefined, msg`the initial value must be a whole number`);
   const machine = new CounterMachine();
   return {
     name: "counter",
@@ -27,7 +27,7 @@ export const counterModel: ModelFactory = (init = 0) => {
       // The value of a read does not matter unless the read completed as ok.
       if (operation.f === "read" && operation.outcome !== "ok") return;
       if (!Number.isSafeInteger(amountOf(operation)))
-        throw new ModelError("counter", operation, said`needs a whole number`);
+        throw new ModelError("counter", operation, msg`needs a whole number`);
     },
     observes: ({ f }) => f === "read",
     machineOf(subject) {

@@ -6,7 +6,7 @@ import { textAfter, TextMachine, type TextOperation } from "../text-machine.ts";
 import { registerValues } from "./register-values.ts";
 import { unknownFunction, valueOf } from "./operations.ts";
 import { usefulToRegister } from "./useful-to-register.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 const FUNCTIONS = ["get", "put", "append", "read", "write", "delete"];
 
@@ -24,7 +24,7 @@ export const kvModel: ModelFactory = (init = null) => {
   const text = new TextMachine();
   const initialText = (): string | null => {
     if (init !== null && typeof init !== "string") {
-      throw new ModelError("kv", undefined, said`the initial value must be a string where values are appended to`);
+      throw new ModelError("kv", undefined, msg`the initial value must be a string where values are appended to`);
     }
     return sameAsNothing && init === "" ? null : init;
   };
@@ -110,5 +110,5 @@ function textOperation(operation: Operation, sameAsNothing: boolean): TextOperat
 /** Tables and logs do not tell the text of a number from the number. */
 function textOf(operation: Operation, value: HistoryValue): string {
   if (typeof value === "string" || typeof value === "number") return String(value);
-  throw new ModelError("kv", operation, said`needs a string where values are appended to`);
+  throw new ModelError("kv", operation, msg`needs a string where values are appended to`);
 }

@@ -4,7 +4,7 @@ import { ILLEGAL } from "../machine.ts";
 import { ModelError, type ModelFactory, type Subject } from "../model.ts";
 import { isList, ValueTable } from "../value-table.ts";
 import { unknownFunction } from "./operations.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 const FUNCTIONS = ["txn", "read", "write"];
 
@@ -22,7 +22,7 @@ interface Step {
  */
 export const multiRegisterModel: ModelFactory = (init = {}) => {
   if (typeof init !== "object" || init === null || isList(init)) {
-    throw new ModelError("multi-register", undefined, said`the initial value must be an object of values by key`);
+    throw new ModelError("multi-register", undefined, msg`the initial value must be an object of values by key`);
   }
   const machine = new MultiRegisterMachine();
   const initial = new Map(Object.entries(init));
@@ -48,7 +48,7 @@ function stepsOf(operation: Operation): Step[] {
       const reads = name === "r" || name === "read";
       const known = reads || name === "w" || name === "write";
       if (!known || (typeof key !== "string" && typeof key !== "number")) {
-        throw new ModelError("multi-register", operation, said`needs a list of ["r" or "w", key, value]`);
+        throw new ModelError("multi-register", operation, msg`needs a list of ["r" or "w", key, value]`);
       }
       return { reads, key: String(key), value: reads && unseen ? undefined : (item ?? null) };
     });
@@ -61,7 +61,7 @@ function stepsOf(operation: Operation): Step[] {
   throw new ModelError(
     "multi-register",
     operation,
-    said`needs a list of [f, key, value], or an object of values by key`,
+    msg`needs a list of [f, key, value], or an object of values by key`,
   );
 }
 

@@ -2,7 +2,7 @@ import { ModelError, type ModelFactory } from "../model.ts";
 import { RegisterMachine, type RegisterOperation } from "../register-machine.ts";
 import { unknownFunction } from "./operations.ts";
 import { usefulToRegister } from "./useful-to-register.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 const FUNCTIONS = ["acquire", "release"];
 
@@ -11,8 +11,7 @@ const FUNCTIONS = ["acquire", "release"];
  * true.
  */
 export const mutexModel: ModelFactory = (init = false) => {
-  if (typeof init !== "boolean")
-    throw new ModelError("mutex", undefined, said`the initial value must be true or false`);
+  if (typeof init !== "boolean") throw new ModelError("mutex", undefined, msg`the initial value must be true or false`);
   const machine = new RegisterMachine();
   // A mutex is a register that holds true while the mutex is held.
   const registerOperation = ({ f, start }: { readonly f: string; readonly start: number }): RegisterOperation =>

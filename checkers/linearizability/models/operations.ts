@@ -1,21 +1,21 @@
 import type { HistoryValue, Operation } from "../../history.ts";
 import { ModelError, type LinearizabilityModel } from "../model.ts";
 import { isList } from "../value-table.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 /** Returns the value of an operation, and throws if there is none. */
 export function valueOf(model: LinearizabilityModel, operation: Operation): HistoryValue {
-  if (operation.value === undefined) throw new ModelError(model, operation, said`has no value`);
+  if (operation.value === undefined) throw new ModelError(model, operation, msg`has no value`);
   return operation.value;
 }
 
 export function numberOf(model: LinearizabilityModel, operation: Operation): number {
-  if (typeof operation.value !== "number") throw new ModelError(model, operation, said`needs a number`);
+  if (typeof operation.value !== "number") throw new ModelError(model, operation, msg`needs a number`);
   return operation.value;
 }
 
 export function listOf(model: LinearizabilityModel, operation: Operation): readonly HistoryValue[] {
-  if (!isList(operation.value)) throw new ModelError(model, operation, said`needs a list`);
+  if (!isList(operation.value)) throw new ModelError(model, operation, msg`needs a list`);
   return operation.value;
 }
 
@@ -23,7 +23,7 @@ export function listOf(model: LinearizabilityModel, operation: Operation): reado
 export function pairOf(model: LinearizabilityModel, operation: Operation): readonly [HistoryValue, HistoryValue] {
   const { value } = operation;
   const [from, to] = isList(value) && value.length === 2 ? value : [undefined, undefined];
-  if (from === undefined || to === undefined) throw new ModelError(model, operation, said`needs a pair [from, to]`);
+  if (from === undefined || to === undefined) throw new ModelError(model, operation, msg`needs a pair [from, to]`);
   return [from, to];
 }
 
@@ -32,5 +32,5 @@ export function unknownFunction(
   operation: Operation,
   known: readonly string[],
 ): ModelError {
-  return new ModelError(model, operation, said`unknown function; expected one of ${known.join(", ")}`);
+  return new ModelError(model, operation, msg`unknown function; expected one of ${known.join(", ")}`);
 }

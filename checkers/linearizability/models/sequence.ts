@@ -5,7 +5,7 @@ import { ModelError, type Model, type ModelFactory, type Subject } from "../mode
 import { TransitionTable, UNSEEN } from "../transition-table.ts";
 import { isList, ValueTable } from "../value-table.ts";
 import { unknownFunction, valueOf } from "./operations.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 /**
  * A first-in, first-out queue. `enqueue` adds a value; `dequeue` returns the oldest value, or null if the queue is
@@ -26,7 +26,7 @@ function sequenceModel(
   remove: string,
   init: Parameters<ModelFactory>[0] = [],
 ): Model {
-  if (!isList(init)) throw new ModelError(name, undefined, said`the initial value must be a list`);
+  if (!isList(init)) throw new ModelError(name, undefined, msg`the initial value must be a list`);
   const machine = new SequenceMachine(name === "queue", insert);
   return {
     name,

@@ -4,7 +4,7 @@ import { ILLEGAL, NEVER } from "../machine.ts";
 import { ModelError, type ModelFactory, type Subject } from "../model.ts";
 import { isList, ValueTable } from "../value-table.ts";
 import { listOf, unknownFunction, valueOf } from "./operations.ts";
-import { said } from "../../said.ts";
+import { msg } from "../../translatable.ts";
 
 const FUNCTIONS = ["add", "read"];
 
@@ -13,7 +13,7 @@ const FUNCTIONS = ["add", "read"];
  * set starts empty, or with the elements of the list `init`.
  */
 export const setModel: ModelFactory = (init = []) => {
-  if (!isList(init)) throw new ModelError("set", undefined, said`the initial value must be a list`);
+  if (!isList(init)) throw new ModelError("set", undefined, msg`the initial value must be a list`);
   const machine = new SetMachine();
   return {
     name: "set",

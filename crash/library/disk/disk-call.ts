@@ -1,4 +1,4 @@
-import { said, type Said } from "../../../checkers/said.ts";
+import { msg, type Translatable } from "../../../checkers/translatable.ts";
 
 /** A system call that changes the disk. */
 export type DiskCall =
@@ -18,32 +18,30 @@ export type DiskCall =
 export type Strike = { readonly error: "EIO" | "ENOSPC" } | { readonly most: number };
 
 /** Describes a call in a few words. @param name returns the name to show for a path */
-export function describeCall(call: DiskCall, name: (path: string) => string | Said): Said {
+export function describeCall(call: DiskCall, name: (path: string) => string | Translatable): Translatable {
   const path = name(call.path);
   switch (call.kind) {
     case "create":
-      return said`create ${path}`;
+      return msg`create ${path}`;
     case "unlink":
-      return said`delete ${path}`;
+      return msg`delete ${path}`;
     case "mkdir":
-      return said`make the folder ${path}`;
+      return msg`make the folder ${path}`;
     case "rmdir":
-      return said`delete the folder ${path}`;
+      return msg`delete the folder ${path}`;
     case "sync":
-      return said`sync ${path}`;
+      return msg`sync ${path}`;
     case "rename":
-      return said`rename ${path} to ${name(call.to)}`;
+      return msg`rename ${path} to ${name(call.to)}`;
     case "link":
-      return said`link ${name(call.to)} to ${path}`;
+      return msg`link ${name(call.to)} to ${path}`;
     case "symlink":
-      return said`link ${name(call.to)} to ${call.path}`;
+      return msg`link ${name(call.to)} to ${call.path}`;
     case "truncate":
-      return call.size === 0 ? said`empty ${path}` : said`cut ${path} to ${call.size} bytes`;
+      return call.size === 0 ? msg`empty ${path}` : msg`cut ${path} to ${call.size} bytes`;
     case "write": {
-      const count = call.bytes === 1 ? said`1 byte` : said`${call.bytes} bytes`;
-      return call.position === 0
-        ? said`write ${count} to ${path}`
-        : said`write ${count} at ${call.position} to ${path}`;
+      const count = call.bytes === 1 ? msg`1 byte` : msg`${call.bytes} bytes`;
+      return call.position === 0 ? msg`write ${count} to ${path}` : msg`write ${count} at ${call.position} to ${path}`;
     }
   }
 }

@@ -16,7 +16,7 @@ import type { World } from "./world.ts";
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_SYNC, O_TRUNC } = constants;
 
 /** A path with more symbolic links than this is taken for a loop, as in Linux. */
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 /** The target of a path, after following all symbolic links. */
 interface Place {
@@ -127,9 +127,9 @@ export class SimulatedDisk {
     const bytes = buffer.length;
     const allocated = Math.max(0, Math.min(bytes, pagesOf(inode.size) * PAGE_BYTES - at));
     const call = { kind: "write", path: file.path, position: at, bytes, allocated } as const;
-    return this.change(call, "write", undefined, (most) => {
+    return this.change(call, "write", undefined, (max) => {
       const { volume } = this;
-      const length = Math.min(buffer.length, most);
+      const length = Math.min(buffer.length, max);
       const slab = volume.slabs.copy(buffer, 0, length);
       const count = volume.write(inode, slab, volume.slabs.start, length, at, false);
       this.files.writeSync(fd, buffer, 0, count, at);
@@ -286,7 +286,7 @@ export class SimulatedDisk {
     const { files, volume } = this;
     try {
       let at = path;
-      for (let hops = 0; hops <= MOST_LINKS; hops++) {
+      for (let hops = 0; hops <= MAX_LINKS; hops++) {
         // Without symbolic links, every path is already a real path. Looking it up would take most of the time.
         const parent = this.world.links.size === 0 ? dirname(at) : String(files.realpathSync(dirname(at)));
         const directory = volume.resolveDirectory(parent);
@@ -307,7 +307,7 @@ export class SimulatedDisk {
     call: DiskCall,
     syscall: string,
     path: string | undefined,
-    action: (most: number) => T,
+    action: (max: number) => T,
     destination?: string,
   ): T {
     const strike = this.strikes?.(call);

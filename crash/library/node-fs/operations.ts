@@ -9,7 +9,7 @@ import { bytesOf, modeOf, optionsOf, positionOf, transferOf, type FileOptions } 
 export type Sequence<T = unknown> = Generator<undefined, T>;
 
 /** Node writes files in pieces of at most this many bytes. */
-const MOST_BYTES = 524_288;
+const MAX_BYTES = 524_288;
 
 type Target = string | number;
 
@@ -21,7 +21,7 @@ function* writeFile(disk: SimulatedDisk, target: Target, data: unknown, given: u
   try {
     yield;
     for (let at = 0; at < bytes.length;) {
-      at += disk.write(fd, bytes.subarray(at, at + MOST_BYTES));
+      at += disk.write(fd, bytes.subarray(at, at + MAX_BYTES));
       yield;
     }
     if (options.flush === true) {

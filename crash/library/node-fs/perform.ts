@@ -3,7 +3,7 @@ import { bytesOf, optionsOf } from "./arguments.ts";
 import { callSite } from "./call-site.ts";
 import { SimulatedFileHandle } from "./file-handle.ts";
 import { OPERATIONS, type Sequence } from "./operations.ts";
-import { nextTurn, type Life } from "./scope.ts";
+import { nextTurn, type SimulatedProcess } from "./scope.ts";
 
 /** A library called a function that no simulated disk has. */
 export class NotSimulatedError extends Error {
@@ -18,7 +18,7 @@ type Operation = (disk: SimulatedDisk, ...args: readonly unknown[]) => unknown;
 
 /** A call of one of Node's functions by a library. */
 export interface Call {
-  readonly life: Life;
+  readonly incarnation: SimulatedProcess;
   /** The name of the function without "Sync". */
   readonly name: string;
   readonly args: readonly unknown[];
@@ -38,21 +38,21 @@ export function performSync(call: Call): unknown {
 
 /** Performs a call. Other calls may run between its system calls. */
 export async function perform(call: Call): Promise<unknown> {
-  const { life, caller } = call;
-  await nextTurn(life);
+  const { incarnation, caller } = call;
+  await nextTurn(incarnation);
   const result = begin(call);
   if (!isSequence(result)) return result;
   for (;;) {
-    life.caller = caller;
+    incarnation.caller = caller;
     const { done, value } = result.next();
     if (done === true) return value;
-    await nextTurn(life);
+    await nextTurn(incarnation);
   }
 }
 
 /** Performs a call as the functions of `fs.promises` do. */
 export async function performPromised(call: Call): Promise<unknown> {
-  const { life, name, args, caller } = call;
+  const { incarnation, name, args, caller } = call;
   if (name === "writeFile" || name === "appendFile") {
     const [target, data, options] = args;
     return perform({ ...call, args: [target, await gathered(data, options), options] });
@@ -62,7 +62,12 @@ export async function performPromised(call: Call): Promise<unknown> {
   return new SimulatedFileHandle(result as number, (own, ...rest) =>
     // Node's streams pass the number of the file instead of the handle. They also call without the library on the stack: then
     // the line that opened the file tells most.
-    performPromised({ life, name: own, args: rest, caller: life.traced ? (callSite() ?? caller) : undefined }),
+    performPromised({
+      incarnation,
+      name: own,
+      args: rest,
+      caller: incarnation.traced ? (callSite() ?? caller) : undefined,
+    }),
   );
 }
 
@@ -75,11 +80,11 @@ async function gathered(data: unknown, options: unknown): Promise<unknown> {
   return Buffer.concat(pieces);
 }
 
-function begin({ life, name, args, caller }: Call): unknown {
+function begin({ incarnation, name, args, caller }: Call): unknown {
   const operation = (OPERATIONS as Readonly<Record<string, unknown>>)[name] as Operation | undefined;
   if (operation === undefined) throw new NotSimulatedError(name);
-  life.caller = caller;
-  return operation(life.disk, ...args);
+  incarnation.caller = caller;
+  return operation(incarnation.disk, ...args);
 }
 
 function isSequence(result: unknown): result is Sequence {

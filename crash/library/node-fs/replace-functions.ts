@@ -2,7 +2,7 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { sep } from "node:path";
 import { promisify } from "node:util";
-import { said } from "../../../checkers/said.ts";
+import { msg } from "../../../checkers/translatable.ts";
 import { mayWrite, openFlags } from "../disk/open-flags.ts";
 import { systemError } from "../disk/system-error.ts";
 import { pathOf, transferOf } from "./arguments.ts";
@@ -10,7 +10,7 @@ import { callSite, comesFromTools } from "./call-site.ts";
 import { SimulatedFileHandle } from "./file-handle.ts";
 import { OPERATIONS } from "./operations.ts";
 import { NotSimulatedError, perform, performPromised, performSync, type Call } from "./perform.ts";
-import { certainLife, currentLife, noteEscape } from "./scope.ts";
+import { callingProcess, currentIncarnation, noteEscape } from "./scope.ts";
 
 /** Only paths below this folder are simulated. No machine has it, so what bypasses the simulation fails. */
 export const ROOT = "/faultline-crash-test";
@@ -22,7 +22,7 @@ type Style = "sync" | "callback" | "promise";
 const ORIGINAL = Symbol.for("faultline.original");
 
 /** memfs numbers its open files downwards from the largest number of 31 bits, which no system reaches. */
-const LEAST_DESCRIPTOR = 2 ** 30;
+const MIN_DESCRIPTOR = 2 ** 30;
 
 /** Not replaced: classes and constants, and functions that call the replaced ones. */
 const LEFT_ALONE = /^(_|[A-Z]|create(Read|Write)Stream$|constants$|promises$)/;
@@ -101,15 +101,15 @@ function route(name: string, original: AnyFunction, style: Style): AnyFunction {
     const simulated = places.filter((at) => isSimulated(given[at]));
     refuseOutside(name, given);
     if (simulated.length === 0) return original.apply(this, [...given]);
-    const life = currentLife();
-    if (life === undefined) {
+    const incarnation = currentIncarnation();
+    if (incarnation === undefined) {
       throw new Error(`fs.${name}() was called for '${String(given[0])}' when no crash test was running`);
     }
     const args = given.map((value, at) => (places.includes(at) ? plain(value) : value));
     if (simulated.length < places.length && name !== "copyFile" && name !== "cp") {
       throw systemError("EXDEV", name, String(args[0]), String(args[1]));
     }
-    const call = { life, name, args, caller: life.traced ? callSite() : undefined };
+    const call = { incarnation, name, args, caller: incarnation.traced ? callSite() : undefined };
     if (style === "sync") return performSync(call);
     if (style === "promise") return performPromised(call);
     callBack(call, args.pop());
@@ -146,7 +146,7 @@ function callBack(call: Call, callback: unknown): void {
 
 /** Whether a path, an open file or a handle belongs to the simulated disk. */
 function isSimulated(value: unknown): boolean {
-  if (typeof value === "number") return value >= LEAST_DESCRIPTOR;
+  if (typeof value === "number") return value >= MIN_DESCRIPTOR;
   if (value instanceof SimulatedFileHandle) return true;
   const path = pathOf(value);
   return path !== undefined && (path === ROOT || path.startsWith(ROOT + sep));
@@ -169,13 +169,13 @@ function plain(value: unknown): unknown {
  */
 function refuseOutside(name: string, args: readonly unknown[]): void {
   const places = CHANGES[name];
-  const life = certainLife();
-  if (places === undefined || life === undefined) return;
+  const incarnation = callingProcess();
+  if (places === undefined || incarnation === undefined) return;
   if (name === "open" && !mayWrite(openFlags(args[1]))) return;
   for (const at of places) {
     const path = pathOf(args[at]);
     if (path === undefined || isSimulated(args[at]) || path.startsWith("/dev/") || comesFromTools()) continue;
-    noteEscape(life, said`it tried to change ${path}, which is outside the test's folder`);
+    noteEscape(incarnation, msg`it tried to change ${path}, which is outside the test's folder`);
     throw systemError("EROFS", /File$|truncate/.test(name) ? "open" : name, path);
   }
 }

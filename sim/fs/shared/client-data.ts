@@ -39,7 +39,7 @@ export class ClientData {
   private async loadPages(cached: CachedInode, position: number, length: number, caller: Caller): Promise<LoadedPages> {
     const first = Math.floor(position / PAGE_BYTES);
     const last = Math.floor((position + length - 1) / PAGE_BYTES);
-    const most = Math.max(1, Math.floor(this.client.options.transferBytes / PAGE_BYTES));
+    const max = Math.max(1, Math.floor(this.client.options.transferBytes / PAGE_BYTES));
     let fetched = false;
     // Keep the pages here too: an answer that reveals a change empties the cache.
     const pages: [number, Uint8Array][] = [];
@@ -50,7 +50,7 @@ export class ClientData {
         continue;
       }
       let end = page;
-      while (end < last && end - page + 1 < most && !cached.pages.has(end + 1)) end++;
+      while (end < last && end - page + 1 < max && !cached.pages.has(end + 1)) end++;
       const range = { position: page * PAGE_BYTES, length: (end - page + 1) * PAGE_BYTES };
       const unseen = [...cached.uncommitted, ...cached.dirty];
       cached.unseen.add(unseen);
@@ -130,7 +130,7 @@ export class ClientData {
 
   private async flushNow(cached: CachedInode, caller: Caller): Promise<void> {
     // Send as the machine's operating system: a process's writes are sent even if the process dies meanwhile.
-    const sender: Caller = { ...caller, life: undefined };
+    const sender: Caller = { ...caller, incarnation: undefined };
     while (cached.dirty.length > 0) {
       const sending = [...cached.dirty];
       const ranges = [...gather(sending, this.client.options.transferBytes)];
@@ -200,7 +200,7 @@ export class ClientData {
    */
   private async writeBack(cached: CachedInode, caller: Caller): Promise<void> {
     try {
-      await this.commit(cached.inode, { ...caller, life: undefined });
+      await this.commit(cached.inode, { ...caller, incarnation: undefined });
     } catch (thrown) {
       if (!(thrown instanceof Errno)) throw thrown;
       cached.failure ??= thrown;
@@ -224,7 +224,7 @@ export class ClientData {
     try {
       await this.client.ask(
         { kind: "remove", directory: silly.directory, name: silly.name },
-        { ...caller, life: undefined },
+        { ...caller, incarnation: undefined },
       );
     } catch (thrown) {
       if (!(thrown instanceof Errno)) throw thrown;
@@ -243,7 +243,7 @@ export class ClientData {
     if (this.flushPending) return;
     this.flushPending = true;
     const { kernel, random } = this.client.parts;
-    const delay = random.between(this.client.options.flushAfterLeast, this.client.options.flushAfterMost);
+    const delay = random.between(this.client.options.flushAfterMin, this.client.options.flushAfterMax);
     const fire = (): void => {
       this.flushPending = false;
       if (this.client.dead) return;
@@ -265,8 +265,8 @@ function sendAgain(cached: CachedInode, verifier: number): void {
   cached.dirtyBytes = cached.dirty.reduce((sum, { bytes }) => sum + bytes.length, 0);
 }
 
-/** Yields the ranges in order, merging adjacent ones and splitting those longer than `most` bytes. */
-function* gather(ranges: readonly WrittenRange[], most: number): Generator<{ position: number; bytes: Uint8Array }> {
+/** Yields the ranges in order, merging adjacent ones and splitting those longer than `max` bytes. */
+function* gather(ranges: readonly WrittenRange[], max: number): Generator<{ position: number; bytes: Uint8Array }> {
   let index = 0;
   while (index < ranges.length) {
     const { position } = ranges[index] as WrittenRange;
@@ -274,7 +274,7 @@ function* gather(ranges: readonly WrittenRange[], most: number): Generator<{ pos
     let end = index;
     while (end < ranges.length) {
       const range = ranges[end] as WrittenRange;
-      if (range.position !== position + length || (length > 0 && length + range.bytes.length > most)) break;
+      if (range.position !== position + length || (length > 0 && length + range.bytes.length > max)) break;
       length += range.bytes.length;
       end++;
     }
@@ -283,8 +283,8 @@ function* gather(ranges: readonly WrittenRange[], most: number): Generator<{ pos
       const range = ranges[index] as WrittenRange;
       bytes.set(range.bytes, range.position - position);
     }
-    for (let at = 0; at < length; at += most) {
-      yield { position: position + at, bytes: bytes.subarray(at, Math.min(length, at + most)) };
+    for (let at = 0; at < length; at += max) {
+      yield { position: position + at, bytes: bytes.subarray(at, Math.min(length, at + max)) };
     }
   }
 }

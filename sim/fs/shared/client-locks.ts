@@ -32,14 +32,14 @@ export class ClientLocks {
     const { host, boot } = this.client.parts;
     const owner: LockOwner = { host, boot, id: this.nextOwner++ };
     // Ask as the machine's operating system: a process that dies meanwhile must not leave an untracked lock.
-    const asker: Caller = { ...caller, life: undefined };
+    const asker: Caller = { ...caller, incarnation: undefined };
     while ((await this.client.ask({ kind: "lock", inode, owner, reclaims: false }, asker)).grace === true) {
       await this.waitForGrace();
-      if (caller.life?.alive === false) return never();
+      if (caller.incarnation?.alive === false) return never();
     }
     const lock: ClientLock = { inode, owner, path: caller.path, held: true };
     this.held.add(lock);
-    if (caller.life?.alive === false) await this.unlock(lock, { ...caller, life: undefined });
+    if (caller.incarnation?.alive === false) await this.unlock(lock, { ...caller, incarnation: undefined });
     this.armRenewal();
     return lock;
   }

@@ -9,10 +9,10 @@ import type { Attributes } from "./shared-protocol.ts";
  * time the server confirms attributes unchanged after a whole lifetime. A change resets it (`nfs_update_inode` in Linux).
  */
 export interface AttributeTimes {
-  readonly fileLeast: Duration;
-  readonly fileMost: Duration;
-  readonly directoryLeast: Duration;
-  readonly directoryMost: Duration;
+  readonly fileMin: Duration;
+  readonly fileMax: Duration;
+  readonly directoryMin: Duration;
+  readonly directoryMax: Duration;
 }
 
 /** Bytes written on this machine that may not have reached the server, or its disk, yet. */
@@ -110,15 +110,15 @@ export class MountCache {
     // Replies may arrive out of order: ignore an older one.
     if (known !== undefined && attributes.change < known.change) return cached;
     const directory = attributes.type === "directory";
-    const least = directory ? this.times.directoryLeast : this.times.fileLeast;
-    const most = directory ? this.times.directoryMost : this.times.fileMost;
+    const min = directory ? this.times.directoryMin : this.times.fileMin;
+    const max = directory ? this.times.directoryMax : this.times.fileMax;
     const { now } = this.kernel;
     if (known !== undefined && attributes.change === known.change) {
       if (now - cached.confirmedAt >= cached.lifetime) {
-        cached.lifetime = Math.min(most, Math.max(least, cached.lifetime * 2));
+        cached.lifetime = Math.min(max, Math.max(min, cached.lifetime * 2));
       }
     } else {
-      cached.lifetime = least;
+      cached.lifetime = min;
       if (known !== undefined) {
         cached.listing = undefined;
         if (before !== known.change) {

@@ -17,21 +17,21 @@ export interface RemoteCallOptions {
   readonly retransmissions: number;
 }
 
-/** On whose behalf a request is made: a process, or the machine's operating system if `life` is undefined. */
+/** On whose behalf a request is made: a process, or the machine's operating system if `incarnation` is undefined. */
 export interface Caller {
-  readonly life: Incarnation | undefined;
+  readonly incarnation: Incarnation | undefined;
   readonly call: DiskCall;
   readonly path: string;
 }
 
 /** Returns the caller for requests that the machine's operating system makes. */
 export function systemCaller(call: Caller["call"]): Caller {
-  return { life: undefined, call, path: "" };
+  return { incarnation: undefined, call, path: "" };
 }
 
 /** Returns the caller for requests that a process makes. */
-export function callerOf(life: Incarnation, call: Caller["call"], path: string): Caller {
-  return { life, call, path };
+export function callerOf(incarnation: Incarnation, call: Caller["call"], path: string): Caller {
+  return { incarnation, call, path };
 }
 
 interface Pending {
@@ -77,11 +77,11 @@ export class RemoteCalls {
    * @returns the reply, or EIO if a soft mount has given up
    */
   ask(operation: Operation, caller: Caller): Promise<Reply> {
-    if (this.dead || caller.life?.alive === false) return never();
+    if (this.dead || caller.incarnation?.alive === false) return never();
     const { call, path } = caller;
     const request: Request = { client: this.host, boot: this.boot, id: this.nextId++, operation, call, path };
     return new Promise((settle) => {
-      const task = caller.life?.currentTask.name ?? "";
+      const task = caller.incarnation?.currentTask.name ?? "";
       const timer = this.send(request, 1);
       this.pending.set(request.id, { request, caller, task, settle, attempt: 1, timer });
     });
@@ -95,9 +95,9 @@ export class RemoteCalls {
   }
 
   /** Stops repeating the requests of a dead process. The server may still execute those on their way. */
-  endOf(life: Incarnation): void {
+  endOf(incarnation: Incarnation): void {
     for (const [id, { caller, timer }] of [...this.pending]) {
-      if (caller.life !== life) continue;
+      if (caller.incarnation !== incarnation) continue;
       this.kernel.cancel(timer);
       this.pending.delete(id);
     }
@@ -106,7 +106,7 @@ export class RemoteCalls {
   waits(): Wait[] {
     const waits: Wait[] = [];
     for (const { request, caller, task } of this.pending.values()) {
-      if (caller.life === undefined) continue;
+      if (caller.incarnation === undefined) continue;
       waits.push({ host: this.host, task, what: `${request.operation.kind} ${request.path} from ${this.server.host}` });
     }
     return waits;

@@ -17,8 +17,8 @@ export interface ClientOptions {
   /** Unsent bytes of a file at which the client starts sending them. */
   readonly dirtyBytes: number;
   /** Minimum and maximum time from the first unsent write until it is sent. */
-  readonly flushAfterLeast: Duration;
-  readonly flushAfterMost: Duration;
+  readonly flushAfterMin: Duration;
+  readonly flushAfterMax: Duration;
   /** Whether every write is sent and committed before it returns. */
   readonly sync: boolean;
   /** Whether opening a file asks the server for its attributes, and closing it sends unsent writes. */

@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import type { RandomStream } from "../../../host/random.ts";
 import type { MountableDisk, PacketCarrier, Wait } from "../../device.ts";
 import { EventKind } from "../../event-kind.ts";
-import type { EndOfLife, Incarnation } from "../../incarnation.ts";
+import type { IncarnationEnded, Incarnation } from "../../incarnation.ts";
 import type { Kernel } from "../../kernel.ts";
 import type { CrashReport } from "../crash.ts";
 import { crashChoices, type CrashChoice } from "../crash-choice.ts";
@@ -151,7 +151,7 @@ export class SharedDisk implements MountableDisk {
    * Ends the process's use of the disk. Unless the machine lost power, its operating system still sends the process's
    * writes.
    */
-  ended(incarnation: Incarnation, how: EndOfLife): void {
+  ended(incarnation: Incarnation, how: IncarnationEnded): void {
     const mount = this.mounts.get(incarnation);
     this.mounts.delete(incarnation);
     if (mount === undefined) return;
@@ -263,15 +263,15 @@ export class SharedDisk implements MountableDisk {
       maxTimeout: mount.maxTimeout ?? 120 * SECOND,
       retransmissions: mount.retransmissions ?? 9,
     });
-    const timesOf = (given: MountOptions["fileAttributes"], least: Duration): { least: Duration; most: Duration } =>
-      mount.noAttributeCache === true ? { least: 0, most: 0 } : (given ?? { least, most: 60 * SECOND });
+    const timesOf = (given: MountOptions["fileAttributes"], min: Duration): { least: Duration; most: Duration } =>
+      mount.noAttributeCache === true ? { least: 0, most: 0 } : (given ?? { least: min, most: 60 * SECOND });
     const files = timesOf(mount.fileAttributes, 3 * SECOND);
     const directories = timesOf(mount.directoryAttributes, 30 * SECOND);
     const cache = new MountCache(kernel, {
-      fileLeast: files.least,
-      fileMost: files.most,
-      directoryLeast: directories.least,
-      directoryMost: directories.most,
+      fileMin: files.least,
+      fileMax: files.most,
+      directoryMin: directories.least,
+      directoryMax: directories.most,
     });
     const client = new SharedClient(
       {
@@ -293,8 +293,8 @@ export class SharedDisk implements MountableDisk {
       {
         transferBytes: mount.transferBytes ?? 1024 * 1024,
         dirtyBytes: mount.dirtyBytes ?? 8 * 1024 * 1024,
-        flushAfterLeast: mount.flushAfter?.least ?? 5 * SECOND,
-        flushAfterMost: mount.flushAfter?.most ?? 30 * SECOND,
+        flushAfterMin: mount.flushAfter?.least ?? 5 * SECOND,
+        flushAfterMax: mount.flushAfter?.most ?? 30 * SECOND,
         sync: mount.sync ?? mount.noAttributeCache ?? false,
         closeToOpen: mount.closeToOpen ?? true,
         lookupCache: mount.lookupCache ?? "all",

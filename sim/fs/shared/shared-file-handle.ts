@@ -35,14 +35,14 @@ export class SharedFileHandle implements FileHandle {
 
   read(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
     const { mount, cached } = this;
-    const { client, life } = mount;
+    const { client, incarnation } = mount;
     const direct = (this.flags & OpenFlag.DIRECT) !== 0;
     return mount.perform("pread", this.path, undefined, async () => {
       this.checkOpen();
       if (!isTransfer(buffer, offset, length, position, direct)) throw new Errno("EINVAL");
       if (length === 0) return () => 0;
       if ((this.flags & OpenFlag.READ) === 0) throw new Errno("EBADF");
-      const caller = callerOf(life, "pread", this.path);
+      const caller = callerOf(incarnation, "pread", this.path);
       // Read into a separate array, because the caller's buffer must not change before the call completes.
       let content: Uint8Array = new Uint8Array(length);
       let count: number;
@@ -62,9 +62,9 @@ export class SharedFileHandle implements FileHandle {
 
   write(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
     const { mount, cached, path } = this;
-    const { client, life } = mount;
+    const { client, incarnation } = mount;
     const direct = (this.flags & OpenFlag.DIRECT) !== 0;
-    if (!life.alive) return never();
+    if (!incarnation.alive) return never();
     const valid = isTransfer(buffer, offset, length, position, direct);
     const slab = new Slab(valid ? length : 0);
     if (valid) slab.bytes.set(buffer.subarray(offset, offset + length));
@@ -72,7 +72,7 @@ export class SharedFileHandle implements FileHandle {
       this.checkOpen();
       if (!valid) throw new Errno("EINVAL");
       if ((this.flags & OpenFlag.WRITE) === 0) throw new Errno("EBADF");
-      const caller = callerOf(life, "pwrite", path);
+      const caller = callerOf(incarnation, "pwrite", path);
       const append = (this.flags & OpenFlag.APPEND) !== 0;
       // Ask the server for the end of the file. Another client may still append meanwhile: NFS has no atomic append.
       if (append) await client.ask({ kind: "getattr", inode: cached.inode }, caller);
@@ -97,7 +97,7 @@ export class SharedFileHandle implements FileHandle {
     const { mount, cached } = this;
     return mount.perform("fsync", this.path, undefined, async () => {
       this.checkOpen();
-      await mount.client.data.commit(cached.inode, callerOf(mount.life, "fsync", this.path));
+      await mount.client.data.commit(cached.inode, callerOf(mount.incarnation, "fsync", this.path));
       return () => undefined;
     });
   }
@@ -111,7 +111,7 @@ export class SharedFileHandle implements FileHandle {
     return mount.perform("ftruncate", this.path, undefined, async () => {
       this.checkOpen();
       if (!Number.isSafeInteger(length) || length < 0 || (this.flags & OpenFlag.WRITE) === 0) throw new Errno("EINVAL");
-      const caller = callerOf(mount.life, "ftruncate", this.path);
+      const caller = callerOf(mount.incarnation, "ftruncate", this.path);
       await mount.client.data.truncate(cached, length, caller);
       return () => undefined;
     });
@@ -121,20 +121,20 @@ export class SharedFileHandle implements FileHandle {
     const { mount, cached } = this;
     return mount.perform("stat", this.path, undefined, async () => {
       this.checkOpen();
-      const known = await mount.client.attributes(cached.inode, callerOf(mount.life, "stat", this.path));
+      const known = await mount.client.attributes(cached.inode, callerOf(mount.incarnation, "stat", this.path));
       return () => mount.statOf(known);
     });
   }
 
   close(): Promise<void> {
     const { mount, cached } = this;
-    if (!mount.life.alive) return never();
+    if (!mount.incarnation.alive) return never();
     const open = !this.closed;
     this.closed = true;
     return mount.perform("close", this.path, undefined, async () => {
       if (!open) throw new Errno("EBADF");
       mount.handles.delete(this);
-      await mount.client.data.closed(cached, callerOf(mount.life, "close", this.path));
+      await mount.client.data.closed(cached, callerOf(mount.incarnation, "close", this.path));
       mount.client.data.takeFailure(cached);
       return () => undefined;
     });

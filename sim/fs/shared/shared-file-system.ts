@@ -37,13 +37,13 @@ export type Completion<T> = () => T;
 /** The view that one incarnation of a node has of a shared disk. */
 export class SharedFileSystem implements FileSystem {
   readonly client: SharedClient;
-  readonly life: Incarnation;
+  readonly incarnation: Incarnation;
   readonly handles = new Set<SharedFileHandle>();
   private readonly locks = new Set<ClientLock>();
 
-  constructor(client: SharedClient, life: Incarnation) {
+  constructor(client: SharedClient, incarnation: Incarnation) {
     this.client = client;
-    this.life = life;
+    this.incarnation = incarnation;
   }
 
   open(path: string, flags: number): Promise<FileHandle> {
@@ -175,7 +175,7 @@ export class SharedFileSystem implements FileSystem {
 
   /** Reports only changes made through this machine. Uses the machine's cached names to find the directory. */
   watch(path: string, listener: (event: WatchEvent) => void): Watcher {
-    if (!this.life.alive) return { close: () => undefined };
+    if (!this.incarnation.alive) return { close: () => undefined };
     let directory = ROOT;
     try {
       for (const name of parsePath(path).names) {
@@ -187,7 +187,7 @@ export class SharedFileSystem implements FileSystem {
     } catch (thrown) {
       throw thrown instanceof Errno ? new FileSystemError(thrown.code, "watch", path) : thrown;
     }
-    return this.client.watchers.add(this.life, directory, listener);
+    return this.client.watchers.add(this.incarnation, directory, listener);
   }
 
   lock(path: string): Promise<FileLock> {
@@ -245,7 +245,7 @@ export class SharedFileSystem implements FileSystem {
     this.handles.clear();
     for (const lock of this.locks) void client.locks.unlock(lock, systemCaller("flock")).catch(ignoreErrno);
     this.locks.clear();
-    client.watchers.removeOf(this.life);
+    client.watchers.removeOf(this.incarnation);
   }
 
   statOf(cached: CachedInode): FileStat {
@@ -258,7 +258,7 @@ export class SharedFileSystem implements FileSystem {
   }
 
   report(event: DiskEvent): void {
-    if (this.client.parts.kernel.tracing) traceDisk(this.client.parts.kernel, this.life.host, event);
+    if (this.client.parts.kernel.tracing) traceDisk(this.client.parts.kernel, this.incarnation.host, event);
   }
 
   /**
@@ -271,23 +271,23 @@ export class SharedFileSystem implements FileSystem {
     destination: string | undefined,
     body: (caller: Caller) => Promise<Completion<T>>,
   ): Promise<T> {
-    const { life, client } = this;
-    if (!life.alive) return never();
+    const { incarnation, client } = this;
+    if (!incarnation.alive) return never();
     const { kernel, queue } = client.parts;
-    const task = life.currentTask;
+    const task = incarnation.currentTask;
     return new Promise<T>((resolve, reject) => {
       const completeWith = (action: () => void): void => {
-        if (!life.alive) return;
+        if (!incarnation.alive) return;
         kernel.complete(queue.cached(0), EventKind.DISK_CACHE, task, {
           fire: () => {
-            life.deliver(task, action);
+            incarnation.deliver(task, action);
           },
         });
       };
       const fail = (thrown: unknown): void => {
         reject(this.errorOf(thrown, call, path, destination));
       };
-      body(callerOf(life, call, path)).then(
+      body(callerOf(incarnation, call, path)).then(
         (completion) => {
           completeWith(() => {
             let value: T;

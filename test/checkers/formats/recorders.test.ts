@@ -554,7 +554,7 @@ describe("a result that may mean something else", () => {
         ...{ process, type, f, latency: 3 },
         ...(f === "write" ? write : type === "ok" ? found : {}),
       })),
-    ).doubt?.message;
+    ).suspectedError?.message;
 
   test("is named, with what to change", () => {
     expect(doubtOf({ value: "None" })).toContain('line 4: the read returned the text "None", which nobody wrote');
@@ -564,7 +564,9 @@ describe("a result that may mean something else", () => {
 
   test("may be missing because its process has a name, and others have numbers", () => {
     const text = lines(([process, type, f, value]) => ({ process: process === 0 ? "admin" : 1, type, f, value }));
-    expect(parseHistory(text).doubt?.message).toContain("line 1: process admin has a name, and others have numbers");
+    expect(parseHistory(text).suspectedError?.message).toContain(
+      "line 1: process admin has a name, and others have numbers",
+    );
   });
 
   test("is no doubt if it was written, or if nothing else can hold it", () => {

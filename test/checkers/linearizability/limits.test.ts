@@ -84,7 +84,7 @@ describe("large histories", () => {
       bad: false,
     } as const;
     const few = generateHistory(shape, 1);
-    const busiest = few.reduce((most, { process }) => Math.max(most, process), 0) + 1;
+    const busiest = few.reduce((max, { process }) => Math.max(max, process), 0) + 1;
     const many = Array.from({ length: 10 }, (_, copy) =>
       few.map((entry) => ({ ...entry, process: entry.process + copy * busiest, key: `${entry.key ?? ""}-${copy}` })),
     ).flat();

@@ -264,8 +264,8 @@ describe("list-append checker", () => {
     expect(result.verdict).toBe("invalid");
     expect(result.violations.at(-1)?.cycle).toHaveLength(2);
     expect(sentencesOf(result)[0]).toContain("T7, … (processes 0, 1,");
-    const sound = updates.map((one) => ({ ...one, value: [["append", "x", one.index]] }));
-    expect(checkListAppend(sound).verdict).toBe("valid");
+    const valid = updates.map((one) => ({ ...one, value: [["append", "x", one.index]] }));
+    expect(checkListAppend(valid).verdict).toBe("valid");
   });
 
   test("reports a shortest cycle", () => {

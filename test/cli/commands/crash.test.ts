@@ -65,9 +65,9 @@ test("a planted bug is found, and the printed command shows it again; without th
   expect(replay.out).toContain(`it names ${lost}, which is missing`);
   expect((await answer(line)).out).toBe(replay.out);
   const point = /--workload \S+ --point \d+/.exec(line)?.[0] ?? "";
-  const sound = await answer(`crash ${point}`);
-  expect(sound.out).toContain("recovered as promised ✔");
-  expect(sound.code).toBe(0);
+  const valid = await answer(`crash ${point}`);
+  expect(valid.out).toContain("recovered as promised ✔");
+  expect(valid.code).toBe(0);
 });
 
 test.each(["ST-2", "ST-14", "ST-15"])("%s: a long title is wrapped between words", async (id) => {

@@ -31,10 +31,10 @@ function program(name: string, onJob: string): URL {
 const jobs = (count: number): CrashJob[] =>
   Array.from({ length: count }, (_, index) => ({ kind: "rot", workload: "any", seed: index + 1, moments: 1, bits: 1 }));
 
-async function explored(worker: URL, patience?: number): Promise<{ seeds: number[]; tried: number[] }> {
+async function explored(worker: URL, timeout?: number): Promise<{ seeds: number[]; tried: number[] }> {
   const seeds: number[] = [];
   const tried: number[] = [];
-  const pool = new CrashPool({ workers: 2, program: worker, ...(patience === undefined ? {} : { patience }) });
+  const pool = new CrashPool({ workers: 2, program: worker, ...(timeout === undefined ? {} : { timeout }) });
   await pool.run(jobs(6)[Symbol.iterator](), {
     result: ({ job }) => seeds.push(job.seed),
     progress: (count) => tried.push(count),

@@ -15,13 +15,13 @@ function moduleWith(name: string, source: string): string {
   return path;
 }
 
-const SOUND = `{
+const VALID = `{
   id: "mine", summary: "does nothing", promises: [], faultModel: { within: new Map() }, roles: [], invariants: [], actions: [],
   place() {}, cores() {}, startNode() {}, connect() {},
 }`;
 
 test("a design from a module is known under the path of its module", async () => {
-  const path = moduleWith("mine.mjs", `export default ${SOUND};`);
+  const path = moduleWith("mine.mjs", `export default ${VALID};`);
   await loadTopology(path);
   expect(topologyNamed(path)).toMatchObject({ id: path, summary: "does nothing" });
 });
@@ -40,31 +40,31 @@ test.each([
   [
     "missing parts, all at once",
     "partial.mjs",
-    `export default { ...${SOUND}, place: 1, connect: undefined };`,
+    `export default { ...${VALID}, place: 1, connect: undefined };`,
     /place: must be a function; connect: must be a function/,
   ],
   [
     "a mistyped method",
     "mistyped.mjs",
-    `const { place, ...rest } = ${SOUND}; export default rest;`,
+    `const { place, ...rest } = ${VALID}; export default rest;`,
     /: place is missing/,
   ],
   [
     "a promise that does not exist",
     "promise.mjs",
-    `export default { ...${SOUND}, promises: [{ property: "linearisable" }] };`,
+    `export default { ...${VALID}, promises: [{ property: "linearisable" }] };`,
     /promises.0.property: there is no promise 'linearisable'; did you mean 'linearizable'/,
   ],
   [
     "a promise without its duration",
     "duration.mjs",
-    `export default { ...${SOUND}, promises: [{ property: "progress" }] };`,
+    `export default { ...${VALID}, promises: [{ property: "progress" }] };`,
     /promises.0.within is missing/,
   ],
   [
     "a fault that would never be injected",
     "fault.mjs",
-    `export default { ...${SOUND}, faultModel: { within: new Map([["power-los", "any"]]) } };`,
+    `export default { ...${VALID}, faultModel: { within: new Map([["power-los", "any"]]) } };`,
     /there is no kind of fault 'power-los'; did you mean 'power-loss'/,
   ],
 ])("%s is explained", async (_, name, source, message) => {

@@ -58,10 +58,10 @@ function reported(claim: Claim, shard?: { readonly index: number; readonly of: n
 }
 
 function listed(report: SuiteReport, language: Language = "en"): string {
-  const paper = textTerminal(language);
-  new ListReporter(paper).end(report);
-  for (const line of paper.text.split("\n")) expect(displayWidth(line)).toBeLessThanOrEqual(100);
-  return paper.text;
+  const buffer = textTerminal(language);
+  new ListReporter(buffer).end(report);
+  for (const line of buffer.text.split("\n")) expect(displayWidth(line)).toBeLessThanOrEqual(100);
+  return buffer.text;
 }
 
 const pinned = (expected: ClaimVerdict): Claim => {
@@ -133,9 +133,9 @@ test("a report with claims and tables does not change when it is written and rea
 
 test("JUnit has a case for each claim, which is skipped if undecided and failed if not as expected", () => {
   const xmlOf = (report: SuiteReport): string => {
-    const paper = textTerminal();
-    new JUnitReporter(paper).end(report);
-    return paper.text;
+    const buffer = textTerminal();
+    new JUnitReporter(buffer).end(report);
+    return buffer.text;
   };
   const caseOf = (report: SuiteReport) => /<testcase classname="claims"[^]*?<\/testcase>/.exec(xmlOf(report))?.[0];
   expect(caseOf(reported(pinned("qualified")))).not.toMatch(/<(failure|skipped|error)/);
@@ -152,9 +152,9 @@ test("GitHub shows an annotation for each claim that is undecided or not as expe
     rmSync(folder, { recursive: true });
   });
   const annotations = (report: SuiteReport, file?: string): string => {
-    const paper = textTerminal();
-    new GitHubReporter(paper, file).end(report);
-    return paper.text
+    const buffer = textTerminal();
+    new GitHubReporter(buffer, file).end(report);
+    return buffer.text
       .split("\n")
       .filter((line) => line.includes("claim SD-2"))
       .join("\n");

@@ -23,9 +23,9 @@ function temporary(): string {
 test("ten errors become annotations, and the job's summary lists the others", () => {
   const file = join(temporary(), "summary.md");
   writeFileSync(file, "# another step's\n");
-  const paper = textTerminal();
-  new GitHubReporter(paper, file).end(broken);
-  const lines = paper.text.trimEnd().split("\n");
+  const buffer = textTerminal();
+  new GitHubReporter(buffer, file).end(broken);
+  const lines = buffer.text.trimEnd().split("\n");
   expect(lines).toHaveLength(10);
   expect(lines[0]).toMatch(
     /^::error title=compaction-race on single%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx faultline replay compaction-race/,
@@ -58,18 +58,18 @@ test("the job's summary explains a violation and links its run", () => {
 });
 
 test("without a summary file, the other errors are only counted, and nothing is printed if all is as expected", () => {
-  const paper = textTerminal();
-  new GitHubReporter(paper, undefined).end(broken);
-  expect(paper.text).toMatch(/\nand 6 more\n$/);
+  const buffer = textTerminal();
+  new GitHubReporter(buffer, undefined).end(broken);
+  expect(buffer.text).toMatch(/\nand 6 more\n$/);
   const silent = textTerminal();
   new GitHubReporter(silent, "").end(reportOf([[single, [holding(1)]]]));
   expect(silent.text).toBe("");
 });
 
 test("an undecided expectation is a warning", () => {
-  const paper = textTerminal();
-  new GitHubReporter(paper, undefined).end(reportOf([[shared, [holding(1)]]]));
-  expect(paper.text).toMatch(
+  const buffer = textTerminal();
+  new GitHubReporter(buffer, undefined).end(reportOf([[shared, [holding(1)]]]));
+  expect(buffer.text).toMatch(
     /^::warning title=compaction-race on shared-disk%3Aas-written::too few seeds to decide: 1 of 30/,
   );
 });

@@ -20,9 +20,9 @@ const report = reportOf([
 ]);
 
 function xmlOf(content: SuiteReport): string {
-  const paper = textTerminal();
-  new JUnitReporter(paper).end(content);
-  return paper.text;
+  const buffer = textTerminal();
+  new JUnitReporter(buffer).end(content);
+  return buffer.text;
 }
 
 test("the document is well-formed and matches the schema of Jenkins and Surefire", async () => {
@@ -48,7 +48,7 @@ test("a JUnit parser finds a case for each mode and each unexpected seed, with t
     ["shared-disk:as-written", "stale-manifest"],
     ["single", "other"],
   ]);
-  const [mode, failed, violated, met, undecided, sound] = cases;
+  const [mode, failed, violated, met, undecided, valid] = cases;
   expect(mode?.error).toHaveLength(1);
   expect(failed?.error?.[0]?.message).toContain("漢字 😀");
   expect(violated?.failure?.[0]?.inner).toContain("fingerprint print-3");
@@ -56,7 +56,7 @@ test("a JUnit parser finds a case for each mode and each unexpected seed, with t
   expect([met?.failure, met?.error, met?.skipped]).toEqual([undefined, undefined, undefined]);
   expect(met?.["system-out"]?.[0]).toContain("--seed 4");
   expect(undecided?.skipped).toHaveLength(1);
-  expect(Object.keys(sound ?? {}).sort()).toEqual(["classname", "name", "time"]);
+  expect(Object.keys(valid ?? {}).sort()).toEqual(["classname", "name", "time"]);
 });
 
 test("characters that XML does not allow are shown as codes, and all others are kept", () => {

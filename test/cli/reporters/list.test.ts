@@ -24,8 +24,8 @@ function result(run: ReturnType<typeof holding>): SeedResult {
 }
 
 test("no line is wider than 100 columns, and the last line is the command to run next", () => {
-  const paper = textTerminal();
-  const reporter = new ListReporter(paper);
+  const buffer = textTerminal();
+  const reporter = new ListReporter(buffer);
   const long = "a message that goes on and on ".repeat(10);
   const faults = ["kill", "power-loss", "partition", "bit-rot", "clock-step", "slow-link"].map((name) => ({
     class: name,
@@ -39,51 +39,51 @@ test("no line is wider than 100 columns, and the last line is the command to run
   reporter.begin(TITLE);
   reporter.result(result(failing(2, long)), true);
   reporter.end(report);
-  for (const line of paper.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
-  expect(paper.text).toContain("✘ compaction-race · single · holds");
-  expect(paper.text).toContain("faults        0   struck, from 0 of 6 kinds; never: bit-rot,");
-  expect(paper.text).toContain("some runs could not be judged · 0 of 2 expectations met");
-  expect(paper.text).toMatch(
+  for (const line of buffer.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
+  expect(buffer.text).toContain("✘ compaction-race · single · holds");
+  expect(buffer.text).toContain("faults        0   struck, from 0 of 6 kinds; never: bit-rot,");
+  expect(buffer.text).toContain("some runs could not be judged · 0 of 2 expectations met");
+  expect(buffer.text).toMatch(
     /replay:\n {2}npx faultline replay compaction-race --topology single --seed 2 --build \S+\n$/,
   );
 });
 
 test("a kind of fault that never struck is named, even if the expectation is met", () => {
-  const paper = textTerminal();
+  const buffer = textTerminal();
   const faults = [
     { class: "kill", planned: 1, fired: 1 },
     { class: "disk-full", planned: 1, fired: 0 },
   ];
   const printed = (seeds: number): string => {
     const runs = Array.from({ length: seeds }, (_, index) => ({ ...holding(index + 1), faults }));
-    new ListReporter(paper).end(reportOf([[single, runs]]));
-    return paper.text;
+    new ListReporter(buffer).end(reportOf([[single, runs]]));
+    return buffer.text;
   };
   expect(printed(29)).not.toContain("but never tested with");
   expect(printed(30)).toContain("    but never tested with disk-full: none of 30 planned faults struck\n");
 });
 
 test("the table says in full what a design with a long name broke", () => {
-  const paper = textTerminal();
+  const buffer = textTerminal();
   const own = { ...single, topology: "/home/me/designs/chain.mjs" };
   const report = reportOf([
     [own, [violating(1, { kind: "lost-write" })]],
     [single, [holding(1)]],
   ]);
-  new ListReporter(paper).end({ ...report, suite: null });
-  const table = paper.text.slice(paper.text.indexOf("consistency kept"));
+  new ListReporter(buffer).end({ ...report, suite: null });
+  const table = buffer.text.slice(buffer.text.indexOf("consistency kept"));
   expect(table.replaceAll(/\s+/g, " ")).toContain("/home/me/designs/chain.mjs ✘ 100 % acknowledged write lost #1");
 });
 
 test("the dot reporter prints a dot for each seed, a hundred in a line, and then the list", () => {
-  const paper = textTerminal();
-  const reporter = new DotReporter(paper);
+  const buffer = textTerminal();
+  const reporter = new DotReporter(buffer);
   reporter.begin(TITLE);
   for (let seed = 1; seed <= 101; seed++) reporter.result(result(holding(seed)), false);
   reporter.result(result(violating(102, vanished)), false);
   reporter.result(result(violating(103, vanished)), true);
   reporter.result(result(failing(104, "broken")), true);
   reporter.end(reportOf([[single, [holding(1)]]]));
-  expect(paper.text).toContain(`\n${".".repeat(100)}\n.xX!\n`);
-  expect(paper.text).toContain("expected: holds ✔");
+  expect(buffer.text).toContain(`\n${".".repeat(100)}\n.xX!\n`);
+  expect(buffer.text).toContain("expected: holds ✔");
 });

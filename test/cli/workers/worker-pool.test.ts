@@ -37,7 +37,7 @@ function program(name: string, onMessage: string): URL {
 test("an endless loop in a node's code is stopped, and the error names the host, the task and the last events", async () => {
   const worker = pathToFileURL(await bundleForNode(join(import.meta.dirname, "../looping-worker.ts"), folder));
   const results: SeedResult[] = [];
-  const pool = new WorkerPool({ workers: 1, program: worker, patience: 400 });
+  const pool = new WorkerPool({ workers: 1, program: worker, timeout: 400 });
   await pool.run(jobs(1), (result) => results.push(result));
   expect(results).toHaveLength(1);
   for (const { failure } of results) {
@@ -64,7 +64,7 @@ describe("a run that hangs is repeated", () => {
 
   async function resultOf(worker: URL): Promise<SeedResult | undefined> {
     const results: SeedResult[] = [];
-    await new WorkerPool({ workers: 1, program: worker, patience: 200 }).run(jobs(1), (result) => results.push(result));
+    await new WorkerPool({ workers: 1, program: worker, timeout: 200 }).run(jobs(1), (result) => results.push(result));
     expect(results).toHaveLength(1);
     return results[0];
   }
@@ -162,7 +162,7 @@ test("judging may take longer than the watchdog waits", async () => {
     parentPort.postMessage({ type: "result", result: { seed: job.seed } });`,
   );
   const results: SeedResult[] = [];
-  const pool = new WorkerPool({ workers: 1, program: slow, patience: 200 });
+  const pool = new WorkerPool({ workers: 1, program: slow, timeout: 200 });
   await pool.run(jobs(1), (result) => results.push(result));
   expect(results).toEqual([{ seed: 1 }]);
 });

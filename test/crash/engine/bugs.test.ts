@@ -52,8 +52,8 @@ describe("published bugs of storage engines", () => {
   const enough = (tried: number): boolean => tried >= 120;
 
   it.each([...hunts.values()])("finds nothing in the engine without the bug: $kind of $workload", async (each) => {
-    const sound = { plant: { parts: defaultEngineParts }, hunts: [each] };
-    const { failure, tried } = await hunt(sound, new NodeDrain(), enough);
+    const healthy = { plant: { parts: defaultEngineParts }, hunts: [each] };
+    const { failure, tried } = await hunt(healthy, new NodeDrain(), enough);
     expect(failure).toBeUndefined();
     expect(tried).toBeGreaterThan(50);
   });

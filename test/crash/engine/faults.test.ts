@@ -32,7 +32,7 @@ async function strikeAll(
     slabs: new SlabPool(),
     points: false,
   });
-  const explorer = new ErrorExplorer(workload, { ...options, every: 1, bound: 8, mostFailures: Infinity });
+  const explorer = new ErrorExplorer(workload, { ...options, every: 1, bound: 8, maxFailures: Infinity });
   const struck = recording.calls.filter(({ text }) => calls.test(text));
   let report: ErrorReport | undefined;
   for (const { index: call, text } of struck) report = await explorer.strike({ call, text, fault });
@@ -56,8 +56,8 @@ it.each([
 ] as const)("%s leaves no file open, and nothing goes on after closing", async (_what, name, calls, error) => {
   const common = { drain: new NodeDrain(), seed: 1, parts: defaultEngineParts, slabs: new SlabPool(), points: false };
   const options = { ...common, model: "strict" } as const;
-  const sound = await recordWorkload(workloadOf(name), options);
-  const struck = sound.calls.filter(({ text }) => calls.test(text));
+  const healthy = await recordWorkload(workloadOf(name), options);
+  const struck = healthy.calls.filter(({ text }) => calls.test(text));
   expect(struck).not.toEqual([]);
   for (const { index: call } of struck) {
     const strike = { call, fault: { kind: "error", ...error } } as const;

@@ -127,9 +127,9 @@ test("a call that changes the database after its lock was released is caught", (
       texts.map((text, index) => ({ index, text, changes: !text.includes("lock"), failed: text.startsWith("mkdir") })),
       {},
     ).map((problem) => problem[0]?.id);
-  const life = ["mkdir /db", "flock /db/LOCK", "pwrite /db/000001.log 0+9"];
-  expect(problemsOf(...life, "unlock /db/LOCK", "fsync /db-copy", ...life)).toEqual([]);
-  expect(problemsOf(...life, "unlock /db/LOCK", "fsync /db")).toEqual(["crash-problem-unlocked"]);
+  const incarnation = ["mkdir /db", "flock /db/LOCK", "pwrite /db/000001.log 0+9"];
+  expect(problemsOf(...incarnation, "unlock /db/LOCK", "fsync /db-copy", ...incarnation)).toEqual([]);
+  expect(problemsOf(...incarnation, "unlock /db/LOCK", "fsync /db")).toEqual(["crash-problem-unlocked"]);
 });
 
 test("a write that is not slowed down although level 0 is full is caught", () => {

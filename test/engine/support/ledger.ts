@@ -31,10 +31,10 @@ export class Ledger {
    */
   settle(content: ReadonlyMap<string, string>, kept: "synced" | "acknowledged"): string | undefined {
     const seen = sorted(content);
-    const least = kept === "synced" ? this.durable : this.acknowledged;
+    const min = kept === "synced" ? this.durable : this.acknowledged;
     for (let length = this.written.length; length >= 0; length--) {
       if (sorted(this.after(length)) !== seen) continue;
-      if (length < least) return `${least} writes were promised, ${length} are there`;
+      if (length < min) return `${min} writes were promised, ${length} are there`;
       this.written = this.written.slice(0, length);
       this.durable = length;
       this.acknowledged = length;

@@ -47,7 +47,7 @@ describe("clock", () => {
     const fresh = createNodeHost({ mounts: {} });
     expect(fresh.clock.monotonic()).toBeLessThan(SECOND);
     let last = 0;
-    for (let look = 0; look < 10_000; look++) {
+    for (let poll = 0; poll < 10_000; poll++) {
       const now = fresh.clock.monotonic();
       expect(Number.isSafeInteger(now)).toBe(true);
       expect(now).toBeGreaterThanOrEqual(last);

@@ -6,7 +6,7 @@ import { Loopback } from "./support/loopback.ts";
 
 const CONFIG = { replicas: 2, engine: {}, settings: { tick: 20 * MILLISECOND } };
 /** Much longer than necessary: on a busy machine, elections fail until the processes get their turn in time. */
-const PATIENCE = 60 * SECOND;
+const TIMEOUT = 60 * SECOND;
 const PRIMARY = { role: "primary", choice: 0 } as const;
 
 test("a real Raft group loses its leader, but no acknowledged write", async () => {
@@ -23,7 +23,7 @@ test("a real Raft group loses its leader, but no acknowledged write", async () =
   };
   const hosts = new Map(names.map((name) => [name, start(name)]));
   const host = loopback.host("client");
-  const client = raftReadIndex.connect(host, CONFIG, PATIENCE);
+  const client = raftReadIndex.connect(host, CONFIG, TIMEOUT);
   const write = (from: number) =>
     Promise.all(
       [0, 1, 2, 3, 4].map((each) =>
@@ -43,7 +43,7 @@ test("a real Raft group loses its leader, but no acknowledged write", async () =
     const reports = (await raftReadIndex.survey?.(host, CONFIG)) ?? [];
     return { nodes: reports.length, contents: new Set(reports.map(({ digest }) => digest)).size };
   };
-  await expect.poll(copies, { timeout: PATIENCE / MILLISECOND }).toEqual({ nodes: 3, contents: 1 });
+  await expect.poll(copies, { timeout: TIMEOUT / MILLISECOND }).toEqual({ nodes: 3, contents: 1 });
   for (let each = 0; each < 10; each++) {
     const { value } = await client.execute({ op: "read", key: `key-${each}` }, PRIMARY);
     expect(value).toBe(`value-${each}`);

@@ -4,16 +4,16 @@ import { fitInto, including, lengthOf, panned, zoomed, type Range } from "../../
 import { Scales } from "../../../report-ui/timeline/scales.ts";
 
 const WHOLE = { from: -10, to: 1000 };
-const LEAST = 4;
+const MIN_SPAN = 4;
 
 const ranges = fc
   .tuple(fc.integer({ min: -10, max: 990 }), fc.integer({ min: 4, max: 900 }))
-  .map(([from, length]): Range => fitInto({ from, to: from + length }, WHOLE, LEAST));
+  .map(([from, length]): Range => fitInto({ from, to: from + length }, WHOLE, MIN_SPAN));
 
 function expectWithin({ from, to }: Range): void {
   expect(from).toBeGreaterThanOrEqual(WHOLE.from - 1e-9);
   expect(to).toBeLessThanOrEqual(WHOLE.to + 1e-9);
-  expect(to - from).toBeGreaterThanOrEqual(LEAST - 1e-9);
+  expect(to - from).toBeGreaterThanOrEqual(MIN_SPAN - 1e-9);
 }
 
 describe("a window", () => {
@@ -32,7 +32,7 @@ describe("a window", () => {
           range =
             "pan" in step
               ? panned(range, WHOLE, step.pan)
-              : zoomed(range, WHOLE, LEAST, step.zoom, range.from + step.at * lengthOf(range));
+              : zoomed(range, WHOLE, MIN_SPAN, step.zoom, range.from + step.at * lengthOf(range));
           expectWithin(range);
         }
       }),
@@ -40,7 +40,7 @@ describe("a window", () => {
   });
 
   test("keeps the place under the pointer fixed when it is zoomed", () => {
-    const range = zoomed({ from: 400, to: 600 }, WHOLE, LEAST, 0.5, 450);
+    const range = zoomed({ from: 400, to: 600 }, WHOLE, MIN_SPAN, 0.5, 450);
     expect(range).toEqual({ from: 425, to: 525 });
   });
 

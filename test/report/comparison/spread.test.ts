@@ -36,9 +36,9 @@ describe("the spread of values", () => {
         const spread = spreadOf(values);
         expect(spread).toEqual(spreadOf([...values].reverse()));
         if (spread === undefined) throw new Error("there are values");
-        const { least, greatest, median, interval = [least, greatest] } = spread;
-        expect([least, interval[0], median, interval[1], greatest]).toEqual(
-          [least, interval[0], median, interval[1], greatest].sort((a, b) => a - b),
+        const { least: min, greatest, median, interval = [min, greatest] } = spread;
+        expect([min, interval[0], median, interval[1], greatest]).toEqual(
+          [min, interval[0], median, interval[1], greatest].sort((a, b) => a - b),
         );
       }),
     );

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { buildArrows, Fate } from "../../../report/timeline/arrows.ts";
 import { buildLanes, type Lane, type LaneKind } from "../../../report/timeline/lanes.ts";
-import { MARK_KINDS, signOf, Weight } from "../../../report/timeline/glyph.ts";
+import { GLYPH_KINDS, signOf, Weight } from "../../../report/timeline/glyph.ts";
 import { traceOf, type Told } from "../support/trace-of.ts";
 
 const MACHINES = { nodes: ["n1", "n2"], disks: ["disk"], clients: ["c1"] };
@@ -16,7 +16,7 @@ function marksOf({ marks }: Lane): string[] {
     const end = (marks.end[at] ?? 0) / 1e6;
     const time = start === end ? `${start}` : `${start}-${end}`;
     const weight = ["", "", " wrong", " violation"][marks.weight[at] ?? 0] ?? "";
-    return `${MARK_KINDS[marks.kind[at] ?? 0] ?? ""} ${time}${marks.open[at] === 1 ? " open" : ""}${weight}`;
+    return `${GLYPH_KINDS[marks.kind[at] ?? 0] ?? ""} ${time}${marks.open[at] === 1 ? " open" : ""}${weight}`;
   });
 }
 

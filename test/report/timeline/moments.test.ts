@@ -203,7 +203,7 @@ describe("a moment in a run", () => {
     expect(fields(of(moments, 1))).toEqual(["role: replica", "ready: true", "epoch: 1 → 2", "links: 3 → undefined"]);
     // The state that the node reported takes precedence over what its events suggest.
     expect(fields(of(moments, 2))).toEqual(["role: replica", "ready: true", "epoch: 2"]);
-    expect(of(moments, 3).life).toBe("down");
+    expect(of(moments, 3).liveness).toBe("down");
     expect(of(moments, 3).fields.every(({ value }) => value === undefined)).toBe(true);
   });
 
@@ -223,8 +223,8 @@ describe("a moment in a run", () => {
       ALONE,
     );
     expect(moments.at(1).faults).toEqual([{ fault: "pause", host: "n1" }]);
-    expect(of(moments, 1).life).toBe("paused");
-    expect(of(moments, 2).life).toBe("up");
+    expect(of(moments, 1).liveness).toBe("paused");
+    expect(of(moments, 2).liveness).toBe("up");
     expect(moments.at(3).faults).toEqual([]);
   });
 

@@ -30,8 +30,8 @@ test("operations are described with the values that clients wrote and read", () 
 });
 
 test("the history of a key ends with the operation in question, and leaves out other keys", () => {
-  const ranks = (at: number, most = 9) =>
-    keyHistory(records, records[at] as TraceRecord, most).map(({ called, ended }) => [called.index, ended.index]);
+  const ranks = (at: number, max = 9) =>
+    keyHistory(records, records[at] as TraceRecord, max).map(({ called, ended }) => [called.index, ended.index]);
   expect(ranks(4)).toEqual([
     [0, 2],
     [1, 4],

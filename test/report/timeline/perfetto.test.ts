@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { buildLanes } from "../../../report/timeline/lanes.ts";
-import { markLabel } from "../../../report/timeline/glyph-label.ts";
+import { glyphLabel } from "../../../report/timeline/glyph-label.ts";
 import { perfettoTrace } from "../../../report/timeline/perfetto.ts";
 import { traceOf } from "../support/trace-of.ts";
 
@@ -10,7 +10,7 @@ test("operations become bars of their client's process, with times in microsecon
     ["alice", "client-answered", { process: 1, op: "write", key: "k1", value: "new" }],
   ]);
   const lanes = buildLanes(records, { nodes: ["n1"], disks: [], clients: ["alice"] });
-  const { traceEvents } = perfettoTrace(records, lanes, (begin, end) => markLabel(begin, "en", end));
+  const { traceEvents } = perfettoTrace(records, lanes, (begin, end) => glyphLabel(begin, "en", end));
   const client = traceEvents.find((event) => event.ph === "M" && event.args.name === "alice");
   const [called = 0, answered = 0] = records.map(({ time }) => time);
   expect(traceEvents.find(({ ph }) => ph === "X")).toMatchObject({

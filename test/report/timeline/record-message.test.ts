@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { chinese } from "../../../report/messages/chinese.ts";
-import { markLabel } from "../../../report/timeline/glyph-label.ts";
+import { glyphLabel } from "../../../report/timeline/glyph-label.ts";
 import { render, type Language } from "../../../report/messages/render.ts";
 import { messageOf } from "../../../report/timeline/record-message.ts";
 import { traceOf } from "../support/trace-of.ts";
@@ -34,7 +34,7 @@ test("bars are labelled with names and numbers, and faults are translated", () =
     ["n1", "fault-began", { fault: "pause" }],
     ["n1", "node-ready", {}],
   ]);
-  const labels = (language: Language): string[] => trace.map((record) => markLabel(record, language));
+  const labels = (language: Language): string[] => trace.map((record) => glyphLabel(record, language));
   expect(labels("en")).toEqual(["write k1", "4,6 → L1", "pause · n1", ""]);
   expect(labels("zh-CN")).toEqual(["write k1", "4,6 → L1", "暂停 · n1", ""]);
 });

@@ -18,7 +18,7 @@ describe("the fault atlas", () => {
   });
 
   test("allows fewer than half of the nodes at a time if the limit is a minority", () => {
-    for (const [nodes, most] of [
+    for (const [nodes, max] of [
       [1, 0],
       [2, 0],
       [3, 1],
@@ -27,7 +27,7 @@ describe("the fault atlas", () => {
     ] as const) {
       const hosts = ["a", "b", "c", "d", "e"];
       for (let count = 1; count <= nodes; count++) {
-        expect(atlas(nodes, ["kill", "minority"]).allows("kill", hosts.slice(0, count))).toBe(count <= most);
+        expect(atlas(nodes, ["kill", "minority"]).allows("kill", hosts.slice(0, count))).toBe(count <= max);
       }
     }
   });

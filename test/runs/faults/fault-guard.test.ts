@@ -44,16 +44,16 @@ describe("what is known about nodes", () => {
 
   test("the last reported state of a node counts until it reports another one or loses its disk", () => {
     const nodes = new KnownNodes();
-    nodes.look(new Map([["a", node("a")]]));
-    expect(nodes.look(new Map()).get("a")?.identity).toBe("a");
-    expect(nodes.look(new Map([["a", node("", { ready: false, role: "none" })]])).get("a")?.identity).toBe("a");
+    nodes.sample(new Map([["a", node("a")]]));
+    expect(nodes.sample(new Map()).get("a")?.identity).toBe("a");
+    expect(nodes.sample(new Map([["a", node("", { ready: false, role: "none" })]])).get("a")?.identity).toBe("a");
     nodes.forget("a");
-    expect(nodes.look(new Map()).has("a")).toBe(false);
+    expect(nodes.sample(new Map()).has("a")).toBe(false);
   });
 
   test("a damaged node counts as damaged until it has a new identity", () => {
     const nodes = new KnownNodes();
-    nodes.look(
+    nodes.sample(
       new Map([
         ["a", node("a")],
         ["b", node("b")],
@@ -61,9 +61,9 @@ describe("what is known about nodes", () => {
     );
     nodes.markDamaged("a");
     expect([...nodes.damaged]).toEqual(["a"]);
-    nodes.look(new Map([["a", node("a")]]));
+    nodes.sample(new Map([["a", node("a")]]));
     expect([...nodes.damaged]).toEqual(["a"]);
-    nodes.look(new Map([["a", node("a#2")]]));
+    nodes.sample(new Map([["a", node("a#2")]]));
     expect([...nodes.damaged]).toEqual([]);
   });
 
@@ -74,7 +74,7 @@ describe("what is known about nodes", () => {
       return new Map([["a", node("a", { groups: new Map([[1, state]]) } as Partial<NodeState>)]]);
     };
     const nodes = new KnownNodes();
-    expect(shardedReadIndex.electorates?.(nodes.look(replica("a")))).toEqual([["a"]]);
-    expect(shardedReadIndex.electorates?.(nodes.look(replica("a", "b")))).toEqual([["a", "b"]]);
+    expect(shardedReadIndex.electorates?.(nodes.sample(replica("a")))).toEqual([["a"]]);
+    expect(shardedReadIndex.electorates?.(nodes.sample(replica("a", "b")))).toEqual([["a", "b"]]);
   });
 });

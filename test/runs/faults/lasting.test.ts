@@ -65,22 +65,22 @@ describe("a fault lasts from its start to its end, and leaves the world as it wa
     [{ kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000 }, writes, "quick", "refused"],
   ];
 
-  test.each(named(cases))("%s", async (_kind, [fault, look, usual, struck]) => {
+  test.each(named(cases))("%s", async (_kind, [fault, poll, usual, struck]) => {
     const world = new StruckCluster(single, [planned(fault, { at: 100, lasts: 200 })]);
     await world.run(async () => {
-      expect(await look(world)).toBe(usual);
+      expect(await poll(world)).toBe(usual);
       await world.until(99);
       expect(running(world)).toBe("up");
       await world.until(110);
-      expect(await look(world)).toBe(struck);
+      expect(await poll(world)).toBe(struck);
       // A slow clock must still be slow later on. A swizzle releases its hosts in between.
       if (fault.kind !== "swizzle-clog") {
         await world.until(260);
-        expect(await look(world)).toBe(struck);
+        expect(await poll(world)).toBe(struck);
       }
       await world.until(400);
       // A database whose disk failed stays down until it is opened again.
-      if (fault.kind !== "disk-error") expect(await look(world)).toBe(usual);
+      if (fault.kind !== "disk-error") expect(await poll(world)).toBe(usual);
     });
     expect(world.fates).not.toContain("not-due");
   });
@@ -181,19 +181,19 @@ describe("if several faults of a kind overlap", () => {
     [same({ kind: "slow-link", latency: 5 * MILLISECOND }), link, ["slow", "slow", "slow", "slow", "slow", "quick"]],
   ];
 
-  test.each(named(cases))("none ends another: %s", async (_kind, [faults, look, expected]) => {
+  test.each(named(cases))("none ends another: %s", async (_kind, [faults, poll, expected]) => {
     // Check each time in a run of its own: a check may take long, for example if it waits for the disk, and would delay the next.
     for (const [index, time] of [60, 105, 112, 135, 160, 210].entries()) {
       const world = new StruckCluster(single, overlapping(faults));
       await world.run(async () => {
         await world.until(time);
-        expect(`${time} ms: ${await look(world)}`).toBe(`${time} ms: ${expected[index]}`);
+        expect(`${time} ms: ${await poll(world)}`).toBe(`${time} ms: ${expected[index]}`);
       });
     }
   });
 
   test("a machine that is already down or paused is not struck again, and comes back when the first fault ends", async () => {
-    for (const [kind, look, struck, usual] of [
+    for (const [kind, poll, struck, usual] of [
       ["kill", running, "down", "up"],
       ["pause", paused, "paused", "going"],
     ] as const) {
@@ -204,13 +204,13 @@ describe("if several faults of a kind overlap", () => {
       ]);
       await world.run(async () => {
         await world.until(90);
-        expect(look(world)).toBe(struck);
+        expect(poll(world)).toBe(struck);
         await world.until(140);
-        expect(look(world)).toBe(struck);
+        expect(poll(world)).toBe(struck);
         await world.until(160);
-        expect(look(world)).toBe(usual);
+        expect(poll(world)).toBe(usual);
         await world.until(250);
-        expect(look(world)).toBe(usual);
+        expect(poll(world)).toBe(usual);
       });
       expect(world.fates).toEqual(["fired", "vain", "vain"]);
     }

@@ -21,7 +21,7 @@ test("a scenario draws a different plan each time, and the same ones for the sam
 });
 
 test("a counterexample is shrunk to the smallest one that fails, and shrinking ends", () => {
-  for (const [arbitrary, holds, least] of [
+  for (const [arbitrary, holds, min] of [
     [race, (plan: Plan) => plan.clients.every(({ steps }) => steps.length < 4), 4],
     [register, (plan: Plan) => plan.faults.length < 2, 2],
     // If every plan fails, nothing is left. This would never end if simplifications could undo one another.
@@ -29,7 +29,7 @@ test("a counterexample is shrunk to the smallest one that fails, and shrinking e
   ] as const) {
     const details = fc.check(fc.property(arbitrary, holds), { seed: 1, numRuns: 200 });
     expect(details.failed).toBe(true);
-    expect(planSize(details.counterexample?.[0] as Plan)).toBe(least);
+    expect(planSize(details.counterexample?.[0] as Plan)).toBe(min);
   }
 });
 
@@ -43,9 +43,9 @@ test("the document's compaction race is found and shrunk to a few operations wit
     return findings.some(({ kind }) => kind === "table-vanished");
   };
   // fast-check does not limit the number of shrinking steps, so from this run on, every plan passes.
-  const most = 250;
+  const max = 250;
   const details = await fc.check(
-    fc.asyncProperty(careless, async (plan) => runs >= most || !(await vanished(plan))),
+    fc.asyncProperty(careless, async (plan) => runs >= max || !(await vanished(plan))),
     { seed: 1, numRuns: 100 },
   );
   const plan = details.counterexample?.[0] as Plan;

@@ -122,8 +122,8 @@ describe("a plan is shrunk to the smallest one that fails", () => {
 
 describe("the search", () => {
   test("always ends with a plan that fails, and tries only valid plans", async () => {
-    for (const least of [1, 4, 9]) {
-      const fails = (each: Plan): boolean => planSize(each) % 5 === 0 || writesOf(each) > least * 3;
+    for (const min of [1, 4, 9]) {
+      const fails = (each: Plan): boolean => planSize(each) % 5 === 0 || writesOf(each) > min * 3;
       for (const budget of [1, 10, 100, 20_000]) {
         const { plan: small, tried } = await shrunk(plan, fails, { budget });
         expect(small === plan || fails(small)).toBe(true);

@@ -61,8 +61,8 @@ export function scripted(script: Script, rest: Partial<Topology> = {}): Topology
         inspect: () => ({ ...state, fields: { registers: node.registers.size } }),
       };
     },
-    connect(host, _config, patience) {
-      const caller = new NodeCaller(host, patience);
+    connect(host, _config, timeout) {
+      const caller = new NodeCaller(host, timeout);
       return { execute: (operation) => caller.execute(NODE, operation) };
     },
     ...rest,

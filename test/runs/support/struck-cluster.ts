@@ -151,13 +151,13 @@ export class StruckCluster {
     }
   }
 
-  /** Measures how long a packet sent now takes; undefined if it has not arrived after `patience` milliseconds. */
-  async carry(from: string, to: string, patience = 20): Promise<Duration | undefined> {
+  /** Measures how long a packet sent now takes; undefined if it has not arrived after `timeout` milliseconds. */
+  async carry(from: string, to: string, timeout = 20): Promise<Duration | undefined> {
     const { kernel, network } = this.simulation;
     const sent = kernel.now;
     let arrived: Duration | undefined;
     network.carry(from, to, 10, () => (arrived ??= kernel.now - sent));
-    await new Promise<void>((resolve) => this.simulation.at(patience * MILLISECOND, resolve));
+    await new Promise<void>((resolve) => this.simulation.at(timeout * MILLISECOND, resolve));
     return arrived;
   }
 

@@ -149,4 +149,4 @@ export const unsound = {
   forgetful: withExecutor("forgetful", Forgetful),
 } as const;
 
-export const sound = withExecutor("sound", OperationExecutor);
+export const valid = withExecutor("sound", OperationExecutor);

@@ -56,11 +56,11 @@ async function expectCaught(bug: PlantedDesignBug): Promise<void> {
 
 /** Runs the first quarter of a plan without the bug. The suites run whole plans of the same scenarios, with many seeds. */
 async function expectNoAlarm(bug: PlantedDesignBug): Promise<void> {
-  const sound = soundOf(bug) as Topology;
-  const plan = drawPlan(scenarios.get(bug.hunt.scenario) as Scenario, sound.id, 1);
+  const valid = soundOf(bug) as Topology;
+  const plan = drawPlan(scenarios.get(bug.hunt.scenario) as Scenario, valid.id, 1);
   const quarter = <T>(all: readonly T[]): T[] => all.slice(0, Math.ceil(all.length / 4));
   const clients = plan.clients.map((client) => ({ ...client, steps: quarter(client.steps) }));
-  const report = await runPlanOn(sound, { ...plan, clients, faults: quarter(plan.faults) }, { drain: new NodeDrain() });
+  const report = await runPlanOn(valid, { ...plan, clients, faults: quarter(plan.faults) }, { drain: new NodeDrain() });
   expect(report).toMatchObject({ verdict: "holds", findings: [], failure: undefined });
 }
 

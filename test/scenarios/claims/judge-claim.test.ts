@@ -21,7 +21,7 @@ function claimOf(...observations: readonly Partial<Observation>[]): Claim {
 }
 
 const SEEDS = Array.from({ length: 12 }, (_, at) => at + 1);
-const sound = runsOfMode("race", "single", SEEDS.map(holding));
+const valid = runsOfMode("race", "single", SEEDS.map(holding));
 const broken = runsOfMode(
   "race",
   "shared",
@@ -49,7 +49,7 @@ describe("the verdict of a claim", () => {
   });
 
   test("compares each figure with the baseline and the threshold, and names a seed", () => {
-    const { verdict, observations } = judgeClaim(claimOf({}, { topology: "single" }), [sound, broken], true);
+    const { verdict, observations } = judgeClaim(claimOf({}, { topology: "single" }), [valid, broken], true);
     expect(verdict).toBe("qualified");
     expect(observations).toMatchObject([
       { outcome: "supports", figure: { value: 0.5, seed: 3 }, baselineFigure: { value: 0 }, bound: 0, unit: "share" },
@@ -140,27 +140,27 @@ describe("an observation whose interval includes its threshold", () => {
 describe("an observation is open", () => {
   const claim = claimOf({});
   test("if its runs or those of the baseline are missing, too few, or could not be judged", () => {
-    expect(judged(claim, [sound])).toEqual({ verdict: "undecided", observations: ["not-run"] });
+    expect(judged(claim, [valid])).toEqual({ verdict: "undecided", observations: ["not-run"] });
     expect(judged(claim, [broken])).toEqual({ verdict: "undecided", observations: ["not-run"] });
     const few = runsOfMode("race", "single", [holding(1)]);
     expect(judged(claim, [broken, few]).observations).toEqual(["too-few-seeds"]);
     const failing = runsOfMode("race", "shared", [...SEEDS.map(holding), run(13, "failed")]);
-    expect(judged(claim, [failing, sound]).observations).toEqual(["failed-runs"]);
+    expect(judged(claim, [failing, valid]).observations).toEqual(["failed-runs"]);
   });
 
   test("if only the runs of one shard are known, whatever they show", () => {
-    expect(judged(claim, [broken, sound], false)).toEqual({ verdict: "undecided", observations: ["one-shard-only"] });
+    expect(judged(claim, [broken, valid], false)).toEqual({ verdict: "undecided", observations: ["one-shard-only"] });
   });
 
   test("if no run has a value of its metric, but counts that never occurred are 0", () => {
     const failover = { of: "metric", metric: "failover-time", take: "p50" } as const;
-    expect(judged(claimOf({ measure: failover }), [broken, sound]).observations).toEqual(["no-values"]);
+    expect(judged(claimOf({ measure: failover }), [broken, valid]).observations).toEqual(["no-values"]);
     const refusals = { of: "metric", metric: "reads-refused/table-missing", take: "total" } as const;
-    expect(judged(claimOf({ measure: refusals }), [broken, sound]).observations).toEqual(["contradicts"]);
+    expect(judged(claimOf({ measure: refusals }), [broken, valid]).observations).toEqual(["contradicts"]);
   });
 
   test("if the only run is a saved case of the same scenario", () => {
-    expect(judged(claim, [{ ...broken, case: "cases/x.json" }, sound]).observations).toEqual(["not-run"]);
+    expect(judged(claim, [{ ...broken, case: "cases/x.json" }, valid]).observations).toEqual(["not-run"]);
   });
 });
 

@@ -10,7 +10,7 @@ import type { FindingKind, Scenario, Shown } from "../../../runs/scenario.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 
 const AS_WRITTEN = "shared-disk:as-written";
-const MOST_SEEDS = 30;
+const MAX_SEEDS = 30;
 
 /**
  * Returns the explanation of the first seed with this finding, or without a finding, the first one that illustrates the
@@ -20,7 +20,7 @@ async function shownBy(
   name: string,
   topology: string,
   kind?: FindingKind,
-  seeds = MOST_SEEDS,
+  seeds = MAX_SEEDS,
 ): Promise<Shown & { trace: RetainedTrace }> {
   const scenario = scenarios.get(name) as Scenario;
   for (let seed = 1; seed <= seeds; seed++) {

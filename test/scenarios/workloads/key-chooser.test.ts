@@ -94,10 +94,10 @@ describe("Zipfian table", () => {
 });
 
 describe("key chooser", () => {
-  const shares = (distribution: KeyDistribution, most: number, count: number): number[] => {
+  const shares = (distribution: KeyDistribution, max: number, count: number): number[] => {
     const random = new NamedStream(`chooser ${distribution}`);
-    const chooser = keyChooser(distribution, most, random);
-    const hits = Array.from({ length: most }, () => 0);
+    const chooser = keyChooser(distribution, max, random);
+    const hits = Array.from({ length: max }, () => 0);
     for (let draw = 0; draw < 20_000; draw++) {
       const key = chooser.choose(random, count);
       hits[key] = (hits[key] ?? 0) + 1;

@@ -15,7 +15,7 @@ async function overSeeds<T>(
   seeds: number,
   options: VirtualDiskOptions,
   prepare: (fs: FileSystem) => Promise<void>,
-  look: (disk: VirtualDisk) => T,
+  poll: (disk: VirtualDisk) => T,
 ): Promise<T[]> {
   const found: T[] = [];
   for (let seed = 0; seed < seeds; seed++) {
@@ -26,7 +26,7 @@ async function overSeeds<T>(
       },
       { ...options, seed: `crash-${seed}` },
     );
-    found.push(look(disk));
+    found.push(poll(disk));
   }
   return found;
 }
@@ -47,7 +47,7 @@ function* outcomes(options: readonly number[]): Generator<number[]> {
 async function overOutcomes<T>(
   options: VirtualDiskOptions,
   prepare: (fs: FileSystem) => Promise<void>,
-  look: (disk: VirtualDisk) => T,
+  poll: (disk: VirtualDisk) => T,
 ): Promise<T[]> {
   const found: T[] = [];
   let all: Generator<number[]> | undefined;
@@ -61,7 +61,7 @@ async function overOutcomes<T>(
       if (next.done !== true) mounted.crash(next.value);
     }, options);
     if (done === true) return found;
-    found.push(look(disk));
+    found.push(poll(disk));
   }
 }
 
@@ -113,14 +113,14 @@ describe("under the strict crash model", () => {
       await handle.write(page("b"), 0, PAGE, PAGE);
       await handle.write(page("c"), 0, PAGE, 0);
     };
-    const look = (disk: VirtualDisk): string => {
+    const poll = (disk: VirtualDisk): string => {
       const content = fileText(disk, "/f");
       for (const page of [content.slice(0, PAGE), content.slice(PAGE)]) expect(new Set(page).size).toBe(1);
       return content.charAt(0) + content.charAt(PAGE);
     };
     const expected = ["aa", "ab", "ba", "bb", "ca", "cb"];
-    expect([...new Set(await overSeeds(150, { sectorBytes: 4096 }, prepare, look))].sort()).toEqual(expected);
-    expect((await overOutcomes({ sectorBytes: 4096 }, prepare, look)).sort()).toEqual(expected);
+    expect([...new Set(await overSeeds(150, { sectorBytes: 4096 }, prepare, poll))].sort()).toEqual(expected);
+    expect((await overOutcomes({ sectorBytes: 4096 }, prepare, poll)).sort()).toEqual(expected);
   });
 
   it("pages can be torn with sectors of 512 bytes, but not with 4 KiB", async () => {
@@ -130,7 +130,7 @@ describe("under the strict crash model", () => {
       const handle = await fs.open("/f", CREATE);
       await handle.write(text("b".repeat(PAGE)), 0, PAGE, 0);
     };
-    const look = (disk: VirtualDisk): string => {
+    const poll = (disk: VirtualDisk): string => {
       const content = fileText(disk, "/f");
       expect(content).toHaveLength(PAGE);
       let sectors = "";
@@ -140,13 +140,13 @@ describe("under the strict crash model", () => {
       }
       return sectors;
     };
-    const torn = await overSeeds(100, {}, prepare, look);
+    const torn = await overSeeds(100, {}, prepare, poll);
     expect(torn).toContain("a".repeat(8));
     expect(torn).toContain("b".repeat(8));
     expect(new Set(torn).size).toBeGreaterThan(8);
-    const all = await overOutcomes({}, prepare, look);
+    const all = await overOutcomes({}, prepare, poll);
     expect(new Set(all).size).toBe(256);
-    const whole = await overSeeds(60, { sectorBytes: 4096 }, prepare, look);
+    const whole = await overSeeds(60, { sectorBytes: 4096 }, prepare, poll);
     expect([...new Set(whole)].sort()).toEqual(["a".repeat(8), "b".repeat(8)]);
   });
 
@@ -157,13 +157,13 @@ describe("under the strict crash model", () => {
       await fs.syncDirectory("/");
       await handle.write(text("d".repeat(PAGE)), 0, PAGE, 0);
     };
-    const look = (disk: VirtualDisk): string => {
+    const poll = (disk: VirtualDisk): string => {
       const content = contentOf(disk, "/f");
       if (content.length === 0) return "empty";
       if (content.every((byte) => byte === 0)) return "zeros";
       return content.every((byte) => byte === 0x64) ? "data" : "garbage";
     };
-    expect(new Set(await overSeeds(100, { sectorBytes: 4096 }, prepare, look))).toEqual(
+    expect(new Set(await overSeeds(100, { sectorBytes: 4096 }, prepare, poll))).toEqual(
       new Set(["empty", "zeros", "data", "garbage"]),
     );
   });
@@ -334,9 +334,9 @@ describe("under the other crash models", () => {
       await handle.write(text("LOST!"), 0, 5, 0);
       await fs.link("/kept", "/link");
     };
-    const look = (disk: VirtualDisk): unknown => treeOf(disk);
-    expect(await overSeeds(3, { crashModel: "lossy" }, prepare, look)).toEqual(Array(3).fill({ "/kept": "kept" }));
-    expect(await overSeeds(3, { crashModel: "none" }, prepare, look)).toEqual(
+    const poll = (disk: VirtualDisk): unknown => treeOf(disk);
+    expect(await overSeeds(3, { crashModel: "lossy" }, prepare, poll)).toEqual(Array(3).fill({ "/kept": "kept" }));
+    expect(await overSeeds(3, { crashModel: "none" }, prepare, poll)).toEqual(
       Array(3).fill({ "/kept": "LOST!", "/link": "LOST!" }),
     );
   });

@@ -127,7 +127,7 @@ describe("bit rot", () => {
 describe("lost and misdirected writes", () => {
   async function overwritten(
     fault: Parameters<VirtualDisk["faults"]["add"]>[0]["fault"],
-    look: (fs: FileSystem, disk: VirtualDisk, handle: FileHandle, world: World) => Promise<void>,
+    poll: (fs: FileSystem, disk: VirtualDisk, handle: FileHandle, world: World) => Promise<void>,
     options: VirtualDiskOptions & { seed?: string } = {},
   ): Promise<void> {
     await onDisk(
@@ -142,7 +142,7 @@ describe("lost and misdirected writes", () => {
         await handle.write(page(60), 0, PAGE, 2 * PAGE);
         await handle.sync();
         expect(rule.fired).toBe(1);
-        await look(fs, disk, handle, world);
+        await poll(fs, disk, handle, world);
       },
       { ...LOSSY, ...options },
     );

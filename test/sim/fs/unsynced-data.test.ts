@@ -5,8 +5,8 @@ import { FileBytes } from "../../../sim/fs/file-bytes.ts";
 import { Slab } from "../../../sim/fs/slab.ts";
 import { UnsyncedData } from "../../../sim/fs/unsynced-data.ts";
 
-const MOST = 20_000;
-const place = fc.nat(MOST);
+const MAX_SIZE = 20_000;
+const place = fc.nat(MAX_SIZE);
 const step = fc.oneof(
   {
     weight: 6,
@@ -55,7 +55,7 @@ describe("the unsynced data of a file", () => {
             const position = Math.min(data.end, data.base + at);
             data.settle(position);
             const durable = new Uint8Array(data.durableSize);
-            expect(bytes.read(durable, 0, MOST * 2, 0)).toBe(durable.length);
+            expect(bytes.read(durable, 0, MAX_SIZE * 2, 0)).toBe(durable.length);
             expect(same(durable, images[position])).toBe(true);
           } else if (at < live.length) {
             const count = Math.min(length, live.length - at);

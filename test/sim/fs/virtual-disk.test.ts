@@ -22,7 +22,7 @@ describe("a virtual disk", () => {
       await handle.close();
       expect((await fs.statfs()).freeBytes).toBe(before + 4096);
       // An open file takes space even without a name. The disk records the most space ever used.
-      expect([disk.volume.usedBytes, disk.volume.mostUsedBytes]).toEqual([0, 4096]);
+      expect([disk.volume.usedBytes, disk.volume.maxUsedBytes]).toEqual([0, 4096]);
       expect(disk.volume.inodes.size).toBe(2);
       // Neither the creation nor the removal is synced: a crash could still bring the name back.
       await fs.syncDirectory("/");

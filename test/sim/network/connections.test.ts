@@ -354,11 +354,11 @@ describe("connections", () => {
       ["deaf", "ETIMEDOUT", 127, 127.1],
       ["nowhere", "EHOSTUNREACH", 0.0001, 0.02],
     ];
-    for (const [target, code, least, most] of expected) {
+    for (const [target, code, min, max] of expected) {
       const [foundCode, after] = found[target] ?? ["", 0];
       expect([target, foundCode]).toEqual([target, code]);
-      expect(after).toBeGreaterThanOrEqual(least);
-      expect(after).toBeLessThan(most);
+      expect(after).toBeGreaterThanOrEqual(min);
+      expect(after).toBeLessThan(max);
     }
   });
 

@@ -7,7 +7,7 @@ import { LogRecovery } from "../../../topologies/replication/log-recovery.ts";
 import type { LogEntry, Position } from "../../../topologies/replication/position.ts";
 import { SegmentFiles } from "../../../topologies/replication/segment-files.ts";
 import { run, simulation } from "../../sim/support/simulate.ts";
-import { entry, LogModel, openLog, readLog, told } from "./support/logs.ts";
+import { entry, LogModel, openLog, readLog, outcome } from "./support/logs.ts";
 
 /** The entries that a log may have after a crash: a prefix of these that includes everything promised. */
 interface Possible {
@@ -60,16 +60,16 @@ class LogLedger {
     return undefined;
   }
 
-  private complaint(possible: Possible, least: number, base: Position, found: readonly string[]): string | undefined {
+  private complaint(possible: Possible, min: number, base: Position, found: readonly string[]): string | undefined {
     const skipped = base.lsn - possible.base.lsn;
     if (skipped < 0 || skipped > possible.entries.length) return `it begins behind ${base.lsn}`;
     const before = skipped === 0 ? possible.base : (possible.entries[skipped - 1] as LogEntry);
     if (before.epoch !== base.epoch) return `the epoch before its first entry is ${base.epoch}, not ${before.epoch}`;
-    const expected = possible.entries.slice(skipped, skipped + found.length).map(told);
+    const expected = possible.entries.slice(skipped, skipped + found.length).map(outcome);
     const wrong = found.findIndex((line, index) => line !== expected[index]);
     if (wrong >= 0) return `it has ${found[wrong] ?? ""} instead of ${expected[wrong] ?? "nothing"}`;
     const last = base.lsn + found.length;
-    if (last < least) return `all up to ${least} was promised, ${last} is there`;
+    if (last < min) return `all up to ${min} was promised, ${last} is there`;
     return undefined;
   }
 }

@@ -12,7 +12,7 @@ import { FileSystemError } from "../../../host/file-system-error.ts";
 import { DISKS, type TestDisk } from "../../engine/support/disks.ts";
 import { MemoryDisk } from "../../engine/support/memory-disk.ts";
 import { MemoryHost } from "../../engine/support/memory-host.ts";
-import { DIRECTORY, entry, LogModel, openLog, readLog, told } from "./support/logs.ts";
+import { DIRECTORY, entry, LogModel, openLog, readLog, outcome } from "./support/logs.ts";
 
 function machineOf(disk: MemoryDisk): { host: MemoryHost; fs: ReturnType<MemoryDisk["mount"]> } {
   const fs = disk.mount();
@@ -186,11 +186,11 @@ describe("replicated log", () => {
   it("reads recent entries from memory and older ones from the disk, up to the size limit", async () => {
     const disk = new MemoryDisk();
     const log = await filled(disk, 60);
-    expect((await log.entries(60, { maxBytes: 1_000 })).map(told)).toEqual(["1/60 entry 1/60"]);
+    expect((await log.entries(60, { maxBytes: 1_000 })).map(outcome)).toEqual(["1/60 entry 1/60"]);
     const reads = disk.count("read");
     await log.entries(59, { maxBytes: 1_000 });
     expect(disk.count("read")).toBe(reads);
-    expect((await log.entries(1, { maxBytes: 1, to: 5 })).map(told)).toEqual(["1/1 entry 1/1"]);
+    expect((await log.entries(1, { maxBytes: 1, to: 5 })).map(outcome)).toEqual(["1/1 entry 1/1"]);
     expect((await log.entries(2, { maxBytes: 1_000, to: 4 })).map(({ lsn }) => lsn)).toEqual([2, 3, 4]);
     expect(await log.entries(61, { maxBytes: 1 })).toEqual([]);
     expect(await readLog(log)).toHaveLength(60);
@@ -227,7 +227,7 @@ describe("replicated log", () => {
     const reading = Array.from({ length: 40 }, (_, i) =>
       log.entries(i + 1, { maxBytes: 1_000 }).then(
         (entries) =>
-          entries.map(told).forEach((each, at) => expect(each).toBe(`1/${i + 1 + at} entry 1/${i + 1 + at}`)),
+          entries.map(outcome).forEach((each, at) => expect(each).toBe(`1/${i + 1 + at} entry 1/${i + 1 + at}`)),
         (error: unknown) => expect(error).toBeInstanceOf(LogTrimmedError),
       ),
     );
@@ -383,7 +383,7 @@ describe("replicated log", () => {
     const error = await openLog(machineOf(disk)).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(LogCorruptionError);
     expect((error as LogCorruptionError).segment).toBe(names[0]);
-    expect((error as LogCorruptionError).sound?.lsn).toBe(Number(names[1]?.slice(0, 12)) - 1);
+    expect((error as LogCorruptionError).healthy?.lsn).toBe(Number(names[1]?.slice(0, 12)) - 1);
   });
 
   it("reports damage to a reader and can still be appended to", async () => {

@@ -226,12 +226,12 @@ describe("replicated store", () => {
     machine.disk.powerLoss();
     const again = await openStore(memory(machine.disk));
     expect(again.applied).toEqual({ epoch: 1, lsn: 1 });
-    expect(text(again.mark)).toBe("consistent from 2/2 on");
+    expect(text(again.marker)).toBe("consistent from 2/2 on");
     await again.apply([entryOf(2, 2, [["b", "2"]])]);
     expect(again.digest).toBe(elsewhere.digest);
-    expect(text(again.mark)).toBe("consistent from 2/2 on");
-    await again.setMark(undefined);
-    expect(again.mark).toBeUndefined();
+    expect(text(again.marker)).toBe("consistent from 2/2 on");
+    await again.setMarker(undefined);
+    expect(again.marker).toBeUndefined();
     expect((await again.digestOfContent()).digest).toBe(elsewhere.digest);
   });
 

@@ -10,7 +10,7 @@ const APART = { placement: "ranges", boundaries: "m", shards: 2, copies: 1 } as 
 function groupOf(story: ShardStory, token: string): number | undefined {
   const states = [...story.cluster.inspect().values()];
   const tables = states.flatMap((state) =>
-    [...(state as ShardedNodeState).holdings.values()].map(({ table }) => table),
+    [...(state as ShardedNodeState).ownerships.values()].map(({ table }) => table),
   );
   const [first, ...others] = tables;
   return others.reduce((joined, { routes }) => joined?.joined(routes), first)?.at(token).group;
@@ -79,7 +79,7 @@ describe("a range that nobody serves while it moves", () => {
   /** Undefined if the range does not move. */
   const isFrozen = (story: ShardStory): boolean | undefined => {
     const states = [...story.cluster.inspect().values()] as ShardedNodeState[];
-    return states.map(({ holdings }) => holdings.get(1)?.leaving?.frozen).find((frozen) => frozen !== undefined);
+    return states.map(({ ownerships }) => ownerships.get(1)?.leaving?.frozen).find((frozen) => frozen !== undefined);
   };
   /** Returns for how many seconds clients could not use the range. */
   const outage = async (story: ShardStory): Promise<number> => {

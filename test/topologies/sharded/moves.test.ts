@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { shardBugs } from "../../../scenarios/bugs/shard-bugs.ts";
 import { planted } from "../../../scenarios/bugs/shard-plant.ts";
 import { deliverAfter, PASS } from "../../../sim/network/rule.ts";
-import { Conductor } from "../../../topologies/sharded/coordinator/procedure-runner.ts";
+import { ProcedureRunner } from "../../../topologies/sharded/coordinator/procedure-runner.ts";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
 import { ShardMachine } from "../../../topologies/sharded/shard/shard-machine.ts";
@@ -12,7 +12,7 @@ import { ShardStory } from "./support/shard-story.ts";
 /** The owners of all ranges, as known to the most advanced replica of each group: the start of each range, and its group. */
 function owners(story: ShardStory): string {
   const held = [...story.cluster.inspect().values()].flatMap((state) => [
-    ...(state as ShardedNodeState).holdings.values(),
+    ...(state as ShardedNodeState).ownerships.values(),
   ]);
   const [first, ...others] = held.map(({ table }) => table);
   const known = others.reduce((joined, { routes }) => joined?.joined(routes), first);
@@ -22,7 +22,7 @@ function owners(story: ShardStory): string {
 /** What group 1 does with the range that is leaving it. */
 function copies(story: ShardStory): "frozen" | "copying" | "serving" {
   const states = [...story.cluster.inspect().values()] as ShardedNodeState[];
-  const leaving = states.map(({ holdings }) => holdings.get(1)?.leaving).find((each) => each !== undefined);
+  const leaving = states.map(({ ownerships }) => ownerships.get(1)?.leaving).find((each) => each !== undefined);
   return leaving === undefined ? "serving" : leaving.frozen ? "frozen" : "copying";
 }
 
@@ -86,11 +86,11 @@ describe("an operator can", () => {
 // An operator looks at the map now and then, and may see the range where it was before.
 test("an operator learns that a range has moved even if somebody moves it back at once", async () => {
   await new ShardStory(shardedReadIndex, TWO_RANGES).tell(async (story) => {
-    const told = story.operate("move-shard", leaderOf(story, 1));
+    const outcome = story.operate("move-shard", leaderOf(story, 1));
     await story.until(() => owners(story) === ":2 m:2");
     expect(await story.change({ change: "move", at: "", target: 1 })).toBe("done");
     expect(owners(story)).toBe(":1 m:2");
-    expect(await told).toBe("done");
+    expect(await outcome).toBe("done");
   });
 });
 
@@ -102,7 +102,7 @@ test("an operator that loses the answer to its request still learns that the ran
     const agreed = (): number => (story.state(story.leaderOf(0)) as ShardedNodeState).groups.get(0)?.core?.commit ?? 0;
     const before = agreed();
     network.override(operator, { latency: 40 * MILLISECOND });
-    const told = story.operate("move-shard", leaderOf(story, 1));
+    const outcome = story.operate("move-shard", leaderOf(story, 1));
     // The operator gets its session, and sends its request. The answer to that is held back.
     await story.until(() => agreed() > before);
     await story.sleep(60);
@@ -110,18 +110,18 @@ test("an operator that loses the answer to its request still learns that the ran
     await story.sleep(2_500);
     expect(owners(story)).toBe(":2 m:2");
     clogged.remove();
-    expect(await told).toBe("done");
+    expect(await outcome).toBe("done");
     expect(story.events("shard-change-requested")).toEqual([]);
   });
 });
 
 test("a range that moves without the results of earlier changes breaks an invariant", async () => {
   const forgetful = shardBugs.find(({ id }) => id === "SR-9")?.topology ?? shardedReadIndex;
-  const told = new ShardStory(forgetful, TWO_RANGES).tell(async (story) => {
+  const outcome = new ShardStory(forgetful, TWO_RANGES).tell(async (story) => {
     await story.do({ op: "write", key: "b", value: "1" });
     await story.operate("move-shard", leaderOf(story, 1));
   });
-  await expect(told).rejects.toThrow("invariant-command-forgotten");
+  await expect(outcome).rejects.toThrow("invariant-command-forgotten");
 });
 
 test("a group that keeps the data of a range that has moved away is noticed when all data is checked", async () => {
@@ -132,12 +132,12 @@ test("a group that keeps the data of a range that has moved away is noticed when
       },
     },
   });
-  const told = new ShardStory(hoarding, TWO_RANGES).tell(async (story) => {
+  const outcome = new ShardStory(hoarding, TWO_RANGES).tell(async (story) => {
     await story.do({ op: "write", key: "b", value: "1" });
     await story.operate("move-shard", leaderOf(story, 1));
     await hoarding.survey?.(story.host, story.cluster.config);
   });
-  await expect(told).rejects.toThrow("has data at token 'b', which another group owns");
+  await expect(outcome).rejects.toThrow("has data at token 'b', which another group owns");
 });
 
 test("a group that keeps its decisions about a range that has moved away breaks an invariant", async () => {
@@ -152,11 +152,11 @@ test("a group that keeps its decisions about a range that has moved away breaks 
       },
     },
   });
-  const told = new ShardStory(clinging, TWO_RANGES).tell(async (story) => {
+  const outcome = new ShardStory(clinging, TWO_RANGES).tell(async (story) => {
     await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
     await story.operate("move-shard", leaderOf(story, 1));
   });
-  await expect(told).rejects.toThrow("invariant-memory-outlived");
+  await expect(outcome).rejects.toThrow("invariant-memory-outlived");
 });
 
 test("clients keep changing a range while it is copied, and the new owner has all their changes", async () => {
@@ -200,8 +200,8 @@ test("a balancer that makes the load less equal breaks an invariant", async () =
   const settings = { ...TWO_RANGES, balanceEvery: 200 * MILLISECOND, hotAbove: 20 };
   const unfair = planted("unfair", {
     parts: {
-      Conductor: class extends Conductor {
-        protected override advise(...[table, groups, loads]: Parameters<Conductor["advise"]>) {
+      ProcedureRunner: class extends ProcedureRunner {
+        protected override advise(...[table, groups, loads]: Parameters<ProcedureRunner["advise"]>) {
           // All load is on the first range, so this only moves the hot spot.
           return loads.length === 0
             ? super.advise(table, groups, loads)
@@ -210,13 +210,13 @@ test("a balancer that makes the load less equal breaks an invariant", async () =
       },
     },
   });
-  const told = new ShardStory(unfair, settings).tell(async (story) => {
+  const outcome = new ShardStory(unfair, settings).tell(async (story) => {
     for (let round = 0; round < 100; round++) {
       await story.do({ op: "read", key: "a" });
       await story.sleep(5);
     }
   });
-  await expect(told).rejects.toThrow("invariant-balance-worse");
+  await expect(outcome).rejects.toThrow("invariant-balance-worse");
 });
 
 describe("a move outlives", () => {
@@ -329,10 +329,10 @@ describe("a group's replicas", () => {
     await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 3).tell(async (story) => {
       const groupsOn = (node: string): number => (story.state(node) as ShardedNodeState | undefined)?.groups.size ?? 0;
       const full = [...story.cluster.machines.keys()].filter((node) => groupsOn(node) === 2);
-      const told = await Promise.all(full.map((node) => story.operate("drain-node", node)));
-      expect(told).toContain("failed: called-off");
+      const outcome = await Promise.all(full.map((node) => story.operate("drain-node", node)));
+      expect(outcome).toContain("failed: called-off");
       for (const [at, node] of full.entries()) {
-        if (told[at] === "done") await story.until(() => groupsOn(node) === 0);
+        if (outcome[at] === "done") await story.until(() => groupsOn(node) === 0);
       }
     });
   });

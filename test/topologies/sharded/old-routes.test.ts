@@ -8,7 +8,7 @@ const GROUPS = 4;
  * Most requests that a read takes while no range changes: every group may send the client on to a later owner once, and the owner
  * may refuse once because the range has been split or merged since.
  */
-const MOST_REQUESTS = GROUPS + 1;
+const MAX_REQUESTS = GROUPS + 1;
 
 /** Each group runs on a node of its own, so that no node knows more routes than its group does. */
 function apart(): ShardStory {
@@ -36,7 +36,7 @@ describe("a client that still has its first route", () => {
       const client = shardedReadIndex.connect(story.host, story.cluster.config);
       for (const target of [2, 3, 4]) expect(await story.change({ change: "move", at: "", target })).toBe("done");
       expect(await story.change({ change: "split", at: "b" })).toBe("done");
-      expect(await find(story, client, "a")).toEqual(["1", MOST_REQUESTS]);
+      expect(await find(story, client, "a")).toEqual(["1", MAX_REQUESTS]);
       expect(await find(story, client, "a")).toEqual(["1", 1]);
     });
   });
@@ -53,8 +53,8 @@ describe("a client that still has its first route", () => {
       while (Math.min(...Object.values(made)) < 4) {
         const change = random.pick(["split", "merge", "move"] as const);
         const at = random.pick(["", "g", "m", "s", ...keys]);
-        const told = await story.change({ change, at, target: random.between(1, GROUPS) });
-        if (told !== "done") continue;
+        const outcome = await story.change({ change, at, target: random.between(1, GROUPS) });
+        if (outcome !== "done") continue;
         if (++made[change] % 3 > 0) continue;
         const client = connect();
         for (const key of keys) expect((await find(story, client, key))[0]).toBe(key);
@@ -64,7 +64,7 @@ describe("a client that still has its first route", () => {
         for (const key of keys) {
           const [value, requests] = await find(story, client, key);
           expect(value).toBe(key);
-          expect(requests).toBeLessThanOrEqual(MOST_REQUESTS);
+          expect(requests).toBeLessThanOrEqual(MAX_REQUESTS);
         }
       }
     });

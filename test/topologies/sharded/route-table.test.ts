@@ -28,12 +28,12 @@ describe("a table of routes", () => {
 
   test("covers every token once with the newest known route, in whatever order routes arrive", () => {
     fc.assert(
-      fc.property(fc.array(routes, { maxLength: 8 }), (told) => {
-        const table = new RouteTable([route(FIRST_TOKEN, undefined, 0, 0)]).joined(told);
+      fc.property(fc.array(routes, { maxLength: 8 }), (outcome) => {
+        const table = new RouteTable([route(FIRST_TOKEN, undefined, 0, 0)]).joined(outcome);
         expect(table.routes[0]?.from).toBe(FIRST_TOKEN);
         table.routes.forEach(({ to }, index) => expect(to).toBe(table.routes[index + 1]?.from));
         for (const token of ["", ...LETTERS, "z"]) {
-          const over = told.filter(({ from, to }) => from <= token && (to === undefined || token < to));
+          const over = outcome.filter(({ from, to }) => from <= token && (to === undefined || token < to));
           expect(table.at(token).epoch).toBe(Math.max(0, ...over.map(({ epoch }) => epoch)));
         }
       }),

@@ -114,10 +114,10 @@ test("a node that joins while a group is down waits for this group", async () =>
   const settings = { ...TWO_RANGES, copies: 1, shards: 3, founders: 2 };
   await new ShardStory(shardedReadIndex, settings).tell(async (story) => {
     story.machine("node-2").kill();
-    let told: string | undefined;
-    const joined = story.operate("add-node", "node-3").then((answer) => (told = answer));
+    let outcome: string | undefined;
+    const joined = story.operate("add-node", "node-3").then((answer) => (outcome = answer));
     await story.sleep(2_000);
-    expect(told).toBeUndefined();
+    expect(outcome).toBeUndefined();
     story.machine("node-2").restart();
     expect(await joined).toBe("done");
   });
@@ -139,7 +139,7 @@ test("the coordinator's leadership is renewed while it is connected, expires whe
     cut.remove();
     await story.sleep(1_000);
     expect(leaders()).toEqual([second]);
-    expect(await story.keeper.membersOf(0).handOver(first)).toBeUndefined();
+    expect(await story.mapStore.membersOf(0).handOver(first)).toBeUndefined();
     // An election would take at least 400 ms.
     await story.until(() => leaders().join() === first, 0.1);
   });

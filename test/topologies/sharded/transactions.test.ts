@@ -181,9 +181,9 @@ test("a client asks the leader of a group itself again once it can reach it", as
 });
 
 test("a client counts the time that it waits for each lock separately", () => {
-  const patience = new LockWait(700);
+  const timeout = new LockWait(700);
   const [first, second] = [1, 2].map((sequence) => ({ session: 1, sequence, home: "a" })) as [ChangeId, ChangeId];
-  expect([patience.isOver(first, 0), patience.isOver(first, 600)]).toEqual([false, false]);
-  expect([patience.isOver(second, 800), patience.isOver(second, 1_500)]).toEqual([false, false]);
-  expect(patience.isOver(second, 1_501)).toBe(true);
+  expect([timeout.isOver(first, 0), timeout.isOver(first, 600)]).toEqual([false, false]);
+  expect([timeout.isOver(second, 800), timeout.isOver(second, 1_500)]).toEqual([false, false]);
+  expect(timeout.isOver(second, 1_501)).toBe(true);
 });

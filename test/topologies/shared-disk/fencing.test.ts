@@ -131,8 +131,8 @@ describe("with epochs", () => {
       expect((await client.read("k", { role: "replica", choice: 0 })).value).toBe("2");
       expect(world.cluster.inspect().get("replica-1")?.fields["epoch"]).toBe(2);
     });
-    const told = ["epoch-claimed", "epoch-sealed", "epoch-carried-on", "epoch-began", "epoch-collected"];
-    const story = world.trace.records.filter(({ data }) => told.includes(data.kind)).map(({ data }) => data.kind);
+    const outcome = ["epoch-claimed", "epoch-sealed", "epoch-carried-on", "epoch-began", "epoch-collected"];
+    const story = world.trace.records.filter(({ data }) => outcome.includes(data.kind)).map(({ data }) => data.kind);
     expect(story).toEqual([
       "epoch-claimed",
       "epoch-began",

@@ -52,14 +52,14 @@ describe("pins", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const pins = new PinTable(LEASE);
-        const said: { holder: string; tables: readonly number[]; at: number }[] = [];
+        const sentence: { holder: string; tables: readonly number[]; at: number }[] = [];
         let now = 0;
         for (const { wait, holder, number, tables, forgets } of steps) {
           now += wait;
           if (forgets) pins.forgetExpired(now);
           const { granted } = pins.state({ holder, number, tables }, now, everything);
-          if (granted) said.push({ holder, tables, at: now });
-          const latest = ["a", "b", "c"].flatMap((each) => said.findLast((one) => one.holder === each) ?? []);
+          if (granted) sentence.push({ holder, tables, at: now });
+          const latest = ["a", "b", "c"].flatMap((each) => sentence.findLast((one) => one.holder === each) ?? []);
           const expected = new Set(latest.flatMap((one) => (now - one.at < LEASE ? one.tables : [])));
           expect(pins.pinned(now)).toEqual([...expected].sort((x, y) => x - y));
           for (let table = 1; table <= 5; table++) expect(pins.isPinned(table, now)).toBe(expected.has(table));

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MalformedBytesError } from "../../../engine/index.ts";
-import { ControlProtocol, type Standing } from "../../../topologies/upgrade/control-protocol.ts";
-import { type Foundation, foundationOf, historyBehind } from "../../../topologies/upgrade/bootstrap-state.ts";
-import { levelOf } from "../../../topologies/upgrade/common-frozen-state.ts";
+import { ControlProtocol, type UpgradeStatus } from "../../../topologies/upgrade/control-protocol.ts";
+import { type BootstrapState, bootstrapStateOf, historyBehind } from "../../../topologies/upgrade/bootstrap-state.ts";
+import { commonFrozenState } from "../../../topologies/upgrade/common-frozen-state.ts";
 import { decodeProtocol, encodeProtocol, type NodeProtocol } from "../../../topologies/upgrade/protocol-file.ts";
 
 const natural = fc.nat({ max: Number.MAX_SAFE_INTEGER });
@@ -14,16 +14,16 @@ const epochs = fc
     let [epoch, after] = [0, 0];
     return steps.map(([later, more]) => ({ epoch: (epoch += later), after: (after += more) }));
   });
-const foundation: fc.Arbitrary<Foundation> = fc
+const bootstrap: fc.Arbitrary<BootstrapState> = fc
   .record({ epochs, digest: text, copies: fc.array(natural, { maxLength: 5 }), more: fc.nat({ max: 100 }) })
   .map(({ more, ...rest }) => {
     const { epoch, after } = rest.epochs.at(-1) ?? { epoch: 0, after: 0 };
     return { ...rest, last: { epoch, lsn: after + more } };
   });
-const optional = fc.option(foundation, { nil: undefined });
+const optional = fc.option(bootstrap, { nil: undefined });
 const content: fc.Arbitrary<NodeProtocol> = fc.oneof(
   fc.record({ protocol: fc.constant("wal-stream" as const), frozen: fc.boolean(), sealed: optional }),
-  fc.record({ protocol: fc.constant("raft" as const), begunWith: foundation }),
+  fc.record({ protocol: fc.constant("raft" as const), begunWith: bootstrap }),
 );
 const stream = fc.record({
   cluster: natural,
@@ -37,7 +37,7 @@ const stream = fc.record({
   whole: fc.boolean(),
   epochs,
 });
-const standing: fc.Arbitrary<Standing> = fc.record({
+const status: fc.Arbitrary<UpgradeStatus> = fc.record({
   node: text,
   protocol: fc.constantFrom("undecided" as const, "wal-stream" as const, "raft" as const),
   frozen: fc.boolean(),
@@ -61,9 +61,9 @@ test("the protocol file is unchanged after encoding and decoding, and damage is 
 test("reports and requests are unchanged after encoding and decoding", () => {
   const protocol = new ControlProtocol();
   fc.assert(
-    fc.property(standing, foundation, fc.boolean(), (told, wanted, decided) => {
-      expect(protocol.decodeStanding(protocol.encode(told))).toEqual(told);
-      const answer = { done: decided, code: "not-level", standing: told };
+    fc.property(status, bootstrap, fc.boolean(), (outcome, wanted, decided) => {
+      expect(protocol.decodeStatus(protocol.encode(outcome))).toEqual(outcome);
+      const answer = { done: decided, code: "not-level", standing: outcome };
       expect(protocol.decodeAnswer(protocol.encode(answer))).toEqual(answer);
       const seal = { ask: "seal", foundation: wanted } as const;
       expect(protocol.decodeRequest(protocol.encode(seal))).toEqual(seal);
@@ -78,17 +78,17 @@ test("arbitrary bytes are refused without an error", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       expect(protocol.decodeRequest(bytes)).toBeUndefined();
-      expect(protocol.decodeStanding(bytes)).toBeUndefined();
+      expect(protocol.decodeStatus(bytes)).toBeUndefined();
       expect(protocol.decodeAnswer(bytes)).toBeUndefined();
     }),
   );
 });
 
 test("a foundation with an invalid history is refused", () => {
-  const sound = { last: { epoch: 4, lsn: 9 }, digest: "", copies: [1], epochs: [{ epoch: 4, after: 7 }] };
-  expect(foundationOf(sound)).toEqual(sound);
-  expect(historyBehind(sound).contains(4, 9)).toBe(true);
-  expect(historyBehind(sound).contains(4, 10)).toBe(false);
+  const healthy = { last: { epoch: 4, lsn: 9 }, digest: "", copies: [1], epochs: [{ epoch: 4, after: 7 }] };
+  expect(bootstrapStateOf(healthy)).toEqual(healthy);
+  expect(historyBehind(healthy).contains(4, 9)).toBe(true);
+  expect(historyBehind(healthy).contains(4, 10)).toBe(false);
   for (const wrong of [
     [{ epoch: 4, after: 10 }],
     [{ epoch: 8_191, after: 7 }],
@@ -101,12 +101,12 @@ test("a foundation with an invalid history is refused", () => {
       { epoch: 5, after: 6 },
     ],
   ])
-    expect(foundationOf({ ...sound, epochs: wrong })).toBeUndefined();
+    expect(bootstrapStateOf({ ...healthy, epochs: wrong })).toBeUndefined();
 });
 
 const NODES = ["node-1", "node-2"] as const;
 
-function level(node: string, copy: number): Standing {
+function level(node: string, copy: number): UpgradeStatus {
   const own = { cluster: 7, copy, epoch: 4, promised: 4, lastEpoch: 4, lastLsn: 9, applied: 9, digest: "d" };
   const epochs = [{ epoch: 4, after: 7 }];
   const stream = { ...own, whole: true, epochs };
@@ -115,14 +115,14 @@ function level(node: string, copy: number): Standing {
 
 test("nodes are level only if all are known to be frozen with the same data", () => {
   const [first, second] = [level("node-1", 1), level("node-2", 2)];
-  expect(levelOf([second, first], NODES)).toEqual({
+  expect(commonFrozenState([second, first], NODES)).toEqual({
     last: { epoch: 4, lsn: 9 },
     digest: "d",
     copies: [1, 2],
     epochs: [{ epoch: 4, after: 7 }],
   });
-  expect(levelOf([first], NODES)).toBeUndefined();
-  expect(levelOf([first, { ...second, frozen: false }], NODES)).toBeUndefined();
+  expect(commonFrozenState([first], NODES)).toBeUndefined();
+  expect(commonFrozenState([first, { ...second, frozen: false }], NODES)).toBeUndefined();
   for (const differs of [
     { cluster: 8 },
     { copy: 0 },
@@ -133,7 +133,7 @@ test("nodes are level only if all are known to be frozen with the same data", ()
     { digest: "e" },
     { whole: false },
   ]) {
-    const other = { ...second, stream: { ...(second.stream as NonNullable<Standing["stream"]>), ...differs } };
-    expect(levelOf([first, other], NODES), JSON.stringify(differs)).toBeUndefined();
+    const other = { ...second, stream: { ...(second.stream as NonNullable<UpgradeStatus["stream"]>), ...differs } };
+    expect(commonFrozenState([first, other], NODES), JSON.stringify(differs)).toBeUndefined();
   }
 });

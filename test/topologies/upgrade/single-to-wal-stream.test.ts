@@ -6,7 +6,7 @@ import { Story } from "../wal-stream/support/story.ts";
 const REPLICA: ReadTarget = { role: "replica", choice: 0, fresh: "session" };
 
 test("a single node becomes a cluster with its data, and clients keep their sessions", async () => {
-  const told = await new Story(singleToWalStream).tell(async (story) => {
+  const outcome = await new Story(singleToWalStream).tell(async (story) => {
     await story.write("k", "a");
     await story.write("l", "b");
     await story.operate("start-replication", "node-1");
@@ -15,7 +15,7 @@ test("a single node becomes a cluster with its data, and clients keep their sess
     await story.read("k", REPLICA);
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "write k=a: ok at 0/1
     write l=b: ok at 0/2
     operator: start-replication node-1

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import type { NodeState } from "../../../topologies/topology.ts";
-import { foundationInvariants } from "../../../topologies/upgrade/checks/bootstrap-invariants.ts";
+import { bootstrapInvariants } from "../../../topologies/upgrade/checks/bootstrap-invariants.ts";
 import { defaultUpgradeParts } from "../../../topologies/upgrade/parts.ts";
 import { asyncToRaft, semiToRaft, walStreamToRaft } from "../../../topologies/upgrade/wal-stream-to-raft.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
 import { UpgradeStory } from "./support/upgrade-story.ts";
 
 test("the upgrade keeps the data and the clients' sessions", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     await story.write("k", "a");
     const upgrade = story.operate("upgrade-to-raft", "node-1");
     await story.until(() => story.events("node-frozen").length === 3);
@@ -24,7 +24,7 @@ test("the upgrade keeps the data and the clients' sessions", async () => {
     await story.operate("failover", "node-1");
     await story.operate("upgrade-to-raft", "node-1");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     operator: upgrade-to-raft node-1
@@ -60,7 +60,7 @@ test("the upgrade keeps the data and the clients' sessions", async () => {
 test("after the upgrade, each step of either protocol succeeds or is refused for a foreseen reason", async () => {
   await new UpgradeStory(semiToRaft).tell(async (story) => {
     await story.operate("upgrade-to-raft", "node-1");
-    const leader = (await story.standings()).find(({ leads }) => leads)?.node ?? "";
+    const leader = (await story.statuses()).find(({ leads }) => leads)?.node ?? "";
     const outcomes = new Map<string, string>();
     for (const { name, refusals = [] } of semiToRaft.actions) {
       const outcome = await story.operate(name, leader);
@@ -79,7 +79,7 @@ test("after the upgrade, each step of either protocol succeeds or is refused for
 });
 
 test("the upgrade does not start while a node is missing", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     story.machine("node-3").kill();
     await story.operate("upgrade-to-raft", "node-1");
     await story.write("k", "a");
@@ -88,7 +88,7 @@ test("the upgrade does not start while a node is missing", async () => {
     await story.operate("upgrade-to-raft", "node-1");
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "operator: upgrade-to-raft node-1
       -> failed: node-missing
       node-1 publishes 1
@@ -113,7 +113,7 @@ test("the upgrade does not start while a node is missing", async () => {
 });
 
 test("without a primary, the upgrade first promotes a replica, so that all nodes get the same data", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     const cut = story.cut(["node-1", "node-2", "client"], ["node-3"]);
     await story.write("k", "a");
     story.say("node-1 is killed and comes back, cut off until the others have a primary");
@@ -127,7 +127,7 @@ test("without a primary, the upgrade first promotes a replica, so that all nodes
     await story.operate("upgrade-to-raft", "node-1");
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "cut node-1 node-2 client | node-3
       node-1 publishes 1
     write k=a: ok at 1/1
@@ -161,9 +161,9 @@ test("without a primary, the upgrade first promotes a replica, so that all nodes
 });
 
 test("a sealed node follows and promises nothing, even after a restart", async () => {
-  const told = await new UpgradeStory(asyncToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(asyncToRaft).tell(async (story) => {
     await story.write("k", "a");
-    const foundation = await story.prepare("node-1", "node-2");
+    const bootstrap = await story.prepare("node-1", "node-2");
     await story.read("k");
     await story.read("k", { role: "replica", choice: 0 });
     story.say("node-1 and node-2 lose power");
@@ -177,13 +177,13 @@ test("a sealed node follows and promises nothing, even after a restart", async (
     await story.operate("promote", "node-1");
     await story.write("k", "b");
     await story.read("k");
-    await story.ask({ ask: "convert", foundation, decided: false }, "node-3");
+    await story.ask({ ask: "convert", foundation: bootstrap, decided: false }, "node-3");
     await story.operate("upgrade-to-raft", "node-3");
     await story.read("k");
     await story.write("k", "c");
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     freeze node-1
@@ -226,7 +226,7 @@ test("a sealed node follows and promises nothing, even after a restart", async (
 });
 
 test("a node whose disk is lost during the upgrade returns as a new member", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     await story.write("k", "a");
     await story.prepare("node-1", "node-2");
     story.say("node-3 loses its disk");
@@ -242,7 +242,7 @@ test("a node whose disk is lost during the upgrade returns as a new member", asy
     await story.until(() => ["node-2", "node-3"].some((node) => story.state(node)?.role === "leader"));
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     freeze node-1
@@ -273,7 +273,7 @@ test("a node whose disk is lost during the upgrade returns as a new member", asy
 });
 
 test("a node whose disk is lost after the upgrade returns as a new member without help", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     await story.write("k", "a");
     await story.quietly(() => story.operate("upgrade-to-raft", "node-1"));
     story.say("node-2 loses its disk");
@@ -283,7 +283,7 @@ test("a node whose disk is lost after the upgrade returns as a new member withou
     await story.agree();
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-2 loses its disk
@@ -295,19 +295,19 @@ test("a node whose disk is lost after the upgrade returns as a new member withou
 });
 
 test("a copy that was recreated after all nodes were level does not count for the foundation", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     await story.write("k", "a");
     await story.ask({ ask: "freeze" }, "node-1", "node-2", "node-3");
-    const foundation = await story.levelled();
+    const bootstrap = await story.levelled();
     await story.operate("resync", "node-3");
     await story.levelled();
-    await story.ask({ ask: "seal", foundation }, "node-1", "node-2", "node-3");
-    await story.ask({ ask: "convert", foundation, decided: false }, "node-3");
+    await story.ask({ ask: "seal", foundation: bootstrap }, "node-1", "node-2", "node-3");
+    await story.ask({ ask: "convert", foundation: bootstrap, decided: false }, "node-3");
     await story.operate("upgrade-to-raft", "node-1");
     await story.until(() => story.events("node-joined").length > 0);
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     freeze node-1
@@ -343,14 +343,14 @@ test("a copy that was recreated after all nodes were level does not count for th
 });
 
 test("two concurrent operators achieve the same as one", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     await story.write("k", "a");
     await Promise.all([story.operate("upgrade-to-raft", "node-1"), story.operate("upgrade-to-raft", "node-2")]);
     await story.write("k", "b");
     await story.agree();
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     operator: upgrade-to-raft node-1
@@ -375,7 +375,7 @@ test("two concurrent operators achieve the same as one", async () => {
 });
 
 test("Raft refuses a session that has seen changes which a failover dropped before the upgrade", async () => {
-  const told = await new UpgradeStory(asyncToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(asyncToRaft).tell(async (story) => {
     await story.write("k", "a");
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3"]);
     await story.write("k", "b");
@@ -388,7 +388,7 @@ test("Raft refuses a session that has seen changes which a failover dropped befo
     await story.read("k", { role: "replica", choice: 0, fresh: "session" });
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     cut node-1 client | node-2 node-3
@@ -425,19 +425,19 @@ test("Raft refuses a session that has seen changes which a failover dropped befo
 });
 
 test("a step that fails on a full disk can be repeated once there is room", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     await story.write("k", "a");
     story.disk("node-2").setCapacity(0);
     await story.operate("upgrade-to-raft", "node-1");
     story.disk("node-2").setCapacity(1 << 30);
-    const foundation = await story.prepare("node-1", "node-2", "node-3");
+    const bootstrap = await story.prepare("node-1", "node-2", "node-3");
     story.disk("node-2").setCapacity(0);
-    await story.ask({ ask: "convert", foundation, decided: false }, "node-1", "node-2", "node-3");
+    await story.ask({ ask: "convert", foundation: bootstrap, decided: false }, "node-1", "node-2", "node-3");
     story.disk("node-2").setCapacity(1 << 30);
     await story.operate("upgrade-to-raft", "node-1");
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     operator: upgrade-to-raft node-1
@@ -472,18 +472,18 @@ test("a step that fails on a full disk can be repeated once there is room", asyn
 });
 
 test("a node that missed the upgrade follows with its own data", async () => {
-  const told = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
     await story.write("k", "a");
-    const foundation = await story.prepare("node-1", "node-2");
+    const bootstrap = await story.prepare("node-1", "node-2");
     const cut = story.cut(["node-1", "node-2", "client"], ["node-3"]);
-    await story.ask({ ask: "convert", foundation, decided: false }, "node-1", "node-2");
+    await story.ask({ ask: "convert", foundation: bootstrap, decided: false }, "node-1", "node-2");
     await story.write("k", "b");
     story.say("heal");
     cut.remove();
     await story.until(() => story.state("node-3")?.fields["protocol"] === "raft");
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     freeze node-1
@@ -529,11 +529,11 @@ test("nodes that start Raft with different data break an invariant", async () =>
       },
     },
   });
-  const told = new UpgradeStory(confused).tell(async (story) => {
+  const outcome = new UpgradeStory(confused).tell(async (story) => {
     await story.write("k", "a");
     await story.operate("upgrade-to-raft", "node-1");
   });
-  await expect(told).rejects.toThrow("invariant-two-foundations");
+  await expect(outcome).rejects.toThrow("invariant-two-foundations");
 });
 
 test("Raft must start with everything that was acknowledged, from logs that no longer grow", () => {
@@ -542,14 +542,14 @@ test("Raft must start with everything that was acknowledged, from logs that no l
       const role = fields["acknowledged"] === undefined ? "replica" : "primary";
       return [`node-${at}`, { ready: true, role, fields }];
     });
-    return foundationInvariants.flatMap((invariant) => invariant.watch().check(new Map(states))?.kind ?? []);
+    return bootstrapInvariants.flatMap((invariant) => invariant.watch().check(new Map(states))?.kind ?? []);
   };
   const primary = { epoch: 4, start: 2, follows: 1, acknowledged: 9 };
-  const foundation = { foundation: "4/9", foundationEnd: 9, foundationEpoch: 4 };
-  const raft = { ...foundation, protocol: "raft" };
-  expect(broken(primary, raft, { ...foundation, protocol: "wal-stream", flushed: 9 })).toEqual([]);
+  const bootstrap = { foundation: "4/9", foundationEnd: 9, foundationEpoch: 4 };
+  const raft = { ...bootstrap, protocol: "raft" };
+  expect(broken(primary, raft, { ...bootstrap, protocol: "wal-stream", flushed: 9 })).toEqual([]);
   expect(broken({ ...primary, acknowledged: 10 }, raft)).toEqual(["invariant-acknowledged-dropped"]);
-  expect(broken({ ...foundation, protocol: "wal-stream", flushed: 10 })).toEqual(["invariant-sealed-log-grew"]);
+  expect(broken({ ...bootstrap, protocol: "wal-stream", flushed: 10 })).toEqual(["invariant-sealed-log-grew"]);
 });
 
 // Over a slow network, it would restart the wait again and again.

@@ -7,7 +7,7 @@ const MUCH = 2 ** 40;
 const LARGE = "v".repeat(10_000);
 
 test("a primary with a full disk refuses changes and continues once there is room", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("the disk of node-1 is full when many writes arrive");
@@ -20,7 +20,7 @@ test("a primary with a full disk refuses changes and continues once there is roo
     await story.write("k", "d");
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     the disk of node-1 is full when many writes arrive
@@ -35,7 +35,7 @@ test("a primary with a full disk refuses changes and continues once there is roo
 });
 
 test("a replica with a full disk falls behind and catches up once there is room", async () => {
-  const told = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("the disk of node-3 is full during many writes");
@@ -47,7 +47,7 @@ test("a replica with a full disk falls behind and catches up once there is room"
     await story.ready();
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     the disk of node-3 is full during many writes
@@ -60,7 +60,7 @@ test("a replica with a full disk falls behind and catches up once there is room"
 // Found by seed 100031 of failover on wal-stream:async: a database failure caused by a full disk was mistaken for a
 // bug.
 test("a database that failed because of a full disk is reopened once there is room", async () => {
-  const told = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("the database of node-1 has a full disk");
@@ -78,7 +78,7 @@ test("a database that failed because of a full disk is reopened once there is ro
     await story.write("k", "d");
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     the database of node-1 has a full disk

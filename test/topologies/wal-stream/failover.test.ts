@@ -6,7 +6,7 @@ import { Failover } from "../../../topologies/wal-stream/failover.ts";
 import { Story } from "./support/story.ts";
 
 test("semi: the most advanced replica becomes the primary, and the old primary rejoins", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
     const cut = story.cut(["node-1", "node-3", "client"], ["node-2"]);
     await story.write("k", "b");
@@ -22,7 +22,7 @@ test("semi: the most advanced replica becomes the primary, and the old primary r
     await story.agree();
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     cut node-1 node-3 client | node-2
@@ -47,7 +47,7 @@ test("semi: the most advanced replica becomes the primary, and the old primary r
 });
 
 test("semi: a single replica cannot be promoted, because the other one may have more data", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
     story.say("node-1 and node-2 are killed");
     story.machine("node-1").kill();
@@ -55,7 +55,7 @@ test("semi: a single replica cannot be promoted, because the other one may have 
     await story.operate("failover", "node-1");
     await story.operate("promote", "node-3");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-1 and node-2 are killed
@@ -67,7 +67,7 @@ test("semi: a single replica cannot be promoted, because the other one may have 
 });
 
 test("full: any surviving replica has all data", async () => {
-  const told = await new Story(walStreamFull).tell(async (story) => {
+  const outcome = await new Story(walStreamFull).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-1 and node-2 are killed");
@@ -76,7 +76,7 @@ test("full: any surviving replica has all data", async () => {
     await story.operate("failover", "node-1");
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-1 and node-2 are killed
@@ -91,7 +91,7 @@ test("full: any surviving replica has all data", async () => {
 
 // If it showed the entry and was lost, node-3 could be promoted without it.
 test("full: a new primary serves nobody until all nodes have the last entries of the former one", async () => {
-  const told = await new Story(walStreamFull).tell(async (story) => {
+  const outcome = await new Story(walStreamFull).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     const cut = story.cut(["node-1", "node-2"], ["node-3"]);
@@ -106,7 +106,7 @@ test("full: a new primary serves nobody until all nodes have the last entries of
     await story.ready();
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     cut node-1 node-2 | node-3
@@ -131,7 +131,7 @@ test("full: a new primary serves nobody until all nodes have the last entries of
 
 // The last entry of node-2 has a later epoch than that of node-3, but nobody has ever read it.
 test("semi: a primary that has written nothing itself has still shown entries, which a failover keeps", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     const first = story.cut(["node-1", "client"], ["node-2", "node-3"]);
@@ -158,7 +158,7 @@ test("semi: a primary that has written nothing itself has still shown entries, w
     await story.operate("failover", "node-1");
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     cut node-1 client | node-2 node-3
@@ -217,7 +217,7 @@ test("full: an operator on call does not promote a primary again that waits for 
 });
 
 test("an isolated primary is fenced: it acknowledges nothing more, and steps down when it learns of its successor", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
     const cut = story.cut(["node-1"], ["node-2", "node-3", "client", "operator-1"]);
     await story.sleep(2_000);
@@ -229,7 +229,7 @@ test("an isolated primary is fenced: it acknowledges nothing more, and steps dow
     await story.ready();
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     cut node-1 | node-2 node-3 client operator-1
@@ -251,7 +251,7 @@ test("an isolated primary is fenced: it acknowledges nothing more, and steps dow
 });
 
 test("async: changes that only the old primary has are lost, and it rewinds them even if it has shown them", async () => {
-  const told = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).tell(async (story) => {
     await story.write("a", "1");
     await story.level();
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3", "operator-1"]);
@@ -269,7 +269,7 @@ test("async: changes that only the old primary has are lost, and it rewinds them
     await story.agree();
     await story.read("b", { role: "replica", choice: 0 });
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write a=1: ok at 1/1
     cut node-1 client | node-2 node-3 operator-1
@@ -298,7 +298,7 @@ test("async: changes that only the old primary has are lost, and it rewinds them
 });
 
 test("after two failovers, timelines are distinguished by epoch and not by the last received entry (KIP-101)", async () => {
-  const told = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-2 and node-3 are killed");
@@ -332,7 +332,7 @@ test("after two failovers, timelines are distinguished by epoch and not by the l
       [9, 1],
     ]);
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-2 and node-3 are killed
@@ -447,7 +447,7 @@ test("a node is promoted only after it has finished a rewind", async () => {
 });
 
 test("a change that waits for another one turns to the new primary if the old one is replaced", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     const increment = (by: number): Promise<string> =>
       story.execute(`increment n by ${by}`, { op: "increment", key: "n", delta: by });
     await story.level();
@@ -457,7 +457,7 @@ test("a change that waits for another one turns to the new primary if the old on
     await story.operate("failover", "node-1");
     await Promise.all(both);
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "cut node-1 | node-2 node-3
     operator: failover node-1
       node-1 does not know the result of 1: fenced
@@ -475,7 +475,7 @@ test("a change that waits for another one turns to the new primary if the old on
 });
 
 test("an impossible failover is refused with the reason", async () => {
-  const told = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     await story.operate("promote", "node-1");
@@ -496,7 +496,7 @@ test("an impossible failover is refused with the reason", async () => {
     await story.sleep(100);
     await story.operate("promote", "node-2");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     operator: promote node-1
@@ -543,7 +543,7 @@ test("a node with a replaced disk founds no second cluster while the others are 
 });
 
 test("a node with a replaced disk never founds a second cluster", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-1 is wiped, and comes back");
@@ -556,7 +556,7 @@ test("a node with a replaced disk never founds a second cluster", async () => {
     await story.agree();
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-1 is wiped, and comes back
@@ -578,7 +578,7 @@ test("a node with a replaced disk never founds a second cluster", async () => {
 // Found by seed 100211 of failover on wal-stream:semi: a node acknowledged entry 75 of epoch 4 although it had promised
 // to follow no epoch before 3, and epoch 5 lost the entry.
 test("two concurrent failovers exclude each other: a node that promised the later round ignores the other one's primary", async () => {
-  const told = await new Story(walStreamSemi, { settings: { waitTimeout: 1_000_000_000 } }).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi, { settings: { waitTimeout: 1_000_000_000 } }).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     const person = new ControlCaller(story.host);
@@ -601,7 +601,7 @@ test("two concurrent failovers exclude each other: a node that promised the late
     await story.read("k");
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     the first operator asks all nodes to promise a round
@@ -639,7 +639,7 @@ test("two concurrent failovers exclude each other: a node that promised the late
 // Found by seed 300028 of failover on wal-stream:async: epoch 4 followed epoch 5, so changes that epoch 5 had
 // acknowledged and then lost with its only disk counted as present.
 test("an operator never reuses a round, even if all nodes that knew of it have lost their disks", async () => {
-  const told = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).tell(async (story) => {
     const person = new Failover(story.host, story.cluster.config, "async");
     await story.write("a", "1");
     await story.level();
@@ -659,7 +659,7 @@ test("an operator never reuses a round, even if all nodes that knew of it have l
     await story.quietly(() => story.read("a"));
     await story.read("a");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write a=1: ok at 1/1
     node-1 and node-3 are killed
@@ -684,7 +684,7 @@ test("an operator never reuses a round, even if all nodes that knew of it have l
 });
 
 test("a node makes promises only for whole rounds", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     const answer = await new ControlCaller(story.host).command(
       "node-2",
       { ask: "promise", epoch: 5, by: "one" },
@@ -692,7 +692,7 @@ test("a node makes promises only for whole rounds", async () => {
     );
     story.say(`${answer?.code}: ${answer?.reason}`);
   });
-  expect(told).toMatchInlineSnapshot(`"no-round: no failover begins with epoch 5"`);
+  expect(outcome).toMatchInlineSnapshot(`"no-round: no failover begins with epoch 5"`);
 });
 
 // A trim would remove the entries back to which the node is rewinding, and the node would then fail for good.

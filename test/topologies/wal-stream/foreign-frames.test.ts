@@ -44,7 +44,7 @@ async function send(story: Story, what: string, bytes: Uint8Array): Promise<void
 
 test("foreign, damaged and newer frames and nodes of other clusters are refused and traced, without changing any data", async () => {
   const story = new Story(walStreamAsync);
-  const told = await story.tell(async () => {
+  const outcome = await story.tell(async () => {
     await story.write("k", "a");
     await story.level();
     const cluster = story.state("node-1")?.fields["cluster"] as number;
@@ -64,7 +64,7 @@ test("foreign, damaged and newer frames and nodes of other clusters are refused 
     await story.agree();
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     a stranger sends what is no frame
@@ -110,7 +110,7 @@ test("a connection on which nobody introduces himself is closed after a while", 
 });
 
 test("nodes with empty disks do not found a cluster while another node is silent, because it may have the data", async () => {
-  const told = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-3 is killed; the others are wiped, and come back");
@@ -127,7 +127,7 @@ test("nodes with empty disks do not found a cluster while another node is silent
     await story.agree();
     await story.read("k", { role: "replica", choice: 0 });
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-3 is killed; the others are wiped, and come back

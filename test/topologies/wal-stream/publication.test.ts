@@ -10,7 +10,7 @@ import { Story } from "./support/story.ts";
 
 describe("a change is published", () => {
   test("without waiting for replicas: async", async () => {
-    const told = await new Story(walStreamAsync).tell(async (story) => {
+    const outcome = await new Story(walStreamAsync).tell(async (story) => {
       const cut = story.cut(["node-1", "client"], ["node-2", "node-3"]);
       await story.write("k", "a");
       await story.read("k");
@@ -18,7 +18,7 @@ describe("a change is published", () => {
       cut.remove();
       await story.level();
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "cut node-1 client | node-2 node-3
         node-1 publishes 1
       write k=a: ok at 1/1
@@ -28,7 +28,7 @@ describe("a change is published", () => {
   });
 
   test("once one replica has it: semi", async () => {
-    const told = await new Story(walStreamSemi).tell(async (story) => {
+    const outcome = await new Story(walStreamSemi).tell(async (story) => {
       story.cut(["node-1"], ["node-2"]);
       await story.write("k", "a");
       await story.read("k");
@@ -36,7 +36,7 @@ describe("a change is published", () => {
       await story.write("k", "b");
       await story.read("k");
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "cut node-1 | node-2
         node-1 publishes 1
       write k=a: ok at 1/1
@@ -49,7 +49,7 @@ describe("a change is published", () => {
   });
 
   test("once every configured replica has it, even if one is disconnected: full", async () => {
-    const told = await new Story(walStreamFull).tell(async (story) => {
+    const outcome = await new Story(walStreamFull).tell(async (story) => {
       await story.write("k", "a");
       await story.sleep(30);
       story.say("node-3 is killed");
@@ -62,7 +62,7 @@ describe("a change is published", () => {
       await story.sleep(50);
       await story.read("k");
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "  node-1 publishes 1
       write k=a: ok at 1/1
       node-3 is killed
@@ -77,7 +77,7 @@ describe("a change is published", () => {
   });
 
   test("with the acknowledgement it asks for, but in log order: an async change waits for an earlier semi change", async () => {
-    const told = await new Story(walStreamSemi).tell(async (story) => {
+    const outcome = await new Story(walStreamSemi).tell(async (story) => {
       const cut = story.cut(["node-1", "client"], ["node-2", "node-3"]);
       await story.write("a", "1", "async");
       const blocked = story.write("b", "2", "semi");
@@ -91,7 +91,7 @@ describe("a change is published", () => {
       await Promise.all([blocked, behind]);
       await story.read("c");
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "cut node-1 client | node-2 node-3
         node-1 publishes 1
       write a=1, async: ok at 1/1
@@ -106,14 +106,14 @@ describe("a change is published", () => {
   });
 
   test("before it is acknowledged in the document's version, so others can read a change that may be lost", async () => {
-    const told = await new Story(walStreamSemiAsWritten).tell(async (story) => {
+    const outcome = await new Story(walStreamSemiAsWritten).tell(async (story) => {
       story.cut(["node-1", "client"], ["node-2", "node-3"]);
       const write = story.write("k", "a");
       await story.sleep(10);
       await story.read("k");
       await write;
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "cut node-1 client | node-2 node-3
         node-1 publishes 1
       read k: ok "a" at 1/1
@@ -124,7 +124,7 @@ describe("a change is published", () => {
 });
 
 test("a change that timed out may still be published, and later changes of the same key wait for it", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     const increment = (by: number): Promise<string> =>
       story.execute(`increment n by ${by}`, { op: "increment", key: "n", delta: by });
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3"]);
@@ -136,7 +136,7 @@ test("a change that timed out may still be published, and later changes of the s
     await second;
     await story.execute("read n", { op: "read-counter", key: "n" });
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "cut node-1 client | node-2 node-3
       node-1 does not know the result of 1: replication-timeout
     increment n by 1: unknown: replication-timeout
@@ -157,29 +157,29 @@ test("in the document's version, a client is told in time that its change is not
     // Some change is always being written.
     story.disk("node-1").slowDown(1_000);
     const since = story.host.clock.monotonic();
-    let told = false;
+    let outcome = false;
     const writing = Array.from({ length: 4 }, async (_, client) => {
-      for (let round = 0; !told; round++) {
+      for (let round = 0; !outcome; round++) {
         void story.write(`k${client}-${round}`, "v");
         await story.sleep(10);
       }
     });
     await story.write("k", "a");
-    told = true;
+    outcome = true;
     expect(story.host.clock.monotonic() - since).toBeLessThan(2.5 * SECOND);
     await Promise.all(writing);
   });
 });
 
 test("changes are refused while too many of them wait for replicas", async () => {
-  const told = await new Story(walStreamSemi, { settings: { unpublishedEntries: 2 } }).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi, { settings: { unpublishedEntries: 2 } }).tell(async (story) => {
     story.cut(["node-1", "client"], ["node-2", "node-3"]);
     const waiting = [story.write("a", "1"), story.write("b", "2")];
     await story.sleep(10);
     await story.write("c", "3");
     await Promise.all(waiting);
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "cut node-1 client | node-2 node-3
     write c=3: failed: replication-behind
       node-1 does not know the result of 1: replication-timeout
@@ -190,11 +190,11 @@ test("changes are refused while too many of them wait for replicas", async () =>
 });
 
 test("with a lag limit, an async primary refuses changes while no replica keeps up", async () => {
-  const told = await new Story(walStreamAsync, { settings: { mostLag: 2 } }).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync, { settings: { mostLag: 2 } }).tell(async (story) => {
     story.cut(["node-1", "client"], ["node-2", "node-3"]);
     for (const value of ["1", "2", "3", "4", "5"]) await story.write("a", value);
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "cut node-1 client | node-2 node-3
       node-1 publishes 1
     write a=1: ok at 1/1

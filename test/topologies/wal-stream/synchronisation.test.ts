@@ -10,7 +10,7 @@ import type { Founding } from "../../../topologies/wal-stream/founding.ts";
 import { Story } from "./support/story.ts";
 
 test("a replica that was disconnected catches up from the log", async () => {
-  const told = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-3 is killed");
@@ -22,7 +22,7 @@ test("a replica that was disconnected catches up from the log", async () => {
     await story.ready();
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-3 is killed
@@ -56,7 +56,7 @@ describe("all data is copied", () => {
 
   test("if the log no longer has the entries that a replica needs", async () => {
     const settings = { keptBytes: 4_096, mostKeptBytes: 8_192, segmentBytes: 1_024 };
-    const told = await new Story(walStreamAsync, { settings }).tell(async (story) => {
+    const outcome = await new Story(walStreamAsync, { settings }).tell(async (story) => {
       story.say("node-3 is killed, and many writes follow");
       story.machine("node-3").kill();
       await story.quietly(async () => {
@@ -69,7 +69,7 @@ describe("all data is copied", () => {
       await story.ready();
       await story.agree();
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "node-3 is killed, and many writes follow
       node-3 comes back
         node-1 copies all data to node-3: the log no longer has entry 1
@@ -126,14 +126,14 @@ describe("all data is copied", () => {
   });
 
   test("if an operator asks for it", async () => {
-    const told = await new Story(walStreamAsync).tell(async (story) => {
+    const outcome = await new Story(walStreamAsync).tell(async (story) => {
       await story.write("k", "a");
       await story.level();
       await story.operate("resync", "node-3");
       await story.ready();
       await story.agree();
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "  node-1 publishes 1
       write k=a: ok at 1/1
       operator: resync node-3
@@ -153,7 +153,7 @@ describe("all data is copied", () => {
   });
 
   test("and until it is complete, a failover can use the old data", async () => {
-    const told = await new Story(walStreamAsync).tell(async (story) => {
+    const outcome = await new Story(walStreamAsync).tell(async (story) => {
       await story.write("k", "a");
       await story.level();
       const copies = story.events("full-sync-receiving").length;
@@ -170,7 +170,7 @@ describe("all data is copied", () => {
       await story.read("k");
       await story.agree();
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "  node-1 publishes 1
       write k=a: ok at 1/1
       read k from replica 1: ok "a" at 1/1
@@ -260,7 +260,7 @@ describe("all data is copied", () => {
   });
 
   test("but not while there is no primary, because a failover needs the old data", async () => {
-    const told = await new Story(walStreamSemi).tell(async (story) => {
+    const outcome = await new Story(walStreamSemi).tell(async (story) => {
       await story.write("k", "a");
       await story.level();
       story.machine("node-1").kill();
@@ -269,7 +269,7 @@ describe("all data is copied", () => {
       await story.quietly(() => story.operate("promote", "node-3"));
       await story.read("k");
     });
-    expect(told).toMatchInlineSnapshot(`
+    expect(outcome).toMatchInlineSnapshot(`
       "  node-1 publishes 1
       write k=a: ok at 1/1
       operator: resync node-3
@@ -328,7 +328,7 @@ test("a replica that waits for an answer soon notices that its primary has lost 
 // Found by seed 200625 of failover on wal-stream:semi: the connection broke right after the copy, which was then
 // deleted although it was already in use.
 test("a copy that is already in use is kept if the sender disconnects before the stream continues", async () => {
-  const told = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
     const received = story.events("full-sync-received").length;
@@ -344,7 +344,7 @@ test("a copy that is already in use is kept if the sender disconnects before the
     await story.write("k", "b");
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-3 has lost its disk

@@ -3,7 +3,7 @@ import type { ControlRequest } from "../group/control-protocol.ts";
 import type { ProgressState } from "../core/progress.ts";
 import type { MessageKind } from "../core/messages.ts";
 import type { RaftRole } from "../core/ready.ts";
-import type { NodeLife } from "../node.ts";
+import type { NodePhase } from "../node.ts";
 import type { RaftStep } from "../operator.ts";
 import type { RaftSettings } from "../group/settings.ts";
 import type { SnapshotPart } from "../group/snapshot-protocol.ts";
@@ -50,7 +50,7 @@ const CONTROL_MESSAGES: Readonly<Record<ControlRequest["ask"], Origin>> = {
   survey: "beyond",
 };
 
-const LIVES: Readonly<Record<NodeLife, Origin>> = {
+const NODE_PHASES: Readonly<Record<NodePhase, Origin>> = {
   starting: "beyond",
   running: "beyond",
   full: "beyond",
@@ -108,7 +108,7 @@ export function complexityOf(asDrawn: boolean): Complexity {
     tables.flatMap((table) => Object.values(table)).filter((origin) => !asDrawn || origin === "drawn").length;
   return {
     messages: count(CLIENT_MESSAGES, MESSAGES, SNAPSHOT_PARTS, CONTROL_MESSAGES),
-    states: count(LIVES, ROLES, PROGRESS, PHASES),
+    states: count(NODE_PHASES, ROLES, PROGRESS, PHASES),
     settings: count(SETTINGS),
     steps: count(OPERATOR_STEPS),
   };

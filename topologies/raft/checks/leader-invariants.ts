@@ -97,9 +97,9 @@ export const leasesEndInTime: CoreInvariant = {
           // If no check came during a round, the next one gives a later limit.
           const base = own.rounds.find((each) => each.round >= leaseRound)?.at ?? at;
           // Both ends may be almost a tick off.
-          const most = Math.floor(((longestSilence - 1) * (1_000_000 - leaseDriftPpm)) / 1_000_000) - 1;
-          if (leaseEnd > base + most)
-            return { kind: "invariant-lease-outlasts-voters", host, term, ticks: leaseEnd - base, most };
+          const max = Math.floor(((longestSilence - 1) * (1_000_000 - leaseDriftPpm)) / 1_000_000) - 1;
+          if (leaseEnd > base + max)
+            return { kind: "invariant-lease-outlasts-voters", host, term, ticks: leaseEnd - base, most: max };
         }
         return undefined;
       },

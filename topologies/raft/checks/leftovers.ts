@@ -63,8 +63,8 @@ function isLogTooLong(
   { log }: NonNullable<RaftNodeState["storage"]>,
 ): boolean {
   const { keptBytes, segmentBytes } = context.settings;
-  const most = 2 * (keptBytes + segmentBytes) + LATE_BYTES;
-  return log.bytes > most && log.canDropBefore(log.startOfLast(most));
+  const max = 2 * (keptBytes + segmentBytes) + LATE_BYTES;
+  return log.bytes > max && log.canDropBefore(log.startOfLast(max));
 }
 
 /** Returns the paths of all copies of a group's data, complete or not: everything except the state file. */

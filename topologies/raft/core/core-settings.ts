@@ -3,14 +3,14 @@ import type { Entry, LogPosition } from "./entry.ts";
 import { RaftUsageError } from "./errors.ts";
 
 /** After this number of starts, incarnations begin again at 0. */
-export const MOST_INCARNATIONS = 2 ** 20;
+export const MAX_INCARNATIONS = 2 ** 20;
 
 /** The configuration of a Raft node. The driver decides how long a tick lasts. */
 export interface CoreSettings {
   readonly id: string;
   /**
    * Must differ from those of the member's recent starts, so that an answer to a read of an earlier start is told apart. Below
-   * {@link MOST_INCARNATIONS}.
+   * {@link MAX_INCARNATIONS}.
    */
   readonly incarnation: number;
   /**
@@ -126,7 +126,7 @@ export function coreSettings(options: CoreOptions): CoreSettings {
       `electionTicks (${electionTicks}) must be at least ${HEARTBEATS_PER_ELECTION} times heartbeatTicks (${heartbeatTicks})`,
     );
   }
-  if (!Number.isSafeInteger(incarnation) || incarnation < 0 || incarnation >= MOST_INCARNATIONS) {
+  if (!Number.isSafeInteger(incarnation) || incarnation < 0 || incarnation >= MAX_INCARNATIONS) {
     throw new RaftUsageError(`incarnation must be a whole number below 2^20, got ${incarnation}`);
   }
   if (leaseDriftPpm === undefined) return settings;

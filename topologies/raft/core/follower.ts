@@ -168,7 +168,7 @@ export class Follower extends RoleState {
     const { core } = this;
     const { log } = core;
     if (index < log.lastIndex) core.reached(RAFT_MARKS.snapshotAtLongerLog);
-    if (!this.isSnapshotNews(index)) {
+    if (!this.isNewerSnapshot(index)) {
       core.reached(RAFT_MARKS.outdatedSnapshot);
       this.accept(from, log.commit);
     } else if (log.matches(index, indexTerm)) {
@@ -185,7 +185,7 @@ export class Follower extends RoleState {
    * Reports whether a snapshot goes beyond what is committed here. An older one would undo entries that were applied
    * since.
    */
-  protected isSnapshotNews(index: number): boolean {
+  protected isNewerSnapshot(index: number): boolean {
     return index > this.core.log.commit;
   }
 }

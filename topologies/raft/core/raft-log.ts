@@ -146,7 +146,7 @@ export class RaftLog {
 
   /** Advances the commit index to `index`. */
   commitTo(index: number): void {
-    if (!this.isCommitNews(index)) return;
+    if (!this.advancesCommit(index)) return;
     if (index > this.lastIndex) {
       throw new RaftSafetyError(`entry ${index} cannot be committed: the log ends at ${this.lastIndex}`);
     }
@@ -154,7 +154,7 @@ export class RaftLog {
   }
 
   /** Reports whether `index` is beyond the commit index. A delayed message must not move the commit index back. */
-  protected isCommitNews(index: number): boolean {
+  protected advancesCommit(index: number): boolean {
     return index > this.commit_;
   }
 

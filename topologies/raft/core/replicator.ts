@@ -77,9 +77,9 @@ export class Replicator {
     const { log, now } = this.core;
     if (accepted) {
       if (index > log.lastIndex) return false;
-      const isNews = progress.acknowledged(index, log.base.index);
+      const hasChanged = progress.acknowledged(index, log.base.index);
       progress.measure(log.lastIndex, now);
-      return isNews;
+      return hasChanged;
     }
     // The logs match at most up to the follower's hint, and only where this log's term is not later than the hint's.
     const { index: hint } = log.agreementHint(hintIndex, hintTerm);

@@ -37,7 +37,7 @@ export type ControlRequest =
   | { readonly ask: "join"; readonly member: string }
   /** Adds a member on a host that has none. */
   | { readonly ask: "add"; readonly member: string }
-  /** Removes all members on a host, unless fewer than `least` hosts would have one then. */
+  /** Removes all members on a host, unless fewer than `min` hosts would have one then. */
   | { readonly ask: "remove"; readonly host: string; readonly least?: number }
   /** Transfers the leadership to the member on a host. */
   | { readonly ask: "transfer"; readonly to: string }
@@ -72,7 +72,7 @@ export class ControlProtocol extends ControlMessages {
   }
 
   decodeRequest(bytes: Uint8Array): ControlRequest | RequestProblem {
-    const { version, of, ask, member, host, least, to } = this.fields(bytes);
+    const { version, of, ask, member, host, least: min, to } = this.fields(bytes);
     if (typeof version !== "number" || typeof of !== "string") return "malformed";
     if (version !== VERSION) return "newer-version";
     // A node of another cluster may have the same name.
@@ -86,8 +86,8 @@ export class ControlProtocol extends ControlMessages {
         return typeof member === "string" ? { ask, member } : "malformed";
       case "remove":
         if (typeof host !== "string") return "malformed";
-        if (least === undefined) return { ask, host };
-        return typeof least === "number" ? { ask, host, least } : "malformed";
+        if (min === undefined) return { ask, host };
+        return typeof min === "number" ? { ask, host, least: min } : "malformed";
       case "transfer":
         return typeof to === "string" ? { ask, to } : "malformed";
       default:
@@ -98,7 +98,7 @@ export class ControlProtocol extends ControlMessages {
   /** @returns undefined if the bytes are not a status */
   decodeStatus(bytes: Uint8Array): NodeStatus | undefined {
     const { cluster, phase, member, leads, leader, spare, members } = this.fields(bytes);
-    const sound =
+    const healthy =
       typeof cluster === "string" &&
       (phase === "empty" || phase === "founding" || phase === "formed") &&
       typeof member === "string" &&
@@ -107,7 +107,7 @@ export class ControlProtocol extends ControlMessages {
       typeof spare === "boolean" &&
       Array.isArray(members) &&
       members.every((each) => typeof each === "string");
-    return sound ? { cluster, phase, member, leads, leader, spare, members } : undefined;
+    return healthy ? { cluster, phase, member, leads, leader, spare, members } : undefined;
   }
 
   /** @returns undefined if the bytes are not an answer */

@@ -5,7 +5,7 @@ import type { Ready, SnapshotInstall } from "../core/ready.ts";
 import type { Storage } from "./storage.ts";
 
 /** What the disk queue needs from its driver. */
-export interface DiskQueueHome {
+export interface DiskQueueOwner {
   readonly storage: Storage;
   now(): MonotonicTime;
   /**
@@ -22,14 +22,14 @@ export interface DiskQueueHome {
  * commit).
  */
 export class DiskQueue {
-  protected readonly home: DiskQueueHome;
+  protected readonly owner: DiskQueueOwner;
   private waiting: Ready[] = [];
   private busySince_: MonotonicTime | undefined;
   private ended = false;
   private running: Promise<void> = Promise.resolve();
 
-  constructor(home: DiskQueueHome) {
-    this.home = home;
+  constructor(owner: DiskQueueOwner) {
+    this.owner = owner;
   }
 
   /** When the disk started the current write, or undefined if it is idle. */
@@ -51,12 +51,12 @@ export class DiskQueue {
   private async run(): Promise<void> {
     try {
       while (this.waiting.length > 0) {
-        this.busySince_ = this.home.now();
+        this.busySince_ = this.owner.now();
         const group = this.waiting;
         this.waiting = [];
         await this.store(group);
         const last = group.at(-1) as Ready;
-        this.home.durable(
+        this.owner.durable(
           last.number,
           group.length === 1 ? last.afterDurable : group.flatMap(({ afterDurable }) => afterDurable),
         );
@@ -64,18 +64,18 @@ export class DiskQueue {
       this.busySince_ = undefined;
     } catch (error) {
       // `busySince` stays set, because the waiting batches will never become durable.
-      this.home.failed(error);
+      this.owner.failed(error);
     }
   }
 
   private async store(group: readonly Ready[]): Promise<void> {
-    const { home } = this;
-    const { storage } = home;
+    const { owner } = this;
+    const { storage } = owner;
     let hardState: HardState | undefined;
     let syncs = false;
     for (const ready of group) {
       if (ready.install !== undefined) {
-        await home.install(ready.install, ready.hardState ?? hardState);
+        await owner.install(ready.install, ready.hardState ?? hardState);
         hardState = undefined;
       } else if (ready.hardState !== undefined && ready.mustSync) ({ hardState } = ready);
       if (ready.truncateAfter !== undefined) await storage.log.truncateAfter(ready.truncateAfter);
@@ -90,8 +90,8 @@ export class DiskQueue {
    * Syncs the hard state and the entries before any message promises them and before the leader counts its own copy.
    */
   protected async makeDurable(hardState: HardState | undefined, entries: boolean): Promise<void> {
-    const { storage } = this.home;
-    if (hardState !== undefined && this.isNews(hardState)) await storage.keep(hardState);
+    const { storage } = this.owner;
+    if (hardState !== undefined && this.hasChanged(hardState)) await storage.keep(hardState);
     if (entries) await storage.sync();
   }
 
@@ -99,8 +99,8 @@ export class DiskQueue {
    * Reports whether the term or vote changed. The commit index alone is not worth a write, since the leader sends it
    * again.
    */
-  private isNews({ term, vote }: HardState): boolean {
-    const kept = this.home.storage.kept;
+  private hasChanged({ term, vote }: HardState): boolean {
+    const kept = this.owner.storage.kept;
     return kept.term !== term || kept.vote !== vote;
   }
 }

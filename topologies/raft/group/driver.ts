@@ -11,15 +11,15 @@ import { MessageCodec } from "../core/message-codec.ts";
 import type { Message, SnapshotMessage } from "../core/messages.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 import type { ProposalRefusal, Ready, SnapshotInstall, Transition } from "../core/ready.ts";
-import type { DiskQueue, DiskQueueHome } from "./disk-queue.ts";
-import { LogCompaction, type LogCompactionHome } from "./log-compaction.ts";
+import type { DiskQueue, DiskQueueOwner } from "./disk-queue.ts";
+import { LogCompaction, type LogCompactionOwner } from "./log-compaction.ts";
 import { clusterOf, hostOf } from "./members.ts";
 import type { RaftParts } from "./parts.ts";
 import { PendingRequests, type Proposed } from "./pending-requests.ts";
 import type { RaftSettings } from "./settings.ts";
 import { SnapshotTransfers } from "./snapshot-transfers.ts";
 import type { Storage } from "./storage.ts";
-import { MessageMail, type MessageTaker } from "./message-endpoint.ts";
+import { RaftEndpoint, type MessageHandler } from "./message-endpoint.ts";
 import { TickCounter } from "./tick-counter.ts";
 import { type MessageTransport, Transport } from "./transport.ts";
 
@@ -40,7 +40,7 @@ export interface DriverContext {
  */
 export interface SharedWork {
   /** Connects a group to the others' transport. */
-  connect(mail: MessageMail): MessageTransport;
+  connect(endpoint: RaftEndpoint): MessageTransport;
 }
 
 /** A complete snapshot that was received and is waiting for the core to accept it. */
@@ -53,7 +53,7 @@ interface ReceivedSnapshot {
  * Runs the core of one node. The driver feeds it time, messages, proposals and reads. It makes the core's output
  * durable, sends it and applies it, concurrently as far as {@link Ready} allows.
  */
-export class RaftDriver implements DiskQueueHome, LogCompactionHome, MessageTaker {
+export class RaftDriver implements DiskQueueOwner, LogCompactionOwner, MessageHandler {
   readonly context: DriverContext;
   readonly storage: Storage;
   readonly core: RaftCore;
@@ -106,8 +106,8 @@ export class RaftDriver implements DiskQueueHome, LogCompactionHome, MessageTake
     );
     this.configuration = this.core.configuration;
     this.disk = new parts.DiskQueue(this);
-    const mail = new MessageMail(host, new MessageCodec(codec, clusterOf(config)), this);
-    this.transport = shared?.connect(mail) ?? new Transport(host, settings.silence, mail);
+    const endpoint = new RaftEndpoint(host, new MessageCodec(codec, clusterOf(config)), this);
+    this.transport = shared?.connect(endpoint) ?? new Transport(host, settings.silence, endpoint);
     this.pending = new PendingRequests(() => this.now(), settings.patience);
     this.snapshots = new SnapshotTransfers(this);
     this.compaction = new LogCompaction(this);

@@ -2,7 +2,7 @@ import type { Host } from "../../../host/host.ts";
 import { SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 
 /** How often a client that cannot reach the leader checks whether it can again. */
-const LOOK_PERIOD: Duration = SECOND;
+const POLL_INTERVAL: Duration = SECOND;
 
 /** What a client knows about the leader of a group of nodes, and whether it can reach it. */
 export class KnownLeader {
@@ -11,7 +11,7 @@ export class KnownLeader {
   private readonly find: () => Promise<string | undefined>;
   private place = 0;
   private unreachable = false;
-  private lookedAt: MonotonicTime = -Infinity;
+  private polledAt: MonotonicTime = -Infinity;
 
   /**
    * @param nodes the hosts of the group's nodes, the likeliest leader first
@@ -43,10 +43,10 @@ export class KnownLeader {
   }
 
   /** Returns to direct requests once the leader answers this host. Call this before each request, which does not wait for that. */
-  look(): void {
+  poll(): void {
     const now = this.host.clock.monotonic();
-    if (!this.unreachable || now - this.lookedAt < LOOK_PERIOD) return;
-    this.lookedAt = now;
+    if (!this.unreachable || now - this.polledAt < POLL_INTERVAL) return;
+    this.polledAt = now;
     this.host.spawn("look for the leader", async () => {
       const found = await this.find();
       if (found === undefined) return;

@@ -5,7 +5,7 @@ import type { SnapshotTransfers } from "./snapshot-transfers.ts";
 import type { Storage } from "./storage.ts";
 
 /** What log compaction needs from its driver. */
-export interface LogCompactionHome {
+export interface LogCompactionOwner {
   readonly context: DriverContext;
   readonly storage: Storage;
   readonly core: RaftCore;
@@ -19,11 +19,11 @@ export interface LogCompactionHome {
 
 /** Deletes old log segments. Followers that would still need them are sent a snapshot. */
 export class LogCompaction {
-  private readonly home: LogCompactionHome;
+  private readonly owner: LogCompactionOwner;
   private running_ = false;
 
-  constructor(home: LogCompactionHome) {
-    this.home = home;
+  constructor(owner: LogCompactionOwner) {
+    this.owner = owner;
   }
 
   /** Whether a compaction is in progress. */
@@ -33,23 +33,23 @@ export class LogCompaction {
 
   /** Starts a compaction if the log is large enough. */
   consider(): void {
-    const { home } = this;
-    const { host, settings } = home.context;
-    const { store, log } = home.storage;
+    const { owner } = this;
+    const { host, settings } = owner.context;
+    const { store, log } = owner.storage;
     if (this.running_ || log.bytes <= settings.keptBytes + settings.segmentBytes) return;
     this.running_ = true;
     // A snapshot may replace both the store and the log at any time.
-    const isCurrent = (): boolean => home.storage.store === store && !home.replacing;
+    const isCurrent = (): boolean => owner.storage.store === store && !owner.replacing;
     host.spawn("compact the log", async () => {
       try {
         const { lsn } = await store.makeDurable();
         if (!isCurrent()) return;
-        const most = Math.min(lsn, this.compactable());
+        const max = Math.min(lsn, this.compactable());
         // Another transfer may begin between two deletions.
-        await log.dropBefore(() => Math.min(most, home.snapshots.logKeptAfter) + 1);
-        if (isCurrent()) home.compacted(log.base.lsn);
+        await log.dropBefore(() => Math.min(max, owner.snapshots.logKeptAfter) + 1);
+        if (isCurrent()) owner.compacted(log.base.lsn);
       } catch (error) {
-        if (isCurrent()) home.failed(error);
+        if (isCurrent()) owner.failed(error);
       } finally {
         this.running_ = false;
       }
@@ -58,7 +58,7 @@ export class LogCompaction {
 
   /** Returns the last index that need not be kept for slow followers. */
   private compactable(): number {
-    const { core, context } = this.home;
+    const { core, context } = this.owner;
     const { log, applied } = core;
     let bytes = 0;
     let index = applied;

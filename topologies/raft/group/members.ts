@@ -2,7 +2,7 @@ import type { Host } from "../../../host/host.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
 import type { ClusterConfig } from "../../topology.ts";
 import type { Configuration } from "../core/configuration.ts";
-import { MOST_INCARNATIONS } from "../core/core-settings.ts";
+import { MAX_INCARNATIONS } from "../core/core-settings.ts";
 import type { RaftSettings } from "./settings.ts";
 
 /**
@@ -24,7 +24,7 @@ export function furtherMember(host: string, identity: string): string {
 }
 
 /** How often a member can start within one incarnation of its host, to join again or after its disk was full. */
-const MOST_STARTS = 64;
+const MAX_STARTS = 64;
 
 /**
  * Returns the incarnation of a member's core.
@@ -32,7 +32,7 @@ const MOST_STARTS = 64;
  * @param starts how often the member has started before in this incarnation of its host
  */
 export function coreIncarnation({ incarnation }: Pick<Host, "incarnation">, starts: number): number {
-  return (incarnation * MOST_STARTS + (starts % MOST_STARTS)) % MOST_INCARNATIONS;
+  return (incarnation * MAX_STARTS + (starts % MAX_STARTS)) % MAX_INCARNATIONS;
 }
 
 /** Returns the members of a configuration on one host. There are several while one replaces another. */

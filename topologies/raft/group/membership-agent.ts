@@ -13,25 +13,25 @@ const CHECKS_PER_QUESTION = 5;
  * Keeps a node a voter. Asks the leader to promote it step by step. When the node is removed, it finds out from its own
  * log or from other nodes, because the leader no longer sends it anything.
  */
-export class Enrolment {
+export class MembershipAgent {
   private readonly driver: RaftDriver;
   private readonly caller: ControlCaller;
   private readonly peers: readonly string[];
   private readonly settledPeriod: Duration;
-  private readonly sparePatience: Duration;
+  private readonly spareTimeout: Duration;
   private notAdmitted = false;
   /** Since when the node has been a spare without a break. */
   private spareSince: MonotonicTime | undefined;
 
   /**
    * @param settledPeriod how often a voter that follows a leader checks its membership
-   * @param sparePatience how long a spare waits to be added
+   * @param spareTimeout how long a spare waits to be added
    */
-  constructor(driver: RaftDriver, settledPeriod = CHECK_PERIOD, sparePatience = Infinity) {
+  constructor(driver: RaftDriver, settledPeriod = CHECK_PERIOD, spareTimeout = Infinity) {
     const { host, config } = driver.context;
     this.driver = driver;
     this.settledPeriod = settledPeriod;
-    this.sparePatience = sparePatience;
+    this.spareTimeout = spareTimeout;
     this.caller = new ControlCaller(host, config);
     this.peers = nodeNames(config).filter((name) => name !== host.name);
   }
@@ -70,7 +70,7 @@ export class Enrolment {
   private hasWaitedInVain(): boolean {
     const now = this.driver.now();
     this.spareSince = this.spare ? (this.spareSince ?? now) : undefined;
-    return this.spareSince !== undefined && now - this.spareSince > this.sparePatience;
+    return this.spareSince !== undefined && now - this.spareSince > this.spareTimeout;
   }
 
   /** Asks all nodes, since one of them is the leader. @returns whether one of them knows that this node was removed */

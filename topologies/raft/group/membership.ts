@@ -6,12 +6,12 @@ import { hostOf, hostsOf, membersOn } from "./members.ts";
 import type { RaftSettings } from "./settings.ts";
 
 /** A learner that lacks at most this many entries is promoted. From then on, commits may have to wait for it. */
-export const MOST_LAG = 64;
+export const MAX_LAG = 64;
 /**
  * Under constant load, a learner never has the latest entries. It is also promoted if it lacks only those of the last few election
  * timeouts: commits then wait no longer than after the loss of a leader.
  */
-const MOST_TIMEOUTS = 2;
+const MAX_TIMEOUTS = 2;
 
 /**
  * Advances a member towards becoming a voter. The member was either added or replaces former members on its host, whose
@@ -42,7 +42,7 @@ function hasCaughtUp(
   const learner = peers.find(({ id }) => id === member);
   if (learner === undefined) return false;
   const { match, freshAt } = learner;
-  return match + MOST_LAG >= commit || (match >= configuration.index && now - freshAt <= MOST_TIMEOUTS * electionTicks);
+  return match + MAX_LAG >= commit || (match >= configuration.index && now - freshAt <= MAX_TIMEOUTS * electionTicks);
 }
 
 /** Adds a member on a host that has none. The member then asks for its own promotion; see {@link admit}. */
@@ -61,15 +61,15 @@ export function add(driver: RaftDriver, member: string): ControlAnswer {
 /**
  * Removes the members on a host one at a time, whether they are up or lost.
  *
- * @param least how many hosts must still have a member afterwards
+ * @param min how many hosts must still have a member afterwards
  */
-export function remove(driver: RaftDriver, host: string, least = 0): ControlAnswer {
+export function remove(driver: RaftDriver, host: string, min = 0): ControlAnswer {
   if (!driver.leads) return refused("not-leader");
   const { configuration, committedConfiguration } = driver.inspect();
   // Remove the newest member first: a replacement is useless once its host is to be removed.
   const member = membersOn(configuration.configuration, host).at(-1);
   if (member !== undefined) {
-    const isEnough = hostsOf(configuration.configuration).length > least;
+    const isEnough = hostsOf(configuration.configuration).length > min;
     return isEnough ? begin(driver, { type: "remove", member }) : refused("would-shrink");
   }
   return membersOn(committedConfiguration.configuration, host).length > 0 ? refused("under-way") : refused("no-member");

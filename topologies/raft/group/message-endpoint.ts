@@ -2,23 +2,23 @@ import type { Host } from "../../../host/host.ts";
 import type { MessageCodec } from "../core/message-codec.ts";
 import type { Message } from "../core/messages.ts";
 import { hostOf } from "./members.ts";
-import type { Mail } from "./transport.ts";
+import type { MessageEndpoint } from "./transport.ts";
 
 /** Receives messages. */
-export interface MessageTaker {
+export interface MessageHandler {
   take(messages: readonly Message[]): void;
 }
 
 /** Encodes the messages of one Raft group, and decodes those that arrive. */
-export class MessageMail implements Mail<Message> {
+export class RaftEndpoint implements MessageEndpoint<Message> {
   private readonly host: Host;
   private readonly codec: MessageCodec;
-  private readonly taker: MessageTaker;
+  private readonly handler: MessageHandler;
 
-  constructor(host: Host, codec: MessageCodec, taker: MessageTaker) {
+  constructor(host: Host, codec: MessageCodec, handler: MessageHandler) {
     this.host = host;
     this.codec = codec;
-    this.taker = taker;
+    this.handler = handler;
   }
 
   hostOf({ to }: Message): string {
@@ -36,6 +36,6 @@ export class MessageMail implements Mail<Message> {
       if (decoded.ok) messages.push(decoded.message);
       else this.host.trace({ kind: "message-dropped", from, reason: decoded.problem, detail: decoded.detail });
     }
-    this.taker.take(messages);
+    this.handler.take(messages);
   }
 }

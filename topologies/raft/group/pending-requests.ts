@@ -30,7 +30,7 @@ interface PendingRead {
 /** The proposals and reads that the core has not answered yet. Each has a time limit. */
 export class PendingRequests {
   private readonly now: () => MonotonicTime;
-  private readonly patience: Duration;
+  private readonly timeout: Duration;
   /** By log index, and therefore ordered by age. */
   private readonly proposals = new Map<number, PendingProposal>();
   /** By read id, and therefore ordered by age. */
@@ -38,10 +38,10 @@ export class PendingRequests {
 
   private lastRefused_: LogPosition | undefined;
 
-  /** @param patience how long a request waits for its answer */
-  constructor(now: () => MonotonicTime, patience: Duration) {
+  /** @param timeout how long a request waits for its answer */
+  constructor(now: () => MonotonicTime, timeout: Duration) {
     this.now = now;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** How many proposals wait for their results. */
@@ -120,15 +120,15 @@ export class PendingRequests {
 
   /** Answers the requests that have exceeded their time limit. */
   giveUp(): void {
-    const { now, patience, proposals, reads } = this;
+    const { now, timeout, proposals, reads } = this;
     const at = now();
     for (const [index, { since, answer }] of proposals) {
-      if (at - since <= patience) break;
+      if (at - since <= timeout) break;
       proposals.delete(index);
       answer({ how: "unknown", code: "timeout" });
     }
     for (const [context, { since }] of reads) {
-      if (at - since <= patience) break;
+      if (at - since <= timeout) break;
       this.answerRead(context, false);
     }
   }

@@ -40,12 +40,12 @@ export type SessionAnswer = "new" | "expired" | "stale" | AppliedOutcome;
  */
 export class Sessions {
   private readonly codec: Codec;
-  private readonly most: number;
+  private readonly max: number;
   private readonly sessions = new Map<number, Session>();
 
-  constructor(codec: Codec, most: number) {
+  constructor(codec: Codec, max: number) {
     this.codec = codec;
-    this.most = most;
+    this.max = max;
   }
 
   get count(): number {
@@ -71,7 +71,7 @@ export class Sessions {
     const changes: StoredChange[] = [];
     this.sessions.set(index, { used: index, received: 1, outcomes: new Map() });
     changes.push(this.stored(index));
-    if (this.sessions.size <= this.most) return changes;
+    if (this.sessions.size <= this.max) return changes;
     let oldest = index;
     for (const [id, { used }] of this.sessions) {
       if (used < (this.sessions.get(oldest) as Session).used) oldest = id;

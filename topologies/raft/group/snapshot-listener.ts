@@ -15,7 +15,7 @@ import {
 } from "./snapshot-protocol.ts";
 
 /** What the snapshot listener needs from a node. */
-export interface SnapshotHome {
+export interface SnapshotOwner {
   /** Undefined while the node accepts no snapshots. */
   readonly driver: RaftDriver | undefined;
   nextGeneration(): number;
@@ -23,7 +23,7 @@ export interface SnapshotHome {
 }
 
 /** Accepts snapshots until it is closed, one at a time, and passes each to the core when it is complete. */
-export function acceptSnapshots(host: Host, home: SnapshotHome): Listener {
+export function acceptSnapshots(host: Host, owner: SnapshotOwner): Listener {
   let latest: { readonly connection: Connection; readonly term: number } | undefined;
   return acceptConnections(host, SNAPSHOT_PORT, "accept snapshots", (connection) => {
     const begin = (term: number): boolean => {
@@ -33,18 +33,18 @@ export function acceptSnapshots(host: Host, home: SnapshotHome): Listener {
       latest = { connection, term };
       return true;
     };
-    host.spawn(`snapshot from ${connection.peer.host}`, () => receiveSnapshot(host, home, connection, begin));
+    host.spawn(`snapshot from ${connection.peer.host}`, () => receiveSnapshot(host, owner, connection, begin));
   });
 }
 
 /** @param isWelcome called with the term of a snapshot before it is received; ends the transfer of any earlier one */
 async function receiveSnapshot(
   host: Host,
-  home: SnapshotHome,
+  owner: SnapshotOwner,
   connection: Connection,
   isWelcome: (term: number) => boolean,
 ): Promise<void> {
-  const { driver } = home;
+  const { driver } = owner;
   if (driver === undefined) {
     connection.reset();
     return;
@@ -64,7 +64,7 @@ async function receiveSnapshot(
       connection.reset();
       return;
     }
-    const generation = home.nextGeneration();
+    const generation = owner.nextGeneration();
     receiver = new parts.SnapshotReceiver(driver.context, generation);
     const { from, to, term, index, indexTerm, configuration } = begin;
     const whole = await receiver.run(begin, receive);
@@ -87,12 +87,12 @@ async function receiveSnapshot(
       const reason = error instanceof SnapshotProtocolError ? "malformed" : "unusable-copy";
       host.trace({ kind: "message-dropped", from, reason, detail: error.message });
     } else if (!isNetworkError(error)) {
-      if (!driver.ended) home.fail(error);
+      if (!driver.ended) owner.fail(error);
       return;
     }
     // Otherwise, part of a copy would stay on the disk until the next start.
     await receiver?.clear().catch((failure: unknown) => {
-      if (!driver.ended) home.fail(failure);
+      if (!driver.ended) owner.fail(failure);
     });
   }
 }

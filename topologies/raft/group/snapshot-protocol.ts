@@ -68,7 +68,7 @@ function partOf(fields: unknown): SnapshotPart | undefined {
       const { from, to, term, index, indexTerm, digest, files } = rest;
       const { voters, learners, removed } = (rest["configuration"] ?? {}) as Readonly<Record<string, unknown>>;
       const configuration = configurationFrom([voters, learners, removed]);
-      const sound =
+      const healthy =
         typeof from === "string" &&
         typeof to === "string" &&
         isNatural(term) &&
@@ -77,7 +77,7 @@ function partOf(fields: unknown): SnapshotPart | undefined {
         typeof digest === "string" &&
         Array.isArray(files) &&
         files.every(isFile);
-      if (!sound || configuration === undefined) return undefined;
+      if (!healthy || configuration === undefined) return undefined;
       return { kind, from, to, term, index, indexTerm, configuration, digest, files };
     }
     case "piece": {

@@ -17,7 +17,7 @@ import {
 import { DATA } from "./storage.ts";
 
 /** How long a member may be silent while it receives a snapshot, and may take to verify a small one. */
-const PATIENCE: Duration = 10 * SECOND;
+const TIMEOUT: Duration = 10 * SECOND;
 
 /**
  * Sends a follower a snapshot of all data while writes continue. The log after the snapshot is kept until the transfer
@@ -56,7 +56,7 @@ export class SnapshotSender {
     const { host } = driver.context;
     const holder = `${need.to} ${host.clock.monotonic()}`;
     // There is no limit for the whole transfer, because its duration depends on the size of the data.
-    this.giveUpAfter(PATIENCE, () => driver.snapshots.hears(need, PATIENCE));
+    this.giveUpAfter(TIMEOUT, () => driver.snapshots.hears(need, TIMEOUT));
     // If the node crashes, the next start removes this directory.
     const directory = DATA.checkpoint(`${need.to}-${host.clock.monotonic()}`);
     this.keepLog(holder, driver.core.applied);
@@ -120,7 +120,7 @@ export class SnapshotSender {
     await put({ kind: "end", checksums });
     this.index_ = index;
     // The receiver now reads all data, which takes about as long. If it restarts meanwhile, no message arrives that says so.
-    this.giveUpAfter(Math.max(PATIENCE, host.clock.monotonic() - began));
+    this.giveUpAfter(Math.max(TIMEOUT, host.clock.monotonic() - began));
     const answer = await connection.receive();
     if (answer === undefined) return false;
     const part = decodePart(codec, cluster, answer);

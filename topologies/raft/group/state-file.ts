@@ -30,7 +30,7 @@ const SEAL: Seal = {
   version: 2,
   what: "the state",
   name: "STATE",
-  mostBytes: 1 << 16,
+  maxBytes: 1 << 16,
   remedy: "empty the disk, so that the node joins as a new member",
 };
 const PHASES: readonly Phase[] = ["founding", "formed", "joining"];

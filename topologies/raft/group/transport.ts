@@ -15,7 +15,7 @@ const PAUSE: Duration = 50 * MILLISECOND;
 /**
  * The maximum number of messages that wait for one connection. The oldest are dropped beyond it, which Raft tolerates.
  */
-const MOST_WAITING = 1_024;
+const MAX_WAITING = 1_024;
 
 /** The connection to another host and the messages waiting for it. */
 class Link<M> {
@@ -32,7 +32,7 @@ class Link<M> {
 }
 
 /** What a {@link Transport} carries, and who receives it. */
-export interface Mail<M> {
+export interface MessageEndpoint<M> {
   /** The host that a message is for. */
   hostOf(message: M): string;
   encode(message: M): Uint8Array;
@@ -57,17 +57,17 @@ export interface MessageTransport {
 export class Transport<M> {
   private readonly host: Host;
   private readonly silence: Duration;
-  private readonly mail: Mail<M>;
+  private readonly endpoint: MessageEndpoint<M>;
   private readonly links = new Map<string, Link<M>>();
   private readonly accepted = new Set<Connection>();
   private listener: Listener | undefined;
   private ended = false;
 
   /** @param silence how long frames may remain unanswered before the connection is replaced */
-  constructor(host: Host, silence: Duration, mail: Mail<M>) {
+  constructor(host: Host, silence: Duration, endpoint: MessageEndpoint<M>) {
     this.host = host;
     this.silence = silence;
-    this.mail = mail;
+    this.endpoint = endpoint;
   }
 
   /** Starts to receive messages. */
@@ -81,10 +81,10 @@ export class Transport<M> {
   send(messages: readonly M[]): void {
     if (this.ended) return;
     for (const message of messages) {
-      const to = this.mail.hostOf(message);
+      const to = this.endpoint.hostOf(message);
       let link = this.links.get(to);
       if (link === undefined) this.links.set(to, (link = new Link(to)));
-      if (link.waiting.length >= MOST_WAITING) link.waiting.shift();
+      if (link.waiting.length >= MAX_WAITING) link.waiting.shift();
       link.waiting.push(message);
     }
     for (const link of this.links.values()) {
@@ -127,7 +127,7 @@ export class Transport<M> {
       try {
         link.connection ??= await this.connect(link);
         if (link.connection === undefined) break;
-        frame = encodeFrame(link.waiting.map((message) => this.mail.encode(message)));
+        frame = encodeFrame(link.waiting.map((message) => this.endpoint.encode(message)));
         link.waiting = [];
         link.unansweredSince ??= this.host.clock.monotonic();
         await link.connection.send(frame);
@@ -184,7 +184,7 @@ export class Transport<M> {
         }
         const link = this.links.get(from);
         if (link !== undefined) link.unansweredSince = undefined;
-        this.mail.take(from, frame);
+        this.endpoint.take(from, frame);
       }
       connection.close();
     } catch (error) {

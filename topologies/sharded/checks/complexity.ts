@@ -1,7 +1,7 @@
 import { complexityOf } from "../../raft/checks/complexity.ts";
 import type { Complexity } from "../../topology.ts";
 import type { ShardCommand } from "../command.ts";
-import type { Holding } from "../shard/ownership.ts";
+import type { Ownership } from "../shard/ownership.ts";
 import type { ShardStep } from "../operator.ts";
 import type { ShardedSettings } from "../settings.ts";
 import type { Procedure } from "../coordinator/shard-map.ts";
@@ -42,7 +42,10 @@ const READS: Readonly<Record<Exclude<KeysOfEach<ShardRead | JoinRequest>, "epoch
   join: 1,
 };
 
-const MOVING_RANGES: Readonly<Record<Extract<keyof Holding, "leaving" | "arriving">, 1>> = { leaving: 1, arriving: 1 };
+const MOVING_RANGES: Readonly<Record<Extract<keyof Ownership, "leaving" | "arriving">, 1>> = {
+  leaving: 1,
+  arriving: 1,
+};
 const ONE_STEP: Readonly<Record<Exclude<Procedure["kind"], "move" | "relocate">, 1>> = { split: 1, merge: 1 };
 const MOVE: Readonly<Record<PhaseOf<"move">, 1>> = { copying: 1, committed: 1, "called-off": 1 };
 const RELOCATION: Readonly<Record<PhaseOf<"relocate">, 1>> = { planned: 1, joining: 1, withdrawing: 1 };

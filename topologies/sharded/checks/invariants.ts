@@ -1,7 +1,7 @@
 import type { RaftNodeState } from "../../raft/node.ts";
 import type { Position } from "../../replication/position.ts";
 import type { NodeState, StepInvariant, StepWatch } from "../../topology.ts";
-import { type Holding, type IncomingRange, type OutgoingRange, serves } from "../shard/ownership.ts";
+import { type Ownership, type IncomingRange, type OutgoingRange, serves } from "../shard/ownership.ts";
 import { tracedGroups } from "./group-views.ts";
 import { newerMap, type ShardedNodeState } from "../inspection.ts";
 import { encodeRoutes, FIRST_TOKEN, overlaps } from "../route-table.ts";
@@ -33,21 +33,21 @@ export function inEachGroup(invariant: StepInvariant): StepInvariant {
 }
 
 /** Tracks the latest knowledge of each group, and ignores replicas that lag behind. */
-class LatestHoldings {
-  readonly latest = new Map<number, Holding>();
-  private readonly seen = new Map<string, ReadonlyMap<number, Holding>>();
+class LatestOwnerships {
+  readonly latest = new Map<number, Ownership>();
+  private readonly seen = new Map<string, ReadonlyMap<number, Ownership>>();
 
   /** @returns the groups whose knowledge changed, with what they knew before */
-  look(nodes: ReadonlyMap<string, NodeState>): Map<number, Holding | undefined> {
-    const before = new Map<number, Holding | undefined>();
+  sample(nodes: ReadonlyMap<string, NodeState>): Map<number, Ownership | undefined> {
+    const before = new Map<number, Ownership | undefined>();
     for (const [host, state] of nodes) {
-      const { holdings } = state as ShardedNodeState;
-      if (this.seen.get(host) === holdings) continue;
-      this.seen.set(host, holdings);
-      for (const [group, holding] of holdings) {
+      const { ownerships } = state as ShardedNodeState;
+      if (this.seen.get(host) === ownerships) continue;
+      this.seen.set(host, ownerships);
+      for (const [group, ownership] of ownerships) {
         const known = this.latest.get(group);
-        if (known !== undefined && holding.index <= known.index) continue;
-        this.latest.set(group, holding);
+        if (known !== undefined && ownership.index <= known.index) continue;
+        this.latest.set(group, ownership);
         before.set(group, known);
       }
     }
@@ -59,12 +59,12 @@ class LatestHoldings {
 const oneOwner: StepInvariant = {
   name: "one-owner",
   watch() {
-    const holdings = new LatestHoldings();
+    const ownerships = new LatestOwnerships();
     return {
       check(nodes) {
-        if (holdings.look(nodes).size === 0) return undefined;
-        const served = [...holdings.latest].flatMap(([group, holding]) =>
-          holding.table.of(group).filter(({ from }) => serves(holding, group, from)),
+        if (ownerships.sample(nodes).size === 0) return undefined;
+        const served = [...ownerships.latest].flatMap(([group, ownership]) =>
+          ownership.table.of(group).filter(({ from }) => serves(ownership, group, from)),
         );
         for (const [at, route] of served.entries()) {
           const other = served.slice(at + 1).find((each) => each.group !== route.group && overlaps(each, route));
@@ -82,11 +82,11 @@ const oneOwner: StepInvariant = {
 const epochsRise: StepInvariant = {
   name: "epochs-rise",
   watch() {
-    const holdings = new LatestHoldings();
+    const ownerships = new LatestOwnerships();
     return {
       check(nodes) {
-        for (const [group, before] of holdings.look(nodes)) {
-          const { table } = holdings.latest.get(group) as Holding;
+        for (const [group, before] of ownerships.sample(nodes)) {
+          const { table } = ownerships.latest.get(group) as Ownership;
           const { routes } = table;
           const gap = routes.find(({ to }, at) => to !== routes[at + 1]?.from);
           if (gap !== undefined || routes[0]?.from !== FIRST_TOKEN) {
@@ -111,12 +111,12 @@ const epochsRise: StepInvariant = {
 const mapAgrees: StepInvariant = {
   name: "map-agrees",
   watch() {
-    const holdings = new LatestHoldings();
+    const ownerships = new LatestOwnerships();
     let known = 0;
     let map: ShardMap | undefined;
     return {
       check(nodes) {
-        const haveChanged = holdings.look(nodes).size > 0;
+        const haveChanged = ownerships.sample(nodes).size > 0;
         const stored = newerMap(nodes, known);
         if (stored !== undefined) {
           known = stored.index;
@@ -129,10 +129,10 @@ const mapAgrees: StepInvariant = {
         if (!haveChanged && stored === undefined) return undefined;
         if (map === undefined || map.procedures.length > 0) return undefined;
         const table = tableOf(map);
-        for (const [group, holding] of holdings.latest) {
-          const [own, mapped] = [holding.table, table].map((each) => JSON.stringify(encodeRoutes(each.of(group))));
+        for (const [group, ownership] of ownerships.latest) {
+          const [own, mapped] = [ownership.table, table].map((each) => JSON.stringify(encodeRoutes(each.of(group))));
           if (own !== mapped) return { kind: "invariant-map-differs", group, own, mapped };
-          const moving = holding.leaving ?? holding.arriving;
+          const moving = ownership.leaving ?? ownership.arriving;
           if (moving !== undefined) return { kind: "invariant-move-left-open", group, procedure: moving.procedure };
         }
         return undefined;
@@ -151,8 +151,8 @@ const movesAreComplete: StepInvariant = {
     const finished = new Map<number, ReturnType<ShardMachine["finishedCommands"]>>();
     return {
       check(nodes) {
-        for (const { holdings, groups } of nodes.values() as Iterable<ShardedNodeState>) {
-          const { frozen, copied } = moving.in(holdings);
+        for (const { ownerships, groups } of nodes.values() as Iterable<ShardedNodeState>) {
+          const { frozen, copied } = moving.in(ownerships);
           for (const [group, { procedure }] of frozen) {
             const machine = finished.has(procedure) ? undefined : groups.get(group)?.storage?.machine;
             if (machine instanceof ShardMachine) finished.set(procedure, machine.finishedCommands());
@@ -182,15 +182,15 @@ const movesAreComplete: StepInvariant = {
 const serversKnowFirst: StepInvariant = {
   name: "servers-know-first",
   watch() {
-    const holdings = new LatestHoldings();
+    const ownerships = new LatestOwnerships();
     return {
       check(nodes) {
-        for (const [group, before] of holdings.look(nodes)) {
-          const { over, table } = holdings.latest.get(group) as Holding;
+        for (const [group, before] of ownerships.sample(nodes)) {
+          const { over, table } = ownerships.latest.get(group) as Ownership;
           const range = [before?.leaving, before?.arriving].find((each) => (each?.procedure ?? Infinity) <= over);
           if (range === undefined || table.at(range.from).group === group) continue;
           const { procedure } = range;
-          for (const [other, { leaving, arriving }] of holdings.latest) {
+          for (const [other, { leaving, arriving }] of ownerships.latest) {
             const waits = arriving?.procedure === procedure || (leaving?.procedure === procedure && leaving.frozen);
             if (other !== group && waits) return { kind: "invariant-server-told-late", group, other, procedure };
           }
@@ -212,7 +212,7 @@ const frozenLocksStay: StepInvariant = {
         for (const [host, state] of nodes) {
           const machine = (state as RaftNodeState).storage?.machine;
           if (!(machine instanceof ShardMachine) || machine.applying) continue;
-          const { leaving } = machine.holding;
+          const { leaving } = machine.ownership;
           if (leaving?.frozen !== true) continue;
           const { procedure } = leaving;
           const [before, now] = [frozen.get(procedure), machine.locksIn(leaving)];
@@ -235,19 +235,19 @@ interface Moving {
 
 /** Finds the ranges that nobody serves. Looks at each node's holdings once. */
 class MovingRanges {
-  private readonly found = new WeakMap<ShardedNodeState["holdings"], Moving>();
+  private readonly found = new WeakMap<ShardedNodeState["ownerships"], Moving>();
 
-  in(holdings: ShardedNodeState["holdings"]): Moving {
-    let found = this.found.get(holdings);
+  in(ownerships: ShardedNodeState["ownerships"]): Moving {
+    let found = this.found.get(ownerships);
     if (found === undefined) {
-      const all = [...holdings];
+      const all = [...ownerships];
       found = {
         frozen: all.flatMap(([group, { leaving }]) => (leaving?.frozen === true ? [[group, leaving] as const] : [])),
         copied: all.flatMap(([group, { arriving }]) =>
           arriving?.complete === true ? [[group, arriving] as const] : [],
         ),
       };
-      this.found.set(holdings, found);
+      this.found.set(ownerships, found);
     }
     return found;
   }
@@ -255,8 +255,8 @@ class MovingRanges {
 
 /** The data of a replica that no longer serves the range that a procedure moves away; undefined if none is up. */
 function formerOwner(nodes: ReadonlyMap<string, NodeState>, procedure: number): ShardMachine | undefined {
-  for (const { holdings, groups } of nodes.values() as Iterable<ShardedNodeState>) {
-    for (const [group, { leaving }] of holdings) {
+  for (const { ownerships, groups } of nodes.values() as Iterable<ShardedNodeState>) {
+    for (const [group, { leaving }] of ownerships) {
       const machine = groups.get(group)?.storage?.machine;
       if (leaving?.procedure === procedure && leaving.frozen && machine instanceof ShardMachine) return machine;
     }
@@ -292,7 +292,9 @@ const decisionsOutliveLocks: StepInvariant = {
         if (machines.every((machine) => compared.get(machine) === machine.store.applied)) return undefined;
         compared = new Map(machines.map((machine) => [machine, machine.store.applied]));
         // The copy of a lock stays with a move's target until that learns that the move was called off.
-        const table = machines.map(({ holding }) => holding.table).reduce((some, { routes }) => some.joined(routes));
+        const table = machines
+          .map(({ ownership }) => ownership.table)
+          .reduce((some, { routes }) => some.joined(routes));
         const leftOvers = [...latest].flatMap(([group, machine]) =>
           machine
             .leftOvers((token) => table.at(token).group === group)
@@ -329,7 +331,7 @@ const memoryIsInOrder: StepInvariant = {
 };
 
 /** What a group knew about client sessions when they were last checked. */
-type SeenSessions = Pick<ShardMachine, "expiredBelow" | "holding" | "oldestSession">;
+type SeenSessions = Pick<ShardMachine, "expiredBelow" | "ownership" | "oldestSession">;
 
 /** None of a client session's commands counts as new once the session has expired: it may have been carried out before. */
 const sessionsExpireForGood: StepInvariant = {
@@ -342,8 +344,8 @@ const sessionsExpireForGood: StepInvariant = {
           const machine = (state as RaftNodeState).storage?.machine;
           if (!(machine instanceof ShardMachine) || machine.applying) continue;
           const before = seen.get(machine);
-          const { expiredBelow, holding, oldestSession = before?.oldestSession } = machine;
-          seen.set(machine, { expiredBelow, holding, oldestSession });
+          const { expiredBelow, ownership, oldestSession = before?.oldestSession } = machine;
+          seen.set(machine, { expiredBelow, ownership, oldestSession });
           const session = revivedSession(machine, before);
           if (session !== undefined) return { kind: "invariant-session-revived", host, session };
         }
@@ -357,7 +359,7 @@ function revivedSession(machine: ShardMachine, before: SeenSessions | undefined)
   if (before === undefined) return undefined;
   if (machine.expiredBelow < before.expiredBelow) return before.expiredBelow - 1;
   // Old sessions can only come back with a range.
-  const returned = machine.holding === before.holding ? undefined : machine.returnedSession;
+  const returned = machine.ownership === before.ownership ? undefined : machine.returnedSession;
   if (returned !== undefined) return returned;
   const { oldestSession: oldest = 0 } = before;
   const hasExpired = oldest > 0 && oldest < (machine.oldestSession ?? 0);

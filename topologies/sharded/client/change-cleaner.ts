@@ -8,7 +8,7 @@ import { machineOf, type ServedNode } from "../shard-service.ts";
 import { ShardProtocol } from "../shard-protocol.ts";
 
 /** How often to look for changes that were left over. */
-const LOOK: Duration = 2 * SECOND;
+const POLL_INTERVAL: Duration = 2 * SECOND;
 /** How old locks and decisions must be. The client that made them has long given up its operation by then. */
 const OLD: Duration = 10 * SECOND;
 
@@ -34,7 +34,7 @@ export class ChangeCleaner {
   async run(): Promise<void> {
     const { host } = this;
     while (!host.stop.requested) {
-      await host.clock.sleep(LOOK);
+      await host.clock.sleep(POLL_INTERVAL);
       const old = this.findOld();
       for (const [group, each] of old) await this.finish(group, each);
     }

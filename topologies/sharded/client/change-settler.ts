@@ -67,11 +67,11 @@ export class ChangeSettler {
     { holder }: Refusal,
     kind: StoredKind,
     keys: readonly string[],
-    patience: LockWait,
+    timeout: LockWait,
     until: MonotonicTime,
   ): Promise<void> {
     const { router } = this;
-    if (holder !== undefined && patience.isOver(holder, router.now())) {
+    if (holder !== undefined && timeout.isOver(holder, router.now())) {
       const settled = await this.settle(holder, until);
       if (settled !== undefined) await this.release(holder, kind, keys, settled.values, until);
     }
@@ -81,17 +81,17 @@ export class ChangeSettler {
 
 /** Measures how long the same lock has blocked a request. */
 export class LockWait {
-  private readonly most: Duration;
+  private readonly max: Duration;
   private holder = "";
   private since: MonotonicTime = 0;
 
-  constructor(most: Duration) {
-    this.most = most;
+  constructor(max: Duration) {
+    this.max = max;
   }
 
   isOver({ session, sequence }: ChangeId, now: MonotonicTime): boolean {
     const holder = `${session}.${sequence}`;
     if (holder !== this.holder) [this.holder, this.since] = [holder, now];
-    return now - this.since > this.most;
+    return now - this.since > this.max;
   }
 }

@@ -8,7 +8,7 @@ import type { Route } from "../route-table.ts";
 import { ShardProtocol, type ShardReply, type ShardRequest } from "../shard-protocol.ts";
 
 /** How long to wait for one node. After that, another node may be the leader. */
-const ATTEMPT: Duration = SECOND;
+const ATTEMPT_TIMEOUT: Duration = SECOND;
 /** Pause before the next attempt, so that a new leader has time to take over. */
 const PAUSE: Duration = 20 * MILLISECOND;
 
@@ -35,7 +35,7 @@ export interface GroupAnswer {
   /** The host that answered, if any. */
   readonly node: string | undefined;
   /** Whether an earlier attempt may have been carried out, or still may be. */
-  readonly doubt: boolean;
+  readonly maybeApplied: boolean;
 }
 
 /** What a client knows about a group's nodes. */
@@ -91,23 +91,23 @@ export class GroupCaller {
     const seen = this.seenOf(group);
     const { hosts, leader } = seen;
     const isOver = (): boolean => until - host.clock.monotonic() <= PAUSE;
-    let doubt = false;
+    let maybeApplied = false;
     let first = true;
     const others = Math.max(1, hosts.length - 1);
     for (let at = replica === undefined ? undefined : leader.index + 1 + (replica % others); ;) {
-      if (!this.isFixed) leader.look();
+      if (!this.isFixed) leader.poll();
       const asked = (at ?? leader.index) % hosts.length;
       const node = hosts[asked] as string;
       const left = until - host.clock.monotonic();
       const relay = at !== undefined || leader.relays;
-      const reply = await this.send(node, { group, relay, ask }, Math.max(1, Math.min(ATTEMPT, left)));
+      const reply = await this.send(node, { group, relay, ask }, Math.max(1, Math.min(ATTEMPT_TIMEOUT, left)));
       if (reply.ok || reply.agreed || BY_GROUP.has(reply.code)) {
         seen.fixed ||= this.isFixed && at === undefined;
-        return { reply, node, doubt };
+        return { reply, node, maybeApplied };
       }
       // Nobody leads the group, but this node knows that others own some ranges now.
       if (reply.routes !== undefined && this.learn(reply.routes)) {
-        return { reply: { ...reply, code: "not-owner" }, node, doubt };
+        return { reply: { ...reply, code: "not-owner" }, node, maybeApplied };
       }
       if (at !== undefined) at++;
       // Reconsider after the first attempt even if time is up. Otherwise a client that has time for only one attempt would ask
@@ -115,8 +115,8 @@ export class GroupCaller {
       else if (asked === leader.index && !seen.fixed && (first || !isOver())) leader.reconsider(reply);
       first = false;
       // If an earlier attempt may have been carried out, a later refusal does not mean that nothing happened.
-      if (isOver()) return { reply, node, doubt: doubt || reply.outcome === "unknown" };
-      doubt ||= reply.outcome === "unknown";
+      if (isOver()) return { reply, node, maybeApplied: maybeApplied || reply.outcome === "unknown" };
+      maybeApplied ||= reply.outcome === "unknown";
       await host.clock.sleep(PAUSE);
     }
   }

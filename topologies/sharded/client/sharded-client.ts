@@ -42,7 +42,7 @@ export class ShardedClient implements ClusterClient {
   private readonly settings: ShardedSettings;
   private readonly router: Router;
   private readonly settler: ChangeSettler;
-  private readonly patience: Duration;
+  private readonly timeout: Duration;
   private session: Promise<ClientSession> | undefined;
   /** Id of the latest session. */
   private last = 0;
@@ -52,9 +52,9 @@ export class ShardedClient implements ClusterClient {
    */
   private expiredBy: number | undefined;
 
-  /** @param patience how long to try to carry out an operation */
-  constructor(host: Host, config: ClusterConfig, settings: ShardedSettings, patience: Duration = REQUEST_DEADLINE) {
-    this.patience = patience;
+  /** @param timeout how long to try to carry out an operation */
+  constructor(host: Host, config: ClusterConfig, settings: ShardedSettings, timeout: Duration = REQUEST_DEADLINE) {
+    this.timeout = timeout;
     this.host = host;
     this.settings = settings;
     this.router = new Router(host, config, settings);
@@ -62,13 +62,13 @@ export class ShardedClient implements ClusterClient {
   }
 
   async execute(operation: ClientOperation, target: ReadTarget): Promise<Answer> {
-    const until = this.router.now() + this.patience;
+    const until = this.router.now() + this.timeout;
     if (operation.op === "scan") return this.scan(operation, target, until);
     return isReadOnly(operation) ? this.read(operation, target, until) : this.change(operation, until);
   }
 
   private async read(operation: KeyedOperation, target: ReadTarget, until: MonotonicTime): Promise<Answer> {
-    const patience = new LockWait(this.settings.lockPatience);
+    const timeout = new LockWait(this.settings.lockPatience);
     for (;;) {
       const [part, ...others] = this.router.partsOf(keysOf(operation));
       if (others.length > 0 && operation.op === "read-accounts" && this.settings.naiveReads) {
@@ -78,8 +78,8 @@ export class ShardedClient implements ClusterClient {
       if (part === undefined || others.length > 0) return this.change(operation, until);
       const { reply, node } = await this.ask(part.group, { read: operation, epochs: part.epochs }, until, target);
       if (reply.ok) return { value: reply.value, node: node ?? "", position: reply.position };
-      if (!isPassing(reply) || this.router.isOver(until)) throw errorOf(reply, "failed", node);
-      await this.settler.wait(reply, kindOf(operation), part.keys, patience, until);
+      if (!isRetryable(reply) || this.router.isOver(until)) throw errorOf(reply, "failed", node);
+      await this.settler.wait(reply, kindOf(operation), part.keys, timeout, until);
     }
   }
 
@@ -115,7 +115,7 @@ export class ShardedClient implements ClusterClient {
       const refused = answers.find(({ reply }) => !reply.ok);
       if (refused !== undefined) {
         const reply = refused.reply as Refusal;
-        if (!isPassing(reply) || this.router.isOver(until)) throw errorOf(reply, "failed", refused.node);
+        if (!isRetryable(reply) || this.router.isOver(until)) throw errorOf(reply, "failed", refused.node);
         await this.router.pause();
         continue;
       }
@@ -206,15 +206,15 @@ export class ShardedClient implements ClusterClient {
     }
     const ask = { do: "change", operation, origin, epochs: own.epochs, foreign } as const;
     const decided = await this.retryWhileLocked(own, ask, kind, until);
-    const { reply, node, doubt } = decided;
+    const { reply, node, maybeApplied } = decided;
     if (reply.ok) {
       finish(reply.values ?? []);
       return { kind: "done", answer: { value: reply.value, node: node ?? "", position: reply.position } };
     }
     // An earlier attempt may still be on its way and be carried out later, unless the group has agreed on a final answer.
-    if (doubt && !(reply.agreed && SETTLED.has(reply.code))) return this.findOut(change, decided, until, finish);
+    if (maybeApplied && !(reply.agreed && SETTLED.has(reply.code))) return this.findOut(change, decided, until, finish);
     finish([]);
-    if (isPassing(reply) || reply.code === "session-expired" || reply.code === "given-up") {
+    if (isRetryable(reply) || reply.code === "session-expired" || reply.code === "given-up") {
       return { kind: "again", refusal: reply, node };
     }
     throw errorOf(reply, "failed", node);
@@ -251,14 +251,14 @@ export class ShardedClient implements ClusterClient {
     kind: StoredKind,
     until: MonotonicTime,
   ): Promise<GroupAnswer> {
-    const patience = new LockWait(this.settings.lockPatience);
-    let doubt = false;
+    const timeout = new LockWait(this.settings.lockPatience);
+    let maybeApplied = false;
     for (;;) {
       const answer = await this.ask(part.group, ask, until);
-      doubt ||= answer.doubt;
+      maybeApplied ||= answer.maybeApplied;
       const { reply } = answer;
-      if (reply.ok || reply.code !== "locked" || this.router.isOver(until)) return { ...answer, doubt };
-      await this.settler.wait(reply, kind, part.keys, patience, until);
+      if (reply.ok || reply.code !== "locked" || this.router.isOver(until)) return { ...answer, maybeApplied };
+      await this.settler.wait(reply, kind, part.keys, timeout, until);
     }
   }
 
@@ -283,7 +283,7 @@ export class ShardedClient implements ClusterClient {
 }
 
 /** Whether a request may succeed if it is repeated, or sent to another group. */
-function isPassing({ code }: Refusal): boolean {
+function isRetryable({ code }: Refusal): boolean {
   return code === "locked" || code === "not-owner" || code === "old-route" || code === "moving";
 }
 

@@ -17,9 +17,9 @@ export type Advice =
  */
 export const COLDER = 10;
 /** Consecutive looks at which a range must be hot, or cold, before it is split or merged. */
-const LOOKS = 3;
+const SAMPLES = 3;
 /** If one token has more than this share of a range's requests, the range has a hot key. */
-const MOST_OF_IT = 0.5;
+const DOMINANT_SHARE = 0.5;
 /** A range is moved only if the loads of the busiest and the least busy group differ by this share of the higher one. */
 const TOLERANCE = 0.5;
 
@@ -32,11 +32,11 @@ export class Balancer {
   /** Consecutive looks at which a range was hot, or cold, by the range's first token. */
   private hot = new Map<string, number>();
   private cold = new Map<string, number>();
-  private readonly most: number;
+  private readonly max: number;
 
-  /** @param most requests for a range between two looks; a range with more is hot */
-  constructor(most: number) {
-    this.most = most;
+  /** @param max requests for a range between two looks; a range with more is hot */
+  constructor(max: number) {
+    this.max = max;
   }
 
   /**
@@ -49,8 +49,8 @@ export class Balancer {
       const own = loads.filter(([token]) => contains(route, token));
       return { route, own, load: own.reduce((sum, [, count]) => sum + count, 0) };
     });
-    this.hot = streaks(this.hot, ranges, ({ load }) => load > this.most);
-    this.cold = streaks(this.cold, ranges, ({ load }) => load < this.most / COLDER);
+    this.hot = streaks(this.hot, ranges, ({ load }) => load > this.max);
+    this.cold = streaks(this.cold, ranges, ({ load }) => load < this.max / COLDER);
     const moved = this.move(groups, ranges);
     if (moved !== undefined) return moved;
     const hot = ranges.filter(({ route }) => isLong(this.hot, route)).sort((a, b) => b.load - a.load);
@@ -67,14 +67,14 @@ export class Balancer {
     const loadOf = (group: number): number =>
       ranges.reduce((sum, { route, load }) => sum + (route.group === group ? load : 0), 0);
     const ordered = [...groups].sort((a, b) => loadOf(a) - loadOf(b) || a - b);
-    const [least, most] = [ordered[0], ordered.at(-1)];
-    if (least === undefined || most === undefined) return undefined;
-    const difference = loadOf(most) - loadOf(least);
-    if (difference < this.most || difference < loadOf(most) * TOLERANCE) return undefined;
+    const [min, max] = [ordered[0], ordered.at(-1)];
+    if (min === undefined || max === undefined) return undefined;
+    const difference = loadOf(max) - loadOf(min);
+    if (difference < this.max || difference < loadOf(max) * TOLERANCE) return undefined;
     // Moving more than half of the difference would only move the hot spot.
-    const movable = ranges.filter(({ route, load }) => route.group === most && load > 0 && load <= difference / 2);
+    const movable = ranges.filter(({ route, load }) => route.group === max && load > 0 && load <= difference / 2);
     const best = movable.sort((a, b) => b.load - a.load)[0];
-    return best === undefined ? undefined : { change: "move", at: best.route.from, target: least };
+    return best === undefined ? undefined : { change: "move", at: best.route.from, target: min };
   }
 
   private merge(routes: readonly Route[]): MapRequest | undefined {
@@ -107,12 +107,12 @@ function streaks(
 }
 
 function isLong(streak: ReadonlyMap<string, number>, { from }: Route): boolean {
-  return (streak.get(from) ?? 0) >= LOOKS;
+  return (streak.get(from) ?? 0) >= SAMPLES;
 }
 
 /** Whether one key makes up most of a range's load. */
 function isOneKeys([top]: TokenLoads, load: number): boolean {
-  return top !== undefined && top[1] > load * MOST_OF_IT;
+  return top !== undefined && top[1] > load * DOMINANT_SHARE;
 }
 
 /** The token at which half of the load is reached. */

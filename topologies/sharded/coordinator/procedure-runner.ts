@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../..
 import { type Advice, Balancer, type TokenLoads, type BalancerAdvice } from "./balancer.ts";
 import type { GroupAnswer } from "../client/group-caller.ts";
 import { COORDINATOR, groupsOf } from "../layout.ts";
-import type { MapKeeper, ReadMap } from "./shard-map-store.ts";
+import type { ShardMapStore, ReadMap } from "./shard-map-store.ts";
 import type { StoredRow } from "../procedure-command.ts";
 import type { RangeMetadata } from "../range-metadata.ts";
 import { encodeRoutes, type Route } from "../route-table.ts";
@@ -20,10 +20,10 @@ import {
 import type { ShardedSettings } from "../settings.ts";
 import type { ShardRequest } from "../shard-protocol.ts";
 
-/** How often the conductor checks whether the map may have changed. This needs no message. */
+/** How often the runner checks whether the map may have changed. This needs no message. */
 const POLL_INTERVAL: Duration = 20 * MILLISECOND;
 /** How often to repeat a step that could not be done yet. */
-const LOOK: Duration = 100 * MILLISECOND;
+const CHECK_INTERVAL: Duration = 100 * MILLISECOND;
 /** How long to repeat a copy that fails. After that, the move is called off. */
 const COPY_TIMEOUT: Duration = 10 * SECOND;
 /** How long a range may be frozen while its last changes are copied: clients cannot use its keys meanwhile. */
@@ -37,25 +37,25 @@ export type Move = Extract<Procedure, { readonly kind: "move" }>;
 export type Progress = (map: ShardMap) => ShardMap;
 
 /**
- * Carries out the procedures in the shard map, on the node that leads the coordinator's group. The conductor has no state that
+ * Carries out the procedures in the shard map, on the node that leads the coordinator's group. The runner has no state that
  * must survive: a new leader finds every open procedure in the map and repeats its current step. Two conductors may be active for
  * a moment, until the replaced leader notices. That is safe, because groups take each step only once, and whether a move is
  * committed is decided in the map.
  */
-export class Conductor {
+export class ProcedureRunner {
   protected readonly host: Host;
-  protected readonly keeper: MapKeeper;
+  protected readonly mapStore: ShardMapStore;
   private readonly leads: () => boolean;
   private readonly latest: () => number;
   private readonly settings: ShardedSettings;
   private readonly balancer: Balancer;
   private balancedAt: MonotonicTime = 0;
   private advised_: BalancerAdvice | undefined;
-  /** When this conductor first saw each procedure. */
+  /** When this runner first saw each procedure. */
   private readonly since = new Map<number, MonotonicTime>();
   /** When ranges were frozen, by procedure. */
   private readonly frozenAt = new Map<number, MonotonicTime>();
-  /** Every procedure that this conductor has taken up. */
+  /** Every procedure that this runner has taken up. */
   private readonly seen = new Set<number>();
   /** Procedures that are being advanced now. */
   private readonly running = new Set<number>();
@@ -64,9 +64,15 @@ export class Conductor {
    * @param leads whether this node leads the coordinator's group
    * @param latest the last log entry of that group that this node has applied: without a new one, the map is the same
    */
-  constructor(host: Host, keeper: MapKeeper, leads: () => boolean, latest: () => number, settings: ShardedSettings) {
+  constructor(
+    host: Host,
+    mapStore: ShardMapStore,
+    leads: () => boolean,
+    latest: () => number,
+    settings: ShardedSettings,
+  ) {
     this.host = host;
-    this.keeper = keeper;
+    this.mapStore = mapStore;
     this.leads = leads;
     this.latest = latest;
     this.settings = settings;
@@ -80,17 +86,17 @@ export class Conductor {
 
   /** Runs until the node is told to stop. */
   async run(): Promise<void> {
-    const { host, keeper, settings } = this;
+    const { host, mapStore, settings } = this;
     let seen: number | undefined;
-    let lookedAt = 0;
+    let polledAt = 0;
     let isIdle = false;
     for (; !host.stop.requested; await host.clock.sleep(POLL_INTERVAL)) {
       const now = host.clock.monotonic();
       const latest = this.latest();
-      if (!this.leads() || (latest === seen && (isIdle || now - lookedAt < LOOK))) continue;
-      const read = await keeper.read();
+      if (!this.leads() || (latest === seen && (isIdle || now - polledAt < CHECK_INTERVAL))) continue;
+      const read = await mapStore.read();
       seen = read === undefined ? undefined : latest;
-      lookedAt = now;
+      polledAt = now;
       for (const { id, kind } of read?.map.procedures ?? []) this.startProcedure(id, kind);
       if (read?.map.procedures.length === 0) await this.balance(read);
       isIdle = read?.map.procedures.length === 0 && settings.balanceEvery === 0;
@@ -99,14 +105,14 @@ export class Conductor {
 
   /** Advances a procedure as far as possible, in a task of its own: a frozen range must not wait for a slow replica to join. */
   private startProcedure(id: number, kind: Procedure["kind"]): void {
-    const { host, keeper, running } = this;
+    const { host, mapStore, running } = this;
     if (running.has(id)) return;
     running.add(id);
     this.noteBegun(id, kind);
     host.spawn(`procedure ${id}`, async () => {
       let advanced = true;
       while (advanced && this.leads()) {
-        const procedure = (await keeper.read())?.map.procedures.find((each) => each.id === id);
+        const procedure = (await mapStore.read())?.map.procedures.find((each) => each.id === id);
         advanced = procedure !== undefined && (await this.advance(procedure));
       }
       running.delete(id);
@@ -120,12 +126,12 @@ export class Conductor {
 
   /** Looks at the load if it is time to, and begins the change that the balancer recommends. */
   private async balance(read: ReadMap): Promise<void> {
-    const { host, keeper, settings } = this;
+    const { host, mapStore, settings } = this;
     const now = host.clock.monotonic();
     if (settings.balanceEvery === 0 || now - this.balancedAt < settings.balanceEvery) return;
     this.balancedAt = now;
     const groups = groupsOf(settings).filter((group) => group !== COORDINATOR);
-    const answers = await Promise.all(groups.map((group) => keeper.ask(group, { load: true })));
+    const answers = await Promise.all(groups.map((group) => mapStore.ask(group, { load: true })));
     // Loads can only be compared if every group has reported its own.
     if (answers.some(({ reply }) => !reply.ok)) return;
     const loads = answers.flatMap(({ reply }) => (reply.ok ? (reply.value as TokenLoads) : []));
@@ -138,7 +144,7 @@ export class Conductor {
       return;
     }
     const next = requested(read.map, advice, groups);
-    if (!("code" in next)) await keeper.replace(read, next);
+    if (!("code" in next)) await mapStore.replace(read, next);
   }
 
   /** Asks the balancer; see {@link Balancer.advise}. */
@@ -150,9 +156,9 @@ export class Conductor {
   private async advance(procedure: Procedure): Promise<boolean> {
     const progress = await this.step(procedure);
     if (progress === undefined) return false;
-    for (let read = await this.keeper.read(); read !== undefined && isAsBefore(read, procedure);) {
+    for (let read = await this.mapStore.read(); read !== undefined && isAsBefore(read, procedure);) {
       const next = progress(read.map);
-      if (await this.keeper.replace(read, next)) {
+      if (await this.mapStore.replace(read, next)) {
         const { id, kind } = procedure;
         const stage = next.procedures.find((each) => each.id === id);
         const phase = stage !== undefined && "phase" in stage ? stage.phase : "done";
@@ -162,7 +168,7 @@ export class Conductor {
         return true;
       }
       if (!this.leads()) return false;
-      read = await this.keeper.read();
+      read = await this.mapStore.read();
     }
     return false;
   }
@@ -173,7 +179,7 @@ export class Conductor {
       case "split": {
         const { id, route, at } = procedure;
         const [from, to, epoch, group] = route;
-        const done = await this.tell(group, { do: "divide", procedure: id, route, at });
+        const done = await this.command(group, { do: "divide", procedure: id, route, at });
         const parts: Route[] = [
           { from, to: at, epoch: epoch + 1, group },
           { from: at, to: to ?? undefined, epoch: epoch + 1, group },
@@ -182,7 +188,7 @@ export class Conductor {
       }
       case "merge": {
         const { id, at, group } = procedure;
-        const done = await this.tell(group, { do: "unite", procedure: id, at });
+        const done = await this.command(group, { do: "unite", procedure: id, at });
         return done === "done" ? (map) => ended(map, procedure, united(map, at)) : this.given(procedure, done);
       }
       case "move":
@@ -195,7 +201,7 @@ export class Conductor {
   /** Adds the new member before it removes the old one, so that the group tolerates as many failures as before at any time. */
   private async relocate(procedure: Extract<Procedure, { kind: "relocate" }>): Promise<Progress | undefined> {
     const { id, group, from, to, phase } = procedure;
-    const members = this.keeper.membersOf(group);
+    const members = this.mapStore.membersOf(group);
     switch (phase) {
       case "planned": {
         const hosts = await members.hosts();
@@ -209,7 +215,7 @@ export class Conductor {
         if ((await members.hosts())?.includes(from) === false) {
           return (await members.remove(from)) ? (map) => ended(map, procedure, []) : undefined;
         }
-        await this.keeper.joinGroup(group, to);
+        await this.mapStore.joinGroup(group, to);
         if (!(await members.add(to))) {
           return this.hasSeenFor(id, JOIN_TIMEOUT) ? (map) => relocating(map, procedure, "withdrawing") : undefined;
         }
@@ -234,14 +240,15 @@ export class Conductor {
         if (moved === undefined) return undefined;
         // Tell the new owner first: it must serve the clients that the old owner redirects.
         for (const group of [target, source]) {
-          if ((await this.tell(group, { do: "hand-over", procedure: id, route: moved })) !== "done") return undefined;
+          if ((await this.command(group, { do: "hand-over", procedure: id, route: moved })) !== "done")
+            return undefined;
         }
         return (map) => ended(map, move, []);
       }
       case "called-off":
         // Tell the old owner first: it can serve the range again, whatever state the target is in.
         for (const group of [source, target]) {
-          if ((await this.tell(group, { do: "call-off", procedure: id })) !== "done") return undefined;
+          if ((await this.command(group, { do: "call-off", procedure: id })) !== "done") return undefined;
         }
         return (map) => ended(map, move, []);
     }
@@ -249,25 +256,25 @@ export class Conductor {
 
   /** Copies a range to its new owner while clients use it, then freezes it and copies what has changed since. */
   protected async copy({ id: procedure, route, target }: Move): Promise<StepResult> {
-    const { host, keeper } = this;
+    const { host, mapStore } = this;
     const source = route[3];
     const attempt = host.random("copies").below(2 ** 32);
-    const expected = await keeper.ask(target, { do: "expect", procedure, route, attempt });
-    // A conductor that has been replaced has finished the copy.
+    const expected = await mapStore.ask(target, { do: "expect", procedure, route, attempt });
+    // A runner that has been replaced has finished the copy.
     if (expected.reply.ok && expected.reply.value === true) return "done";
-    const tracked = await keeper.ask(source, { do: "track", procedure, route });
-    // That conductor may also have frozen the range, which counts even if the next owner does not answer.
+    const tracked = await mapStore.ask(source, { do: "track", procedure, route });
+    // That runner may also have frozen the range, which counts even if the next owner does not answer.
     if (tracked.reply.ok && tracked.reply.value === true) this.noteFrozen(procedure);
     else if (tracked.reply.ok) this.frozenAt.delete(procedure);
     for (const answer of [expected, tracked]) if (!answer.reply.ok) return stepResultOf(answer);
     let part = 0;
     const fill = (rows: readonly StoredRow[], luggage?: RangeMetadata): Promise<StepResult> => {
       const more = luggage === undefined ? {} : { luggage };
-      return this.tell(target, { do: "fill", procedure, attempt, part: part++, rows, ...more });
+      return this.command(target, { do: "fill", procedure, attempt, part: part++, rows, ...more });
     };
     for (let after: Uint8Array | undefined, more = true; more;) {
       if (this.isFrozenTooLong(procedure)) return "unanswered";
-      const { reply } = await keeper.ask(source, { copy: { procedure, after } });
+      const { reply } = await mapStore.ask(source, { copy: { procedure, after } });
       if (!reply.ok) return "unanswered";
       const { rows = [], value } = reply;
       const filled = rows.length === 0 ? "done" : await fill(rows);
@@ -276,11 +283,11 @@ export class Conductor {
       more = value !== null;
     }
     this.noteFrozen(procedure);
-    const frozen = await this.tell(source, { do: "freeze", procedure, route });
+    const frozen = await this.command(source, { do: "freeze", procedure, route });
     if (frozen !== "done") return frozen;
     for (let after = ""; ;) {
       if (this.isFrozenTooLong(procedure)) return "unanswered";
-      const { reply } = await keeper.ask(source, { changes: { procedure, after } });
+      const { reply } = await mapStore.ask(source, { changes: { procedure, after } });
       if (!reply.ok) return "unanswered";
       const { rows = [], luggage, value } = reply;
       const filled = await fill(rows, luggage);
@@ -297,8 +304,8 @@ export class Conductor {
     return this.host.clock.monotonic() - (this.frozenAt.get(id) ?? Infinity) > FREEZE_TIMEOUT;
   }
 
-  protected async tell(group: number, ask: ShardRequest["ask"]): Promise<StepResult> {
-    return stepResultOf(await this.keeper.ask(group, ask));
+  protected async command(group: number, ask: ShardRequest["ask"]): Promise<StepResult> {
+    return stepResultOf(await this.mapStore.ask(group, ask));
   }
 
   /** Drops a split or merge that the group refuses: its range has changed since the request. */

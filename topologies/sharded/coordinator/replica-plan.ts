@@ -50,7 +50,7 @@ export function filled(hosts: GroupHosts, nodes: readonly string[], node: string
   while ((counts.get(node) ?? 0) < share) {
     const choices = [...left].flatMap(([group, members]) => members.map((from) => ({ group, from, to: node })));
     const best = choices.reduce<Relocation | undefined>(
-      (most, each) => ((counts.get(each.from) ?? 0) > (counts.get(most?.from ?? "") ?? 0) ? each : most),
+      (max, each) => ((counts.get(each.from) ?? 0) > (counts.get(max?.from ?? "") ?? 0) ? each : max),
       undefined,
     );
     if (best === undefined) break;
@@ -70,7 +70,7 @@ function countsOf(hosts: GroupHosts, nodes: readonly string[]): Map<string, numb
 
 function fewest(counts: ReadonlyMap<string, number>, nodes: readonly string[]): string | undefined {
   return nodes.reduce<string | undefined>(
-    (least, node) => (least === undefined || (counts.get(node) ?? 0) < (counts.get(least) ?? 0) ? node : least),
+    (min, node) => (min === undefined || (counts.get(node) ?? 0) < (counts.get(min) ?? 0) ? node : min),
     undefined,
   );
 }

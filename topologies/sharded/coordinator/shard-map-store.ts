@@ -14,7 +14,7 @@ import type { ShardRequest } from "../shard-protocol.ts";
 /** The epochs sent with each command: the coordinator's group always owns all of its keys. */
 const EPOCHS = [1];
 /** How long to wait for a group in one step. */
-const PATIENCE: Duration = 2 * SECOND;
+const TIMEOUT: Duration = 2 * SECOND;
 
 /** A map with the text that was read, which is needed to replace it. */
 export interface ReadMap {
@@ -26,7 +26,7 @@ export interface ReadMap {
  * Reads and replaces the shard map, a single register in a Raft group of its own. Replacing is a compare-and-set against the text
  * that was read, so that an outdated coordinator fails at its next change.
  */
-export class MapKeeper {
+export class ShardMapStore {
   private readonly host: Host;
   private readonly config: ClusterConfig;
   private readonly caller: GroupCaller;
@@ -70,12 +70,12 @@ export class MapKeeper {
 
   /** Sends a request to any group. */
   ask(group: number, ask: ShardRequest["ask"]): Promise<GroupAnswer> {
-    return this.caller.ask(group, ask, this.host.clock.monotonic() + PATIENCE);
+    return this.caller.ask(group, ask, this.host.clock.monotonic() + TIMEOUT);
   }
 
   /** Asks a node to open a replica of a group. */
   async joinGroup(group: number, node: string): Promise<void> {
-    await this.caller.send(node, { group, relay: false, ask: { join: true } }, PATIENCE);
+    await this.caller.send(node, { group, relay: false, ask: { join: true } }, TIMEOUT);
   }
 
   membersOf(group: number): GroupMembers {

@@ -35,9 +35,9 @@ export class ChangedKeys {
   }
 
   /** Returns the next keys after a name, in order, with the name of each. */
-  after(name: string, most: number): (readonly [name: string, key: ChangedKey])[] {
+  after(name: string, max: number): (readonly [name: string, key: ChangedKey])[] {
     const names = [...this.keys.keys()].filter((each) => each > name).sort();
-    return names.slice(0, most).map((each) => [each, this.keys.get(each) as ChangedKey]);
+    return names.slice(0, max).map((each) => [each, this.keys.get(each) as ChangedKey]);
   }
 
   get size(): number {

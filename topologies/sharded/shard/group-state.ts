@@ -10,13 +10,13 @@ import type { StoredChange } from "../../replication/stored-changes.ts";
 import { nameOfStored, storedKey, type StoredKind } from "../../stored-values.ts";
 import { CHANGED_LETTER, ChangedKeys } from "./changed-keys.ts";
 import { DECISION_LETTER, DecisionTable } from "./decision-table.ts";
-import { decodeHolding, encodeHolding, type Holding } from "./ownership.ts";
+import { decodeOwnership, encodeOwnership, type Ownership } from "./ownership.ts";
 import { COORDINATOR, MAP_KEY } from "../layout.ts";
 import { type EncodedLock, LockTable } from "./lock-table.ts";
 import type { Placement } from "../placement.ts";
 import { contains, FIRST_TOKEN, type RouteTable, type TokenRange } from "../route-table.ts";
 import { SESSION_LETTER, SessionTable } from "./session-table.ts";
-import { allRows, HOLDING_KEY, LOCKS_KEY } from "./stored-rows.ts";
+import { allRows, OWNERSHIP_KEY, LOCKS_KEY } from "./stored-rows.ts";
 
 /** What a group knows about itself, the same on all its nodes. */
 export interface ShardSeat {
@@ -60,7 +60,7 @@ export abstract class GroupState extends StateMachine {
   /** Index of the entry that is being applied. */
   protected index = 0;
   protected readonly changed = new ChangedKeys();
-  private holding_: Holding;
+  private ownership_: Ownership;
   private locks_ = new LockTable([]);
   private map_: StoredMap | undefined;
 
@@ -69,12 +69,12 @@ export abstract class GroupState extends StateMachine {
     this.seat = seat;
     this.clients = new SessionTable(this.rows, seat.group, seat.sessions);
     this.decisions = new DecisionTable(this.rows);
-    this.holding_ = decodeHolding(this.rows, undefined, seat.routes);
+    this.ownership_ = decodeOwnership(this.rows, undefined, seat.routes);
   }
 
   /** The group's knowledge of the routes, as of the last applied entry. */
-  get holding(): Holding {
-    return this.holding_;
+  get ownership(): Ownership {
+    return this.ownership_;
   }
 
   /** The shard map, if this is the coordinator's group; undefined before its first change. */
@@ -91,14 +91,14 @@ export abstract class GroupState extends StateMachine {
     this.clients.load(await allRows(database, SESSION_LETTER));
     this.decisions.load(await allRows(database, DECISION_LETTER));
     this.changed.load(await allRows(database, CHANGED_LETTER));
-    this.holding_ = decodeHolding(this.rows, await database.get(HOLDING_KEY), this.seat.routes);
+    this.ownership_ = decodeOwnership(this.rows, await database.get(OWNERSHIP_KEY), this.seat.routes);
     this.locks_ = decodeLocks(this.rows, await database.get(LOCKS_KEY));
     if (this.seat.group === COORDINATOR) this.noteMap(await database.get(storedKey("register", MAP_KEY)));
   }
 
   override memory(): unknown {
-    const { clients, decisions, changed, locks, holding, map } = this;
-    return [clients.content(), decisions.content(), changed.names(), locks.locks, holding, map?.text];
+    const { clients, decisions, changed, locks, ownership, map } = this;
+    return [clients.content(), decisions.content(), changed.names(), locks.locks, ownership, map?.text];
   }
 
   /** @throws StrayDataError if the group has data outside its own ranges and the one that it is receiving */
@@ -109,9 +109,9 @@ export abstract class GroupState extends StateMachine {
     const content = await this.store.checkedContent((key, value) => {
       const named = nameOfStored(key);
       if (named !== undefined) tokens.add(placement.tokenOf(named.key));
-      else if (compareBytes(key, HOLDING_KEY) === 0) stored = value;
+      else if (compareBytes(key, OWNERSHIP_KEY) === 0) stored = value;
     });
-    const { table, arriving } = decodeHolding(this.rows, stored, routes);
+    const { table, arriving } = decodeOwnership(this.rows, stored, routes);
     for (const token of tokens) {
       const isOwn = table.at(token).group === group || (arriving !== undefined && contains(arriving, token));
       if (!isOwn && !servesAll) throw new StrayDataError(group, token);
@@ -122,7 +122,7 @@ export abstract class GroupState extends StateMachine {
   protected override change(made: readonly Change[], changes: StoredChange[], overlay: Overlay): void {
     super.change(made, changes, overlay);
     if (this.seat.group === COORDINATOR) for (const { key, value } of made) if (key === MAP_KEY) this.noteMap(value);
-    const { leaving } = this.holding_;
+    const { leaving } = this.ownership_;
     if (leaving === undefined || leaving.frozen) return;
     const { tokenOf } = this.seat.placement;
     for (const { kind, key } of made) if (contains(leaving, tokenOf(key))) this.changed.add(kind, key, changes);
@@ -133,9 +133,9 @@ export abstract class GroupState extends StateMachine {
     this.map_ = value === undefined ? undefined : { text: decodeUtf8(value), index };
   }
 
-  protected hold(holding: Partial<Holding>, changes: StoredChange[]): void {
-    this.holding_ = { ...this.holding_, ...holding, index: this.index };
-    changes.push({ key: HOLDING_KEY, value: encodeHolding(this.rows, this.holding_) });
+  protected hold(ownership: Partial<Ownership>, changes: StoredChange[]): void {
+    this.ownership_ = { ...this.ownership_, ...ownership, index: this.index };
+    changes.push({ key: OWNERSHIP_KEY, value: encodeOwnership(this.rows, this.ownership_) });
   }
 
   protected setLocks(locks: LockTable, changes: StoredChange[]): void {
@@ -152,7 +152,7 @@ export abstract class GroupState extends StateMachine {
    */
   outlived(): "lock" | "decision" | "changed-key" | undefined {
     const { locks, decisions, changed, seat } = this;
-    const { table, leaving, arriving } = this.holding;
+    const { table, leaving, arriving } = this.ownership;
     const isForeign = (token: string): boolean =>
       table.at(token).group !== seat.group && !(arriving !== undefined && contains(arriving, token));
     if (locks.locks.some(([, key]) => isForeign(seat.placement.tokenOf(key)))) return "lock";

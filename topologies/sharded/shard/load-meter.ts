@@ -1,7 +1,7 @@
 import type { TokenLoads } from "../coordinator/balancer.ts";
 
 /** The most tokens counted between two looks. Requests for further tokens are not counted. */
-const MOST = 1_024;
+const MAX_TOKENS = 1_024;
 
 /** Counts the requests for each token of a group. */
 export class LoadMeter {
@@ -10,7 +10,7 @@ export class LoadMeter {
   note(token: string): void {
     const { counts } = this;
     const count = counts.get(token);
-    if (count !== undefined || counts.size < MOST) counts.set(token, (count ?? 0) + 1);
+    if (count !== undefined || counts.size < MAX_TOKENS) counts.set(token, (count ?? 0) + 1);
   }
 
   /** Returns the counts since the last call, most requested first, and resets them. */

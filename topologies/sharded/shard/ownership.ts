@@ -24,7 +24,7 @@ export interface IncomingRange extends MovingRange {
 }
 
 /** What a group knows about the owners of all ranges: certain for its own, and for the others as of the last news. Immutable. */
-export interface Holding {
+export interface Ownership {
   readonly table: RouteTable;
   /** A range that the group owns until the move is committed. */
   readonly leaving: OutgoingRange | undefined;
@@ -37,21 +37,21 @@ export interface Holding {
 }
 
 /** Whether a group owns a token, and serves it. */
-export function serves({ table, leaving }: Holding, group: number, token: string): boolean {
+export function serves({ table, leaving }: Ownership, group: number, token: string): boolean {
   return table.at(token).group === group && !(leaving?.frozen === true && contains(leaving, token));
 }
 
 /** A holding as stored; an absent field is null. */
 type Stored<T> = { readonly [Name in keyof T]: T[Name] | null };
 
-export function encodeHolding(codec: Codec, { table, leaving, arriving, over, index }: Holding): Uint8Array {
+export function encodeOwnership(codec: Codec, { table, leaving, arriving, over, index }: Ownership): Uint8Array {
   const stored = (range: MovingRange | undefined): unknown =>
     range === undefined ? null : { ...range, to: range.to ?? null };
   return codec.encode([encodeRoutes(table.routes), stored(leaving), stored(arriving), over, index]);
 }
 
 /** Decodes a group's stored row; without one, the cluster's initial routes apply. */
-export function decodeHolding(codec: Codec, row: Uint8Array | undefined, initial: RouteTable): Holding {
+export function decodeOwnership(codec: Codec, row: Uint8Array | undefined, initial: RouteTable): Ownership {
   if (row === undefined) return { table: initial, leaving: undefined, arriving: undefined, over: 0, index: 0 };
   const fields = codec.decode(row) as [
     unknown,

@@ -31,11 +31,11 @@ export abstract class ProcedureMachine extends GroupState {
    * @param after the name of the last key that was copied; "" for the first call
    */
   changesOf(procedure: number, after: string): LastChanges | undefined {
-    const { leaving } = this.holding;
+    const { leaving } = this.ownership;
     if (leaving?.procedure !== procedure || !leaving.frozen) return undefined;
-    const most = rowsPerPart(this.seat.partBytes);
-    const keys = this.changed.after(after, most);
-    return { keys, luggage: keys.length < most ? this.metadataOf(leaving) : undefined };
+    const max = rowsPerPart(this.seat.partBytes);
+    const keys = this.changed.after(after, max);
+    return { keys, luggage: keys.length < max ? this.metadataOf(leaving) : undefined };
   }
 
   /** The state that moves with a frozen range in addition to its data. */
@@ -50,7 +50,7 @@ export abstract class ProcedureMachine extends GroupState {
 
   protected async proceed(command: ProcedureCommand, changes: StoredChange[], overlay: Overlay): Promise<ShardOutcome> {
     const { procedure } = command;
-    const { over } = this.holding;
+    const { over } = this.ownership;
     switch (command.do) {
       case "divide":
         return procedure <= over ? DONE : this.divide(procedure, routeOf(command.route), command.at, changes);
@@ -74,7 +74,7 @@ export abstract class ProcedureMachine extends GroupState {
   private divide(procedure: number, route: Route, at: string, changes: StoredChange[]): ShardOutcome {
     if (!this.has(route)) return refused("old-route", "the group does not own this range");
     const epoch = route.epoch + 1;
-    const table = this.holding.table.joined([
+    const table = this.ownership.table.joined([
       { ...route, to: at, epoch },
       { ...route, from: at, epoch },
     ]);
@@ -83,7 +83,7 @@ export abstract class ProcedureMachine extends GroupState {
   }
 
   private unite(procedure: number, at: string, changes: StoredChange[]): ShardOutcome {
-    const { table } = this.holding;
+    const { table } = this.ownership;
     const right = table.at(at);
     const left = table.routes[table.routes.indexOf(right) - 1];
     const own = this.seat.group;
@@ -97,7 +97,7 @@ export abstract class ProcedureMachine extends GroupState {
 
   /** Answers whether the range is frozen already. */
   private track(procedure: number, route: Route, changes: StoredChange[]): ShardOutcome {
-    const { leaving } = this.holding;
+    const { leaving } = this.ownership;
     if (leaving?.procedure === procedure) return { ...DONE, value: leaving.frozen };
     if (!this.has(route)) return refused("old-route", "the group does not own this range");
     this.hold({ leaving: { procedure, from: route.from, to: route.to, frozen: false } }, changes);
@@ -105,7 +105,7 @@ export abstract class ProcedureMachine extends GroupState {
   }
 
   private freeze(procedure: number, changes: StoredChange[]): ShardOutcome {
-    const { leaving } = this.holding;
+    const { leaving } = this.ownership;
     if (leaving?.procedure !== procedure) return refused("not-tracked", "the range has not been copied yet");
     if (!leaving.frozen) this.hold({ leaving: { ...leaving, frozen: true } }, changes);
     return DONE;
@@ -113,7 +113,7 @@ export abstract class ProcedureMachine extends GroupState {
 
   /** Begins a new attempt, unless the range is complete. Answers whether it is. */
   private expect({ procedure, route, attempt }: StepOf<"expect">, changes: StoredChange[]): ShardOutcome {
-    const { arriving } = this.holding;
+    const { arriving } = this.ownership;
     if (arriving?.procedure === procedure && arriving.complete) return { ...DONE, value: true };
     if (arriving?.procedure !== procedure || arriving.attempt !== attempt) {
       const { from, to } = routeOf(route);
@@ -124,7 +124,7 @@ export abstract class ProcedureMachine extends GroupState {
 
   private fill(command: StepOf<"fill">, changes: StoredChange[], overlay: Overlay): ShardOutcome {
     const { procedure, attempt, part, rows, luggage } = command;
-    const { arriving } = this.holding;
+    const { arriving } = this.ownership;
     if (arriving?.procedure !== procedure || arriving.attempt !== attempt || part > arriving.parts) {
       return refused("not-expected", "the group expects another part, or another copy");
     }
@@ -162,7 +162,7 @@ export abstract class ProcedureMachine extends GroupState {
     changes: StoredChange[],
     overlay: Overlay,
   ): Promise<ShardOutcome> {
-    const { table, leaving, arriving } = this.holding;
+    const { table, leaving, arriving } = this.ownership;
     const isTarget = route.group === this.seat.group;
     if ((isTarget ? arriving : leaving)?.procedure !== procedure) {
       return refused("not-expected", "the group has no part in it");
@@ -177,7 +177,7 @@ export abstract class ProcedureMachine extends GroupState {
   }
 
   protected async callOff(procedure: number, changes: StoredChange[], overlay: Overlay): Promise<ShardOutcome> {
-    const { leaving, arriving } = this.holding;
+    const { leaving, arriving } = this.ownership;
     if (arriving?.procedure === procedure) {
       await this.clear(arriving, changes, overlay);
       this.hold({ arriving: undefined, over: procedure }, changes);
@@ -191,14 +191,14 @@ export abstract class ProcedureMachine extends GroupState {
 
   /** Whether the group owns exactly this range, at this epoch. */
   private has({ from, to, epoch, group }: Route): boolean {
-    const route = this.holding.table.at(from);
+    const route = this.ownership.table.at(from);
     return (
       group === this.seat.group &&
       route.group === group &&
       route.from === from &&
       route.to === to &&
       route.epoch === epoch &&
-      this.holding.leaving === undefined
+      this.ownership.leaving === undefined
     );
   }
 }

@@ -46,16 +46,16 @@ export const SESSION_LETTER = "x";
 export class SessionTable {
   private readonly codec: Codec;
   private readonly group: number;
-  private readonly most: number;
+  private readonly max: number;
   private readonly sessions = new Map<number, Session>();
   /** Sessions with lower ids have expired. */
   private floor = 0;
   private highest = 0;
 
-  constructor(codec: Codec, group: number, most: number) {
+  constructor(codec: Codec, group: number, max: number) {
     this.codec = codec;
     this.group = group;
-    this.most = most;
+    this.max = max;
   }
 
   /** Loads the stored sessions. */
@@ -147,7 +147,7 @@ export class SessionTable {
 
   /** The session that expires next; undefined while there is room for more. */
   get oldest(): number | undefined {
-    return this.sessions.size < this.most ? undefined : Math.min(...this.sessions.keys());
+    return this.sessions.size < this.max ? undefined : Math.min(...this.sessions.keys());
   }
 
   /** Adds the sessions that came with a range. */
@@ -177,7 +177,7 @@ export class SessionTable {
     const session: Session = { received: 1, outcomes: new Map() };
     this.sessions.set(id, session);
     this.highest = Math.max(this.highest, id);
-    while (this.sessions.size > this.most) {
+    while (this.sessions.size > this.max) {
       const oldest = Math.min(...this.sessions.keys());
       this.expire(oldest, changes);
       this.floor = oldest + 1;

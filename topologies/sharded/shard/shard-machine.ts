@@ -113,7 +113,7 @@ export class ShardMachine extends ProcedureMachine {
     if (stale !== undefined) return stale;
     const locked = this.locked(kindOf(operation), keys, !isReadOnly(operation), idOf(command));
     if (locked !== undefined) return locked;
-    const position = positionIn(this.holding.table.at(token).epoch, this.index);
+    const position = positionIn(this.ownership.table.at(token).epoch, this.index);
     const outcome =
       command.do === "change"
         ? await this.decide(command, token, position, changes, overlay)
@@ -215,9 +215,9 @@ export class ShardMachine extends ProcedureMachine {
   /** The refusal if this group does not serve one of the keys. */
   protected notOwned(keys: readonly string[]): ShardOutcome | undefined {
     const { group, placement, servesAll } = this.seat;
-    const { holding } = this;
+    const { ownership } = this;
     if (servesAll) return undefined;
-    const other = keys.find((key) => !serves(holding, group, placement.tokenOf(key)));
+    const other = keys.find((key) => !serves(ownership, group, placement.tokenOf(key)));
     if (other === undefined) return undefined;
     return this.routeOf(other).group === group
       ? refused("moving", `${other} may be on its way to another group`)
@@ -254,7 +254,7 @@ export class ShardMachine extends ProcedureMachine {
   }
 
   private routeOf(key: string): Route {
-    return this.holding.table.at(this.seat.placement.tokenOf(key));
+    return this.ownership.table.at(this.seat.placement.tokenOf(key));
   }
 }
 

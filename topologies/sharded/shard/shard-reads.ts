@@ -12,11 +12,11 @@ import { placeOf } from "../../position.ts";
 import { LoadMeter } from "./load-meter.ts";
 import { positionIn, refused, type ShardOutcome } from "../outcome.ts";
 import { decodeLocks, type ShardSeat } from "./group-state.ts";
-import { decodeHolding, type Holding, serves } from "./ownership.ts";
+import { decodeOwnership, type Ownership, serves } from "./ownership.ts";
 import type { StoredRow } from "../procedure-command.ts";
 import { contains, isBefore, overlaps, type Route, type RouteTable, type TokenRange } from "../route-table.ts";
 import type { ShardMachine } from "./shard-machine.ts";
-import { HOLDING_KEY, LOCKS_KEY } from "./stored-rows.ts";
+import { OWNERSHIP_KEY, LOCKS_KEY } from "./stored-rows.ts";
 
 /** Requests that change nothing. */
 export type ShardRead =
@@ -40,7 +40,7 @@ export class ShardReads extends Reads {
   protected readonly seat: ShardSeat;
   protected readonly machineNow: () => ShardMachine;
   private readonly codec = new Codec();
-  private readonly holdings = new LastRow((row) => decodeHolding(this.codec, row, this.seat.routes));
+  private readonly ownerships = new LastRow((row) => decodeOwnership(this.codec, row, this.seat.routes));
   private readonly meter = new LoadMeter();
 
   /** @param machine returns the group's current state machine; a snapshot replaces it */
@@ -70,18 +70,18 @@ export class ShardReads extends Reads {
   }
 
   private async read(operation: KeyedOperation, epochs: readonly number[]): Promise<ShardOutcome> {
-    const { seat, codec, driver, holdings } = this;
+    const { seat, codec, driver, ownerships } = this;
     const { database } = driver.storage.store;
     const kind = kindOf(operation);
     const keys = keysOf(operation);
     // Start all reads before awaiting the first, so that they use the same view.
     const index = placeOf(driver.visiblePosition);
-    const rows = [HOLDING_KEY, LOCKS_KEY, ...keys.map((key) => storedKey(kind, key))].map((key) => database.get(key));
-    const [holdingRow, locksRow, ...values] = await Promise.all(rows);
-    const holding = holdings.decode(holdingRow);
+    const rows = [OWNERSHIP_KEY, LOCKS_KEY, ...keys.map((key) => storedKey(kind, key))].map((key) => database.get(key));
+    const [ownershipRow, locksRow, ...values] = await Promise.all(rows);
+    const ownership = ownerships.decode(ownershipRow);
     const tokens = keys.map((key) => seat.placement.tokenOf(key));
-    const own = tokens.map((token) => holding.table.at(token));
-    const elsewhere = this.elsewhere(holding, tokens, epochs);
+    const own = tokens.map((token) => ownership.table.at(token));
+    const elsewhere = this.elsewhere(ownership, tokens, epochs);
     if (elsewhere !== undefined) return elsewhere;
     const locks = decodeLocks(codec, locksRow);
     for (const key of keys) {
@@ -96,15 +96,15 @@ export class ShardReads extends Reads {
 
   /** The refusal if the group does not serve all tokens at the given epochs. */
   protected elsewhere(
-    holding: Holding,
+    ownership: Ownership,
     tokens: readonly string[],
     epochs: readonly number[],
   ): ShardOutcome | undefined {
     const { group, servesAll } = this.seat;
     if (servesAll) return undefined;
-    const own = tokens.map((token) => holding.table.at(token));
+    const own = tokens.map((token) => ownership.table.at(token));
     if (own.some((route) => route.group !== group)) return refused("not-owner", "a key is another group's");
-    if (!tokens.every((token) => serves(holding, group, token))) return refused("moving", "a key may be on its way");
+    if (!tokens.every((token) => serves(ownership, group, token))) return refused("moving", "a key may be on its way");
     if (own.some(({ epoch }, at) => epoch !== epochs[at])) return refused("old-route", "the route has changed");
     return undefined;
   }
@@ -119,10 +119,10 @@ export class ShardReads extends Reads {
   ): Promise<ShardOutcome> {
     const { seat, codec, driver } = this;
     const { database } = driver.storage.store;
-    const row = database.get(HOLDING_KEY);
+    const row = database.get(OWNERSHIP_KEY);
     const iterator = database.iterator(registersFrom(from));
     try {
-      const { table, leaving } = decodeHolding(codec, await row, seat.routes);
+      const { table, leaving } = decodeOwnership(codec, await row, seat.routes);
       if (!asked.every((route) => isOwned(table, route, seat.group))) {
         return refused("old-route", "the routes have changed");
       }
@@ -150,10 +150,10 @@ export class ShardReads extends Reads {
   private async copy(procedure: number, after: Uint8Array | undefined): Promise<ShardOutcome> {
     const { seat, codec, driver } = this;
     const { database } = driver.storage.store;
-    const row = database.get(HOLDING_KEY);
+    const row = database.get(OWNERSHIP_KEY);
     const iterator = database.iterator(after === undefined ? {} : { gt: after });
     try {
-      const { leaving } = decodeHolding(codec, await row, seat.routes);
+      const { leaving } = decodeOwnership(codec, await row, seat.routes);
       if (leaving?.procedure !== procedure) return refused("not-tracked", "the group does not track this range");
       const rows: StoredRow[] = [];
       let bytes = 0;

@@ -8,7 +8,7 @@ import { encodeUtf8 } from "../../../host/utf8.ts";
 const MARK = 0xff;
 
 /** The routes that the group knows. */
-export const HOLDING_KEY: Uint8Array = (() => rowKey("g"))();
+export const OWNERSHIP_KEY: Uint8Array = (() => rowKey("g"))();
 /** The keys that are locked for changes involving other groups. */
 export const LOCKS_KEY: Uint8Array = (() => rowKey("k"))();
 

@@ -14,13 +14,13 @@ export class ShardedStreamClient implements ClusterClient {
   private readonly shards: Shards;
   private readonly clients: ReadonlyMap<number, RoutedClient>;
 
-  /** @param patience how long to try to carry out an operation */
-  constructor(host: Host, config: ClusterConfig, patience?: Duration) {
+  /** @param timeout how long to try to carry out an operation */
+  constructor(host: Host, config: ClusterConfig, timeout?: Duration) {
     this.shards = new Shards(config);
     this.clients = new Map(
       this.shards.groups.map(({ number, hosts, scope }) => [
         number,
-        new RoutedClient(new ScopedHost(host, scope), hosts, patience),
+        new RoutedClient(new ScopedHost(host, scope), hosts, timeout),
       ]),
     );
   }

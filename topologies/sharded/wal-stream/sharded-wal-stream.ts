@@ -74,7 +74,7 @@ export const shardedWalStream: Topology = {
   complexity: complexity(),
   copies: (config) => new Shards(config).groups[0]?.hosts.length ?? 0,
   startNode: (host, config) => new ShardedStreamNode(host, config),
-  connect: (host, config, patience) => new ShardedStreamClient(host, config, patience),
+  connect: (host, config, timeout) => new ShardedStreamClient(host, config, timeout),
   survey,
   leftovers: (config, nodes, namesIn) => {
     const groups = groupsIn(nodes);

@@ -4,18 +4,18 @@ import { LAST_EPOCH } from "../../position.ts";
 import type { NodeState, StepInvariant } from "../../topology.ts";
 
 /** All nodes that run Raft began with the same data. */
-const oneFoundation: StepInvariant = {
+const oneBootstrapState: StepInvariant = {
   name: "one-foundation",
   watch() {
     let first: { readonly host: string; readonly foundation: unknown } | undefined;
     return {
       check(nodes): TraceEvent | undefined {
         for (const [host, { fields }] of nodes) {
-          const { protocol, foundation } = fields;
+          const { protocol, foundation: bootstrap } = fields;
           if (protocol !== "raft") continue;
-          first ??= { host, foundation };
-          if (foundation === first.foundation) continue;
-          return { kind: "invariant-two-foundations", host, other: first.host, own: String(foundation) };
+          first ??= { host, foundation: bootstrap };
+          if (bootstrap === first.foundation) continue;
+          return { kind: "invariant-two-foundations", host, other: first.host, own: String(bootstrap) };
         }
         return undefined;
       },
@@ -63,4 +63,8 @@ function withRaftAsEpoch(nodes: ReadonlyMap<string, NodeState>): ReadonlyMap<str
   return new Map(states);
 }
 
-export const foundationInvariants: readonly StepInvariant[] = [oneFoundation, sealedLogsStay, acknowledgedIsConverted];
+export const bootstrapInvariants: readonly StepInvariant[] = [
+  oneBootstrapState,
+  sealedLogsStay,
+  acknowledgedIsConverted,
+];

@@ -1,6 +1,6 @@
 import type { Complexity } from "../../topology.ts";
 import type { ControlRequest } from "../control-protocol.ts";
-import type { NodeLife } from "../node-roles.ts";
+import type { NodePhase } from "../node-roles.ts";
 import type { ReceiverPhase } from "../receiver.ts";
 import type { SenderPhase } from "../sender.ts";
 import type { WalStreamSettings } from "../settings.ts";
@@ -37,7 +37,7 @@ const CONTROL_MESSAGES: Readonly<Record<ControlRequest["ask"], Origin>> = {
   survey: "beyond",
 };
 
-const LIVES: Readonly<Record<NodeLife, Origin>> = {
+const NODE_PHASES: Readonly<Record<NodePhase, Origin>> = {
   starting: "beyond",
   replica: "drawn",
   primary: "drawn",
@@ -101,7 +101,7 @@ export function complexityOf(asDrawn: boolean): Complexity {
     tables.flatMap((table) => Object.values(table)).filter((origin) => !asDrawn || origin === "drawn").length;
   return {
     messages: count(CLIENT_MESSAGES, STREAM_MESSAGES, CONTROL_MESSAGES),
-    states: count(LIVES, SENDER_PHASES, RECEIVER_PHASES),
+    states: count(NODE_PHASES, SENDER_PHASES, RECEIVER_PHASES),
     settings: count(SETTINGS),
     steps: count(OPERATOR_STEPS),
   };

@@ -84,10 +84,10 @@ export const logIsKept: StepInvariant = {
           if (roles?.copy === undefined) continue;
           const { durableLsn: durable, log } = roles.copy;
           if (base > durable) return { kind: "invariant-log-ahead-of-data", host, base, durable };
-          const { keptBytes, mostKeptBytes } = roles.context.settings;
-          const least = Math.min(keptBytes, mostKeptBytes);
-          if (before?.copy === copy && log.bytes < least)
-            return { kind: "invariant-log-too-short", host, bytes: log.bytes, least };
+          const { keptBytes, mostKeptBytes: maxKeptBytes } = roles.context.settings;
+          const min = Math.min(keptBytes, maxKeptBytes);
+          if (before?.copy === copy && log.bytes < min)
+            return { kind: "invariant-log-too-short", host, bytes: log.bytes, least: min };
         }
         return undefined;
       },

@@ -51,8 +51,8 @@ function holdsInVain({ primary }: NodeRoles): boolean {
 export function isLogTooLong({ copy, primary, context }: NodeRoles): boolean {
   if (copy === undefined) return false;
   const { log, store } = copy;
-  const { keptBytes, mostKeptBytes, segmentBytes } = context.settings;
+  const { keptBytes, mostKeptBytes: maxKeptBytes, segmentBytes } = context.settings;
   if (log.bytes <= keptBytes + segmentBytes) return false;
   const needed = Math.min(log.startOfLast(keptBytes), (primary?.retention.needed ?? Infinity) + 1);
-  return log.canDropBefore(Math.min(store.applied.lsn + 1, Math.max(needed, log.startOfLast(mostKeptBytes))));
+  return log.canDropBefore(Math.min(store.applied.lsn + 1, Math.max(needed, log.startOfLast(maxKeptBytes))));
 }

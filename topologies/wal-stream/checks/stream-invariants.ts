@@ -7,7 +7,7 @@ import type { NodeRoles } from "../node-roles.ts";
 import type { Sender } from "../sender.ts";
 
 /** How often a node may do its periodic work before it tells its replicas what it has published: a process may have been stopped. */
-const MOST_TICKS = 2;
+const MAX_TICKS = 2;
 
 /** A primary that has published more than it has told its replicas. */
 interface Untold {
@@ -22,7 +22,7 @@ interface Untold {
  * Both ends of a stream tell the other one soon what is new: a replica what it has made durable, and a primary what it has published.
  * Otherwise changes wait and replicas lag behind until the next heartbeat, which no client could tell from a slow network.
  */
-export const newsIsTold: StepInvariant = {
+export const progressIsSent: StepInvariant = {
   name: "news-is-told",
   watch() {
     const late = new Map<string, Untold>();
@@ -43,7 +43,7 @@ export const newsIsTold: StepInvariant = {
           else if (before.ticked !== ticked) {
             const ticks = before.ticks + 1;
             late.set(host, { ...before, ticked, ticks });
-            if (ticks > MOST_TICKS && ticked - before.since > primary.context.settings.noticeDelay) {
+            if (ticks > MAX_TICKS && ticked - before.since > primary.context.settings.noticeDelay) {
               return { kind: "invariant-published-untold", host, place: primary.published };
             }
           }

@@ -12,7 +12,7 @@ import { LONGEST_SEARCH, type Replica } from "../replica.ts";
  * How often a node may do its periodic work and write to its log in between, before it has deleted a part that is too old. Only this
  * counts, and no time, because a disk may be slow or not answer.
  */
-const MOST_TICKS = 4;
+const MAX_TICKS = 4;
 
 /** Returns a function that reports whether a node has done its periodic work since the last call. */
 function tickWatch(): (host: string, ticked: MonotonicTime) => boolean {
@@ -54,7 +54,7 @@ export const logsAreTrimmed: StepInvariant = {
           const { base, synced } = { base: log.base.lsn, synced: log.synced };
           const before = long.get(host);
           const ticks = before?.copy === copy && before.base === base ? before.ticks : 0;
-          if (ticks > MOST_TICKS) return { kind: "invariant-log-untrimmed", host, bytes: log.bytes };
+          if (ticks > MAX_TICKS) return { kind: "invariant-log-untrimmed", host, bytes: log.bytes };
           if (ticks === 0 || synced > (before?.synced ?? 0)) long.set(host, { copy, base, synced, ticks: ticks + 1 });
         }
         return undefined;

@@ -171,7 +171,7 @@ export class Supervisor {
   private async isBestCandidate(): Promise<boolean> {
     const own = this.node.status();
     if (!own.whole) return false;
-    const others = (await this.failover.look()).filter(({ node }) => node !== own.node);
+    const others = (await this.failover.poll()).filter(({ node }) => node !== own.node);
     return others.every(
       (other) =>
         !(other.role === "primary" && other.epoch >= own.promised) &&

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { SimulatedDisk } from "../../../../crash/library/disk/simulated-disk.ts";
 import { createWorld, emptyVolume } from "../../../../crash/library/disk/world.ts";
 import { replaceFunctions, ROOT } from "../../../../crash/library/node-fs/replace-functions.ts";
-import { beginLife, live } from "../../../../crash/library/node-fs/scope.ts";
+import { beginIncarnation, live } from "../../../../crash/library/node-fs/scope.ts";
 import { contentOf, perform, steps } from "../support/steps.ts";
 
 let real = "";
@@ -34,7 +34,7 @@ test("random calls give the same results, errors and files as on a real disk", (
       const folder = join(real, String(++run));
       fs.mkdirSync(folder);
       const onRealDisk = drawn.map((step) => perform(folder, step));
-      live(beginLife(newDisk(), false), () => {
+      live(beginIncarnation(newDisk(), false), () => {
         expect(drawn.map((step) => perform(ROOT, step))).toEqual(onRealDisk);
         expect(contentOf(ROOT)).toEqual(contentOf(folder));
       });
@@ -63,7 +63,7 @@ test("read() passes the buffer to its callback, also one that Node creates or th
     return found;
   };
   const onRealDisk = await readInAllWays(join(real, "read"));
-  await live(beginLife(newDisk(), false), async () => {
+  await live(beginIncarnation(newDisk(), false), async () => {
     expect(await readInAllWays(join(ROOT, "read"))).toEqual(onRealDisk);
   });
 });

@@ -3,7 +3,7 @@ import { MountCache } from "../../../../sim/fs/shared/mount-cache.ts";
 import type { Attributes } from "../../../../sim/fs/shared/shared-protocol.ts";
 import { Kernel } from "../../../../sim/kernel.ts";
 
-const TIMES = { fileLeast: 3, fileMost: 10, directoryLeast: 30, directoryMost: 60 };
+const TIMES = { fileMin: 3, fileMax: 10, directoryMin: 30, directoryMax: 60 };
 
 function at(change: number, size = change): Attributes {
   return { inode: 7, type: "file", size, links: 1, modified: 0, change };

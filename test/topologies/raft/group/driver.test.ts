@@ -220,8 +220,8 @@ test("messages that do not belong to this cluster are dropped and traced with th
     const own = new MessageCodec(codec, cluster);
     const foreign = new MessageCodec(codec, "another");
     const heartbeat = { kind: "heartbeat", from: "node-9", to: "node-1", term: 99, commit: 0, round: 1 } as const;
-    const sound = encodeFrame([own.encode({ ...heartbeat, to: "node-7" })]);
-    const damaged = sound.slice();
+    const healthy = encodeFrame([own.encode({ ...heartbeat, to: "node-7" })]);
+    const damaged = healthy.slice();
     damaged[damaged.length - 1] = (damaged.at(-1) as number) ^ 1;
     for (const [what, bytes] of [
       ["bytes of another protocol", new Uint8Array([1, 2, 3])],
@@ -229,7 +229,7 @@ test("messages that do not belong to this cluster are dropped and traced with th
       ["a message of another cluster", encodeFrame([foreign.encode(heartbeat)])],
       ["a message of a newer build", encodeFrame([codec.encode([99, cluster, 0, "node-9", "node-1", 1])])],
       ["a message of an unknown kind", encodeFrame([codec.encode([1, cluster, 77, "node-9", "node-1", 1])])],
-      ["a message for another node", sound],
+      ["a message for another node", healthy],
     ] as const) {
       story.say(what);
       const connection = await story.host.net.connect({ host: "node-1", port: MESSAGE_PORT });
@@ -384,7 +384,7 @@ test("a client asks the leader itself again once it can reach it", async () => {
 
 test("a follower that needs compacted entries gets a snapshot while writes continue", async () => {
   const story = new RaftStory(raftReadIndex, { settings: SHORT_LOG });
-  const told = await story.tell(async () => {
+  const outcome = await story.tell(async () => {
     const [away = ""] = await story.followers();
     story.say(`${away} is killed, and many writes follow`);
     story.machine(away).kill();
@@ -402,7 +402,7 @@ test("a follower that needs compacted entries gets a snapshot while writes conti
     expect(story.events("full-sync-installed").map(({ host }) => host)).toEqual([away]);
     await story.agree();
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "node-2 is killed, and many writes follow
     node-2 comes back"
   `);
@@ -721,7 +721,7 @@ describe("reads from a deposed leader that does not know it yet", () => {
         },
       },
     });
-    const told = new RaftStory(lasting).tell(async (story) => {
+    const outcome = new RaftStory(lasting).tell(async (story) => {
       const leader = await story.leader();
       // The followers answer a heartbeat, which is where a lease begins.
       await story.sleep(200);
@@ -731,7 +731,7 @@ describe("reads from a deposed leader that does not know it yet", () => {
         await story.sleep(10);
       }
     });
-    await expect(told).rejects.toThrow("invariant-lease-outlasts-voters");
+    await expect(outcome).rejects.toThrow("invariant-lease-outlasts-voters");
   });
 });
 
@@ -766,12 +766,12 @@ test("a restarted node that does not load its sessions breaks an invariant", asy
     promises: [],
     parts: { ...defaultRaftParts, StateMachine: Forgetful },
   });
-  const told = new RaftStory(forgetful).tell(async (story) => {
+  const outcome = new RaftStory(forgetful).tell(async (story) => {
     await story.write("k", "1");
     const [follower = ""] = await story.followers();
     story.machine(follower).kill();
     story.machine(follower).restart();
     await story.ready();
   });
-  await expect(told).rejects.toThrow("invariant-memories-differ");
+  await expect(outcome).rejects.toThrow("invariant-memories-differ");
 });

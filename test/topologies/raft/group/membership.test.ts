@@ -67,7 +67,7 @@ test("a node gets its vote under constant load, although it never has the latest
 
 test("a node is added, becomes the leader and is removed", async () => {
   const story = new RaftStory(raftReadIndex, { replicas: 1, settings: { founders: 1 } });
-  const told = await story.tell(async () => {
+  const outcome = await story.tell(async () => {
     await story.write("k", "v");
     await story.operate("add-node", "node-2");
     await story.until(() => story.events("node-joined").length === 1);
@@ -77,7 +77,7 @@ test("a node is added, becomes the leader and is removed", async () => {
     await story.until(() => story.state("node-2")?.fields["spare"] === true);
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "write k=v: ok at 0/3
     operator: add-node node-2
       node-1 has the voters node-1 and the learners node-2#...
@@ -143,8 +143,8 @@ describe("an impossible change is refused with the reason", () => {
   test("replacing two nodes with the same spare at the same moment", async () => {
     await new RaftStory(raftReadIndex, { replicas: 3, settings: { founders: 3 } }).tell(async (story) => {
       const [first = "", second = ""] = (await story.followers()).filter((node) => node !== "node-4");
-      const told = await Promise.all([first, second].map((node) => story.operate("replace-node", node)));
-      expect(told.sort()).toEqual(["done", "failed: would-shrink"]);
+      const outcome = await Promise.all([first, second].map((node) => story.operate("replace-node", node)));
+      expect(outcome.sort()).toEqual(["done", "failed: would-shrink"]);
       expect(await voters(story)).toHaveLength(3);
     });
   });
@@ -246,14 +246,14 @@ describe("a planted bug breaks an invariant:", () => {
         },
       },
     });
-    const told = new RaftStory(rash).tell(async (story) => {
+    const outcome = new RaftStory(rash).tell(async (story) => {
       const [first = "", second = ""] = await story.followers();
       story.machine(first).kill();
       // By now, the leader knows that the follower is silent.
       await story.sleep(450);
       await story.operate("remove-node", second);
     });
-    await expect(told).rejects.toThrow("invariant-change-unconfirmed");
+    await expect(outcome).rejects.toThrow("invariant-change-unconfirmed");
   });
 
   test("a new member votes before it has the data", async () => {
@@ -266,10 +266,10 @@ describe("a planted bug breaks an invariant:", () => {
         },
       },
     });
-    const told = new RaftStory(hasty, { replicas: 3, settings: { founders: 3 } }).tell(async (story) => {
+    const outcome = new RaftStory(hasty, { replicas: 3, settings: { founders: 3 } }).tell(async (story) => {
       await story.operate("add-node", "node-4");
     });
-    await expect(told).rejects.toThrow("invariant-voter-behind");
+    await expect(outcome).rejects.toThrow("invariant-voter-behind");
   });
 
   test("a cluster forgets who was removed", async () => {
@@ -285,7 +285,7 @@ describe("a planted bug breaks an invariant:", () => {
         },
       },
     });
-    const told = new RaftStory(forgetful).tell(async (story) => void (await story.operate("remove-node", "node-3")));
-    await expect(told).rejects.toThrow("invariant-removal-forgotten");
+    const outcome = new RaftStory(forgetful).tell(async (story) => void (await story.operate("remove-node", "node-3")));
+    await expect(outcome).rejects.toThrow("invariant-removal-forgotten");
   });
 });

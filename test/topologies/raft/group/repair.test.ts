@@ -160,7 +160,7 @@ describe("acknowledged data that is damaged is fetched from the other nodes, and
 
 test("an unacknowledged entry on a minority of nodes is replaced by the committed one", async () => {
   const story = new RaftStory(raftReadIndex);
-  const told = await story.tell(async () => {
+  const outcome = await story.tell(async () => {
     const node = await story.leader();
     const others = await story.followers();
     await story.quietly(async () => {
@@ -176,7 +176,7 @@ test("an unacknowledged entry on a minority of nodes is replaced by the committe
     await story.quietly(() => story.agree());
     expect(await story.read("k")).toMatch(/^ok "agreed"/);
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "a bit of /raft/log-1/000000000001-000001.log of node-1 flips
       node-3 becomes the leader of term 2 at 2
     write k=agreed: ok at 0/4

@@ -4,10 +4,10 @@ import { MILLISECOND, SECOND } from "../../../../host/time.ts";
 import { SimulatedNetwork } from "../../../../sim/network/network.ts";
 import { Simulation } from "../../../../sim/simulation.ts";
 import { decodeFrame } from "../../../../topologies/raft/group/frames.ts";
-import { type Mail, MESSAGE_PORT, Transport } from "../../../../topologies/raft/group/transport.ts";
+import { type MessageEndpoint, MESSAGE_PORT, Transport } from "../../../../topologies/raft/group/transport.ts";
 import { run } from "../../../sim/support/simulate.ts";
 
-const MAIL: Mail<number> = {
+const ENDPOINT: MessageEndpoint<number> = {
   hostOf: () => "there",
   encode: (message) => Uint8Array.of(message),
   take: () => undefined,
@@ -36,7 +36,7 @@ async function received(
     }
   });
   const here = simulation.host("here", (host) =>
-    program(new Transport(host, SECOND, MAIL), (milliseconds) => host.clock.sleep(milliseconds * MILLISECOND)),
+    program(new Transport(host, SECOND, ENDPOINT), (milliseconds) => host.clock.sleep(milliseconds * MILLISECOND)),
   );
   await run(simulation, { until: () => here.mainFinished, deadline: 10 * SECOND });
   return { messages, open: open.size };

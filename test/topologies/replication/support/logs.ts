@@ -23,7 +23,7 @@ export function entry(epoch: number, lsn: number, payload = `entry ${epoch}/${ls
 }
 
 /** Formats an entry for comparisons: epoch, LSN and payload. */
-export function told({ epoch, lsn, payload }: LogEntry): string {
+export function outcome({ epoch, lsn, payload }: LogEntry): string {
   return `${epoch}/${lsn} ${text(payload) ?? ""}`;
 }
 
@@ -33,7 +33,7 @@ export async function readLog(log: ReplicatedLog, from = log.first, maxBytes = 5
   for (let next = from; ;) {
     const entries = await log.entries(next, { maxBytes });
     if (entries.length === 0) return found;
-    for (const each of entries) found.push(told(each));
+    for (const each of entries) found.push(outcome(each));
     next += entries.length;
   }
 }
@@ -69,7 +69,7 @@ export class LogModel {
   }
 
   get told(): string[] {
-    return this.entries.map(told);
+    return this.entries.map(outcome);
   }
 
   get boundaries(): { epoch: number; first: number }[] {

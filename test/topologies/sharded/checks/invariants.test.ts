@@ -35,7 +35,7 @@ function replica(lsn: number, leftOvers: readonly LeftOver[], applying = false, 
   const machine = Object.create(ShardMachine.prototype, {
     applying: { value: applying },
     decisions: { value: { size: of(true).length, all: () => of(true) } },
-    holding: { value: { table } },
+    ownership: { value: { table } },
     locks: { value: { byChange: () => of(false) } },
     seat: { value: { placement: { tokenOf: (key: string) => key } } },
     store: { value: { applied: { lsn } } },
@@ -125,7 +125,7 @@ describe("a client session that has expired", () => {
     const watch = moveInvariants.find(({ name }) => name === "sessions-expire-for-good")?.watch();
     const machine = Object.create(ShardMachine.prototype) as ShardMachine;
     const found = states.map((state, traced) => {
-      for (const [name, value] of Object.entries({ applying: false, expiredBelow: 0, holding: traced, ...state }))
+      for (const [name, value] of Object.entries({ applying: false, expiredBelow: 0, ownership: traced, ...state }))
         Object.defineProperty(machine, name, { value, configurable: true });
       const groups = new Map([[1, { traced, storage: { machine } }]]);
       return watch?.check(
@@ -177,7 +177,7 @@ describe("a range that moves from group 1 to group 2", () => {
     const learned = (group: number, change: object): unknown => {
       const watching = watch("servers-know-first");
       const states = (one: object, two: object): ReadonlyMap<string, NodeState> =>
-        new Map([["node-1", { holdings: new Map([one, two].map((each, at) => [at + 1, each])) }]]) as never;
+        new Map([["node-1", { ownerships: new Map([one, two].map((each, at) => [at + 1, each])) }]]) as never;
       const before = [held({ leaving }), held({ arriving })] as const;
       expect(watching.check(states(...before))).toBeUndefined();
       const now = held({ over: 4, ...change });
@@ -194,7 +194,7 @@ describe("a range that moves from group 1 to group 2", () => {
       const seen = ["account a 7.3", ""].map((locks, traced) => {
         const machine = Object.create(ShardMachine.prototype, {
           applying: { value: false },
-          holding: { value: { leaving: { ...leaving, frozen } } },
+          ownership: { value: { leaving: { ...leaving, frozen } } },
           locksIn: { value: () => locks },
         }) as ShardMachine;
         const groups = new Map([[1, { traced, storage: { machine } }]]);

@@ -3,11 +3,11 @@ import { type Advice, Balancer, type TokenLoads } from "../../../../topologies/s
 import { initialRoutes } from "../../../../topologies/sharded/placement.ts";
 
 /** Shows a balancer the same loads several times in a row. @returns its advice after each look */
-function advice(boundaries: string, groups: number, loads: TokenLoads, looks: number): (Advice | undefined)[] {
+function advice(boundaries: string, groups: number, loads: TokenLoads, polls: number): (Advice | undefined)[] {
   const balancer = new Balancer(200);
   const table = initialRoutes({ placement: "ranges", shards: groups, boundaries, virtualNodes: 1 });
   const all = Array.from({ length: groups }, (_, index) => index + 1);
-  return Array.from({ length: looks }, () => balancer.advise(table, all, loads));
+  return Array.from({ length: polls }, () => balancer.advise(table, all, loads));
 }
 
 describe("the balancer", () => {

@@ -4,7 +4,7 @@ import type { ClusterSettings, Topology } from "../../../../topologies/topology.
 import type { ShardedNodeState } from "../../../../topologies/sharded/inspection.ts";
 import { GroupCaller } from "../../../../topologies/sharded/client/group-caller.ts";
 import { COORDINATOR, groupsOf } from "../../../../topologies/sharded/layout.ts";
-import { MapKeeper } from "../../../../topologies/sharded/coordinator/shard-map-store.ts";
+import { ShardMapStore } from "../../../../topologies/sharded/coordinator/shard-map-store.ts";
 import { settingsOf } from "../../../../topologies/sharded/settings.ts";
 import { type MapRequest, requested } from "../../../../topologies/sharded/coordinator/shard-map.ts";
 import type { ShardReply, ShardRequest } from "../../../../topologies/sharded/shard-protocol.ts";
@@ -16,7 +16,7 @@ export const THREE_RANGES: ClusterSettings = { placement: "ranges", boundaries: 
 /** A story of a sharded cluster. Requests to groups can be sent one by one, to stop where a vanished client would leave them. */
 export class ShardStory extends Story {
   private caller: GroupCaller | undefined;
-  private keeper_: MapKeeper | undefined;
+  private mapStore_: ShardMapStore | undefined;
 
   constructor(topology: Topology, settings: ClusterSettings = THREE_RANGES, seed = "1", replicas = 2) {
     super(topology, { settings, seed, replicas, sentences: {} });
@@ -27,14 +27,18 @@ export class ShardStory extends Story {
     this.caller ??= new GroupCaller(
       this.host,
       () => [...this.cluster.machines.keys()],
-      (group) => this.keeper.membersOf(group),
+      (group) => this.mapStore.membersOf(group),
     );
     return (await this.caller.ask(group, ask, this.host.clock.monotonic() + 5 * SECOND)).reply;
   }
 
-  get keeper(): MapKeeper {
+  get mapStore(): ShardMapStore {
     const { host, cluster } = this;
-    return (this.keeper_ ??= new MapKeeper(host, cluster.config, settingsOf(cluster.config, { reads: "read-index" })));
+    return (this.mapStore_ ??= new ShardMapStore(
+      host,
+      cluster.config,
+      settingsOf(cluster.config, { reads: "read-index" }),
+    ));
   }
 
   /**
@@ -43,10 +47,10 @@ export class ShardStory extends Story {
    * @returns "done", or why it makes no sense
    */
   async change(request: MapRequest): Promise<string> {
-    const { keeper, cluster } = this;
+    const { mapStore, cluster } = this;
     const groups = groupsOf(settingsOf(cluster.config, { reads: "read-index" }));
     for (let begun = false; ; await this.sleep(5)) {
-      const read = await keeper.read();
+      const read = await mapStore.read();
       if (read === undefined || read.map.procedures.length > 0) continue;
       if (begun) return "done";
       const next = requested(
@@ -55,7 +59,7 @@ export class ShardStory extends Story {
         groups.filter((group) => group !== COORDINATOR),
       );
       if ("code" in next) return next.code;
-      begun = await keeper.replace(read, next);
+      begun = await mapStore.replace(read, next);
     }
   }
 
@@ -69,7 +73,7 @@ export class ShardStory extends Story {
   ownerOf(token: string): number | undefined {
     const states = [...this.cluster.inspect().values()];
     const tables = states.flatMap((state) =>
-      [...(state as ShardedNodeState).holdings.values()].map(({ table }) => table),
+      [...(state as ShardedNodeState).ownerships.values()].map(({ table }) => table),
     );
     const [first, ...others] = tables;
     return others.reduce((joined, { routes }) => joined?.joined(routes), first)?.at(token).group;

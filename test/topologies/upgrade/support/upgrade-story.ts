@@ -2,9 +2,13 @@ import { MILLISECOND, SECOND } from "../../../../host/time.ts";
 import type { ClientOperation } from "../../../../topologies/operation.ts";
 import { CLIENT_PORT, ClientProtocol, type ClientReply, type RequestTerms } from "../../../../topologies/protocol.ts";
 import type { Topology } from "../../../../topologies/topology.ts";
-import { ControlCaller, type ControlRequest, type Standing } from "../../../../topologies/upgrade/control-protocol.ts";
-import type { Foundation } from "../../../../topologies/upgrade/bootstrap-state.ts";
-import { levelOf } from "../../../../topologies/upgrade/common-frozen-state.ts";
+import {
+  ControlCaller,
+  type ControlRequest,
+  type UpgradeStatus,
+} from "../../../../topologies/upgrade/control-protocol.ts";
+import type { BootstrapState } from "../../../../topologies/upgrade/bootstrap-state.ts";
+import { commonFrozenState } from "../../../../topologies/upgrade/common-frozen-state.ts";
 import { NODE_SENTENCES, type Sentences } from "../../wal-stream/support/sentences.ts";
 import { Story, type StoryOptions } from "../../wal-stream/support/story.ts";
 
@@ -32,15 +36,15 @@ export class UpgradeStory extends Story {
   }
 
   /** Returns the reports of the nodes. */
-  standings(): Promise<Standing[]> {
-    return new ControlCaller(this.host).standings(NODES);
+  statuses(): Promise<UpgradeStatus[]> {
+    return new ControlCaller(this.host).statuses(NODES);
   }
 
   /** Returns the common data of the frozen nodes. @throws Error if they do not become level */
-  async levelled(): Promise<Foundation> {
+  async levelled(): Promise<BootstrapState> {
     for (let round = 0; round < 1000; round++) {
-      const foundation = levelOf(await this.standings(), NODES);
-      if (foundation !== undefined) return foundation;
+      const bootstrap = commonFrozenState(await this.statuses(), NODES);
+      if (bootstrap !== undefined) return bootstrap;
       await this.sleep(1);
     }
     throw new Error("the nodes are not level");
@@ -57,11 +61,11 @@ export class UpgradeStory extends Story {
   }
 
   /** Freezes all nodes and seals some of them. */
-  async prepare(...sealed: readonly string[]): Promise<Foundation> {
+  async prepare(...sealed: readonly string[]): Promise<BootstrapState> {
     await this.ask({ ask: "freeze" }, ...NODES);
-    const foundation = await this.levelled();
-    await this.ask({ ask: "seal", foundation }, ...sealed);
-    return foundation;
+    const bootstrap = await this.levelled();
+    await this.ask({ ask: "seal", foundation: bootstrap }, ...sealed);
+    return bootstrap;
   }
 
   /** Sends a read to one node, like a client. */

@@ -7,7 +7,7 @@ const NODE_2: ReadTarget = { role: "replica", choice: 0 };
 const NODE_3: ReadTarget = { role: "replica", choice: 1 };
 
 test("a write can return an error although everybody reads it", async () => {
-  const told = await new Story(walStreamAsWritten).tell(async (story) => {
+  const outcome = await new Story(walStreamAsWritten).tell(async (story) => {
     await story.sleep(50);
     story.say("node-2 is killed");
     story.machine("node-2").kill();
@@ -17,7 +17,7 @@ test("a write can return an error although everybody reads it", async () => {
     await story.write("k", "b");
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "node-2 is killed
     write k=a: ok at 0/1
     write k=b: unknown: send-failed
@@ -26,7 +26,7 @@ test("a write can return an error although everybody reads it", async () => {
 });
 
 test("a replica never gets what was written while it was away", async () => {
-  const told = await new Story(walStreamAsWritten).tell(async (story) => {
+  const outcome = await new Story(walStreamAsWritten).tell(async (story) => {
     await story.sleep(50);
     await story.write("k", "a");
     await story.sleep(50);
@@ -43,7 +43,7 @@ test("a replica never gets what was written while it was away", async () => {
     await story.read("k", NODE_2);
     await story.read("k", NODE_3);
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "write k=a: ok at 0/1
     node-2 is killed
     write k=b: ok at 0/2

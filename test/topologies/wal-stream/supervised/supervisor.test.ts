@@ -9,7 +9,7 @@ import {
   leaseExcludesOthers,
   leaseIsRenewed,
 } from "../../../../topologies/wal-stream/checks/supervisor-invariants.ts";
-import { primary, said } from "../support/states.ts";
+import { primary, msg } from "../support/states.ts";
 
 const SENTENCES: Sentences = {
   "became-primary": NODE_SENTENCES["became-primary"] as Sentences[string],
@@ -24,7 +24,7 @@ const tell = (program: (story: Story) => Promise<void>): Promise<string> =>
   });
 
 test("a primary that is lost is replaced by a replica once its lease has expired, without a person", async () => {
-  const told = await tell(async (story) => {
+  const outcome = await tell(async (story) => {
     await story.write("k", "a");
     story.say("node-1 is killed");
     story.machine("node-1").kill();
@@ -34,7 +34,7 @@ test("a primary that is lost is replaced by a replica once its lease has expired
     await story.write("k", "c");
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "write k=a: ok at 1/1
     node-1 is killed
     write k=b: failed: not-primary
@@ -45,7 +45,7 @@ test("a primary that is lost is replaced by a replica once its lease has expired
 });
 
 test("a primary that is cut off steps down before a replica takes over, and follows it afterwards", async () => {
-  const told = await tell(async (story) => {
+  const outcome = await tell(async (story) => {
     await story.write("k", "a");
     const cut = story.cut(["node-1"], ["node-2", "node-3", "client"]);
     await story.sleep(40_000);
@@ -55,7 +55,7 @@ test("a primary that is cut off steps down before a replica takes over, and foll
     await story.agree();
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "write k=a: ok at 1/1
     cut node-1 | node-2 node-3 client
       node-1 stops being the primary of epoch 1
@@ -67,7 +67,7 @@ test("a primary that is cut off steps down before a replica takes over, and foll
 });
 
 test("a replica that lacks acknowledged writes leaves the lease to one that has them", async () => {
-  const told = await tell(async (story) => {
+  const outcome = await tell(async (story) => {
     story.cut(["node-1"], ["node-2"]);
     await story.write("k", "a");
     story.say("node-1 is killed");
@@ -75,7 +75,7 @@ test("a replica that lacks acknowledged writes leaves the lease to one that has 
     await story.sleep(40_000);
     await story.read("k");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "cut node-1 | node-2
     write k=a: ok at 1/1
     node-1 is killed
@@ -85,26 +85,26 @@ test("a replica that lacks acknowledged writes leaves the lease to one that has 
 });
 
 test("a primary that restarts soon goes on, because its lease is still its own", async () => {
-  const told = await tell(async (story) => {
+  const outcome = await tell(async (story) => {
     story.machine("node-1").kill();
     await story.sleep(1_000);
     story.machine("node-1").restart();
     await story.sleep(20_000);
     await story.write("k", "a");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "  node-1 becomes the primary of epoch 1 at 0
     write k=a: ok at 1/1"
   `);
 });
 
 test("a node that an operator promotes stays the primary, and gets the lease of the former one", async () => {
-  const told = await tell(async (story) => {
+  const outcome = await tell(async (story) => {
     await story.operate("promote", "node-2");
     await story.sleep(70_000);
     await story.write("k", "a");
   });
-  expect(told).toMatchInlineSnapshot(`
+  expect(outcome).toMatchInlineSnapshot(`
     "operator: promote node-2
       node-2 becomes the primary of epoch 5 at 0
       -> done
@@ -118,12 +118,12 @@ describe("a mistake in the supervisor breaks an invariant:", () => {
   /** Cuts a primary off for longer than its lease lasts. @returns the broken invariant */
   function brokenBy(parts: Partial<SupervisorParts>): Promise<string> {
     const story = new Story(supervised("planted", { ...defaultSupervisorParts, ...parts }), { sentences: SENTENCES });
-    const told = story.tell(async () => {
+    const outcome = story.tell(async () => {
       await story.sleep(5_000);
       story.cut(["node-1"], ["node-2", "node-3", "client"]);
       await story.sleep(45_000);
     });
-    return told.then(
+    return outcome.then(
       () => "none",
       (error: unknown) => (error as Error).message,
     );
@@ -170,7 +170,7 @@ describe("after a power loss has reset the clocks of both nodes,", () => {
 
   /** Node a renews its lease at 50, and at 10 on the new clock. Then it is lost. */
   const takenAt = (time: number): unknown =>
-    said(
+    sentence(
       leaseExcludesOthers,
       { a: at(1, 50, 50), b: at(1, 50) },
       { a: at(2, 10, 10), b: at(2, 10) },
@@ -184,7 +184,9 @@ describe("after a power loss has reset the clocks of both nodes,", () => {
 
 test("a lease counts from when its holder asked for it", () => {
   const holding = (renewed: number | undefined): unknown =>
-    said(leaseCountsFromRequest, { a: { ...primary({}), lease: { renewed, requested: 10 } } as unknown as NodeState });
+    sentence(leaseCountsFromRequest, {
+      a: { ...primary({}), lease: { renewed, requested: 10 } } as unknown as NodeState,
+    });
   expect(holding(10)).toBeUndefined();
   expect(holding(undefined)).toBeUndefined();
   expect(holding(12)).toEqual({ kind: "invariant-lease-too-long", host: "a", time: 2 });
@@ -196,7 +198,7 @@ test("a primary that has not begun to renew its lease in time is found, unless i
     return { ...primary({}), ticked, lease } as NodeState;
   };
   const late = [holding(23, 1), holding(24, 2), holding(25, 3)];
-  const after = (...states: readonly NodeState[]): unknown => said(leaseIsRenewed, ...states.map((a) => ({ a })));
+  const after = (...states: readonly NodeState[]): unknown => sentence(leaseIsRenewed, ...states.map((a) => ({ a })));
   expect(after(...late)).toEqual({ kind: "invariant-lease-unrenewed", host: "a", age: 15 });
   expect(after(...late.slice(1))).toBeUndefined();
   expect(after(holding(23, 1), holding(24, 2), holding(25, 3, 24))).toBeUndefined();

@@ -49,8 +49,8 @@ class Notebook extends RetainedTrace {
     const { host, data } = record;
     // The order in which replicas apply an entry varies by microseconds.
     if (!this.writing || (data.kind === "applied" && !this.isPrimary(host))) return;
-    const told = this.sentences[data.kind]?.(data);
-    if (told !== undefined) this.lines.push({ text: `  ${host} ${told}`, kind: data.kind });
+    const outcome = this.sentences[data.kind]?.(data);
+    if (outcome !== undefined) this.lines.push({ text: `  ${host} ${outcome}`, kind: data.kind });
   }
 
   say(line: string): void {
@@ -59,14 +59,14 @@ class Notebook extends RetainedTrace {
 
   /** Returns the transcript. Consecutive events of the same kind are sorted by node, because their order can vary. */
   get text(): string {
-    const told: string[] = [];
+    const outcome: string[] = [];
     for (let from = 0, to = 0; from < this.lines.length; from = to) {
       const kind = this.lines[from]?.kind;
       while (to < this.lines.length && this.lines[to]?.kind === kind) to++;
       const group = this.lines.slice(from, to).map(({ text }) => text);
-      told.push(...(kind === "" || kind === "applied" ? group : group.sort()));
+      outcome.push(...(kind === "" || kind === "applied" ? group : group.sort()));
     }
-    return told.join("\n");
+    return outcome.join("\n");
   }
 }
 
@@ -211,17 +211,17 @@ export class Story {
 
   /** Executes an operation. @returns the result as it appears in the transcript */
   async execute(name: string, operation: ClientOperation, target = PRIMARY, sync?: SyncMode): Promise<string> {
-    let told: string;
+    let outcome: string;
     try {
       const { value, position } = await (this.client_ as ClusterClient).execute(operation, target, sync);
       const found = value === null ? "" : ` ${JSON.stringify(value)}`;
-      told = `ok${found} at ${epochOf(position ?? 0)}/${placeOf(position ?? 0)}`;
+      outcome = `ok${found} at ${epochOf(position ?? 0)}/${placeOf(position ?? 0)}`;
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      told = `${error.outcome}: ${error.code}`;
+      outcome = `${error.outcome}: ${error.code}`;
     }
-    this.say(`${name}: ${told}`);
-    return told;
+    this.say(`${name}: ${outcome}`);
+    return outcome;
   }
 
   /** Partitions the network between groups of hosts until the returned guard is removed. */
@@ -235,19 +235,19 @@ export class Story {
     this.say(`operator: ${action} ${subject}`);
     const { topology, cluster, simulation } = this;
     const found = topology.actions.find(({ name }) => name === action);
-    let told: string | undefined;
+    let outcome: string | undefined;
     simulation.host(`operator-${++this.operators}`, async (host) => {
       try {
         await found?.run(host, cluster.config, subject);
-        told = "done";
+        outcome = "done";
       } catch (error) {
         if (!(error instanceof OperationError)) throw error;
-        told = `${error.outcome}: ${error.code}`;
+        outcome = `${error.outcome}: ${error.code}`;
       }
     });
-    await this.until(() => told !== undefined);
-    this.say(`  -> ${told}`);
-    return told as unknown as string;
+    await this.until(() => outcome !== undefined);
+    this.say(`  -> ${outcome}`);
+    return outcome as unknown as string;
   }
 
   /** Returns the reports of all nodes about their content. */

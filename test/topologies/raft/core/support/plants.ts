@@ -119,7 +119,7 @@ export const PLANTS: readonly PlantedRule[] = [
     plant: {
       parts: {
         RaftLog: class extends RaftLog {
-          protected override isCommitNews(index: number): boolean {
+          protected override advancesCommit(index: number): boolean {
             return index !== this.commit;
           }
         },
@@ -334,7 +334,7 @@ export const PLANTS: readonly PlantedRule[] = [
     plant: {
       parts: {
         Follower: class extends Follower {
-          protected override isSnapshotNews(): boolean {
+          protected override isNewerSnapshot(): boolean {
             return true;
           }
         },

@@ -14,7 +14,7 @@ const FROM_MEMORY: ReadonlySet<string> = new Set(["stale-read", "stale-attribute
  * @param record the record in which the replica reported the read
  * @param records a full trace
  */
-export function tellUnflushed(
+export function explainUnflushed(
   finding: Finding,
   record: TraceRecord,
   records: readonly TraceRecord[],

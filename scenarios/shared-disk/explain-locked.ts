@@ -7,7 +7,7 @@ import type { Telling } from "../../runs/scenario.ts";
  * @param refused the record in which the replica reported the read
  * @param records a full trace
  */
-export function tellLocked(refused: TraceRecord, records: readonly TraceRecord[]): Telling | undefined {
+export function explainLocked(refused: TraceRecord, records: readonly TraceRecord[]): Telling | undefined {
   if (refused.data["code"] !== "DatabaseLockedError") return undefined;
   const taken = records.findLast(({ index, data }) => index < refused.index && data.kind === "lock-taken");
   const began = records.findLast(

@@ -5,13 +5,13 @@ import { hostOf } from "../topologies/raft/group/members.ts";
 
 /** Of each kind of event on a node, only this many are shown. Otherwise, frequent ones would hide an election or a copy. */
 const OF_EACH_KIND = 2;
-const MOST_RECORDS = 30;
+const MAX_RECORDS = 30;
 
 /**
  * Shows what the nodes that a finding names did last, and the faults that struck them. This serves findings about the whole run, such as
  * a broken invariant, which concern no operation that could be followed back. If the finding names no node, all nodes are shown.
  */
-export function tellLastSteps({ claim, message, time }: Finding, records: readonly TraceRecord[]): Shown {
+export function explainLastSteps({ claim, message, time }: Finding, records: readonly TraceRecord[]): Shown {
   const before = records.filter((record) => record.time <= time);
   const nodes = new Set(before.flatMap(({ host, data }) => (isOfEngine(data) ? host : [])));
   const named = Object.values(message.params)
@@ -26,7 +26,7 @@ export function tellLastSteps({ claim, message, time }: Finding, records: readon
     if (!hosts.has(host) || !(isOfDesign || data.kind === "fault-began")) continue;
     const count = (counts.get(`${host} ${data.kind}`) ?? 0) + 1;
     counts.set(`${host} ${data.kind}`, count);
-    if (count <= OF_EACH_KIND && shown.push(record) === MOST_RECORDS) break;
+    if (count <= OF_EACH_KIND && shown.push(record) === MAX_RECORDS) break;
   }
   const [record, ...context] = shown;
   return { claim, record, context: context.reverse(), alone: true, message };

@@ -42,7 +42,7 @@ interface LeftBehind {
  * @param records a full trace
  * @param until the time at which the finding showed: what began later cannot have caused it
  */
-export function tellLeftBehind(
+export function explainLeftBehind(
   concerned: readonly RecordedOperation[],
   records: readonly TraceRecord[],
   until = Infinity,

@@ -13,7 +13,7 @@ import { namesFile } from "./names-file.ts";
  * @param lost the write
  * @returns undefined when the write was lost otherwise
  */
-export function tellForeignWriter(
+export function explainForeignWriter(
   records: readonly TraceRecord[],
   lost: RecordedOperation | undefined,
 ): Telling | undefined {

@@ -11,7 +11,7 @@ import type { Telling } from "../../runs/scenario.ts";
  *
  * @param records a full trace
  */
-export function tellBehind(
+export function explainBehind(
   read: RecordedOperation,
   others: readonly RecordedOperation[],
   records: readonly TraceRecord[],
