@@ -91,7 +91,7 @@ export default {
         "protocol code must run without its checks; only the files that define a design or its operator name them",
       severity: "error",
       from: { path: "^topologies/", pathNot: ["/checks/", `^topologies/(${DESIGN_DEFINITIONS.join("|")})\\.ts$`] },
-      to: { path: "^topologies/(.+/)?checks/" },
+      to: { path: "^topologies/.*checks/" },
     },
     {
       name: "raft-core-is-pure",

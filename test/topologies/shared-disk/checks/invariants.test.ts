@@ -7,14 +7,14 @@ import {
   successorsArePromoted,
 } from "../../../../topologies/shared-disk/checks/invariants.ts";
 import { diskLeftovers } from "../../../../topologies/shared-disk/checks/leftovers.ts";
-import { type Fields, msg } from "../../wal-stream/support/states.ts";
+import { type Fields, violationOf } from "../../wal-stream/support/states.ts";
 
 const primary = (fields: Fields): NodeState => ({ ready: true, role: "primary", fields: { epoch: 2, ...fields } });
 const replica = (fields: Fields): NodeState => ({ ready: true, role: "replica", fields: { epoch: 2, ...fields } });
 
 test("a table on which a replica has a lease is pinned, and so is not deleted", () => {
   const leased = (fields: Fields, epoch = 2): unknown =>
-    sentence(leasedTablesStay, {
+    violationOf(leasedTablesStay, {
       a: primary({ deleted: "", pinned: "", ...fields }),
       b: replica({ leased: "5,6", epoch }),
     });
@@ -30,7 +30,7 @@ test("a node replaces another one as the primary only if it is promoted", () => 
   const claiming = (claimed: number, promoting = false): NodeState =>
     ({ ...replica({}), claimed, promoting }) as NodeState;
   const after = (next: Readonly<Record<string, NodeState>>): unknown =>
-    sentence(successorsArePromoted, { a: claiming(1), b: claiming(0) }, next);
+    violationOf(successorsArePromoted, { a: claiming(1), b: claiming(0) }, next);
   expect(after({ a: claiming(1), b: claiming(2, true) })).toBeUndefined();
   expect(after({ a: claiming(2) })).toBeUndefined();
   const taken = { kind: "invariant-not-promoted", host: "b", other: "a", epoch: 2 };
@@ -40,8 +40,8 @@ test("a node replaces another one as the primary only if it is promoted", () => 
 });
 
 test("a replica keeps no tables for reads that have ended", () => {
-  expect(sentence(readsReleaseTables, { a: primary({}), b: replica({ forgotten: 0 }) })).toBeUndefined();
-  expect(sentence(readsReleaseTables, { b: replica({ forgotten: 2 }) })).toEqual({
+  expect(violationOf(readsReleaseTables, { a: primary({}), b: replica({ forgotten: 0 }) })).toBeUndefined();
+  expect(violationOf(readsReleaseTables, { b: replica({ forgotten: 2 }) })).toEqual({
     kind: "invariant-tables-held",
     host: "b",
     versions: 2,
@@ -63,7 +63,7 @@ test("a replica has what its primary had shown by the time up to which it knows 
     ({ ...replica({ sequence }), reader: { asOf: 2, now: 1 } }) as NodeState;
   const after = (sequence: number): unknown => {
     const nodes = { a: primary({ sequence: 9 }), b: reading(sequence) };
-    return sentence(replicasAreFresh, nodes, nodes);
+    return violationOf(replicasAreFresh, nodes, nodes);
   };
   expect(after(9)).toBeUndefined();
   expect(after(5)).toMatchObject({ kind: "invariant-not-fresh", applied: 5, needed: 9 });

@@ -7,7 +7,7 @@ import { acknowledgementsAreTrue } from "../../../../topologies/wal-stream/check
 import { defaultWalStreamParts, type WalStreamParts } from "../../../../topologies/wal-stream/parts.ts";
 import { walStream, walStreamAsync, walStreamSemi } from "../../../../topologies/wal-stream/wal-stream.ts";
 import { streamLeftovers } from "../../../../topologies/wal-stream/checks/leftovers.ts";
-import { type Fields, primary, replica, msg } from "../support/states.ts";
+import { type Fields, primary, replica, violationOf } from "../support/states.ts";
 import { Story } from "../support/story.ts";
 import {
   acknowledgedIsReplicated,
@@ -22,49 +22,55 @@ describe("a primary acknowledges entry 5", () => {
   const [behind, there] = [replica({ flushed: 4 }), replica({ flushed: 5 })];
 
   test("which must be on one replica, or on all", () => {
-    expect(sentence(acknowledgedIsReplicated, { a: semi, b: behind, c: there })).toBeUndefined();
-    expect(sentence(acknowledgedIsReplicated, { a: semi, b: behind, c: behind })).toMatchObject({
+    expect(violationOf(acknowledgedIsReplicated, { a: semi, b: behind, c: there })).toBeUndefined();
+    expect(violationOf(acknowledgedIsReplicated, { a: semi, b: behind, c: behind })).toMatchObject({
       host: "a",
       place: 5,
     });
     const full = primary({ acknowledged: 5, sync: "full" });
-    expect(sentence(acknowledgedIsReplicated, { a: full, b: behind, c: there })).toMatchObject({ other: "b" });
+    expect(violationOf(acknowledgedIsReplicated, { a: full, b: behind, c: there })).toMatchObject({ other: "b" });
   });
 
   test("which a replica that is down, copies data or follows another primary may have", () => {
     const before = { a: primary({ acknowledged: 0, sync: "semi" }), b: behind, c: behind };
-    expect(sentence(acknowledgedIsReplicated, before, { a: semi, b: behind })).toBeUndefined();
-    expect(sentence(acknowledgedIsReplicated, { a: semi, b: behind, c: replica({}) })).toBeUndefined();
-    expect(sentence(acknowledgedIsReplicated, { a: semi, b: replica({ flushed: 4, epoch: 5 }) })).toBeUndefined();
+    expect(violationOf(acknowledgedIsReplicated, before, { a: semi, b: behind })).toBeUndefined();
+    expect(violationOf(acknowledgedIsReplicated, { a: semi, b: behind, c: replica({}) })).toBeUndefined();
+    expect(violationOf(acknowledgedIsReplicated, { a: semi, b: replica({ flushed: 4, epoch: 5 }) })).toBeUndefined();
   });
 
   test("which does not count on a replica whose data is inconsistent", () => {
     const torn = replica({ flushed: 5, digest: undefined });
-    expect(sentence(acknowledgedIsReplicated, { a: semi, b: behind, c: torn })).toMatchObject({ place: 5 });
+    expect(violationOf(acknowledgedIsReplicated, { a: semi, b: behind, c: torn })).toMatchObject({ place: 5 });
   });
 
   test("which later epochs must have, in whatever order both are seen", () => {
     const later = (start: number): NodeState => primary({ epoch: 5, start, acknowledged: start });
     const dropped = { kind: "invariant-acknowledged-dropped", epoch: 1, place: 5, later: 5, kept: 4 };
-    expect(sentence(acknowledgedIsKept, { a: semi }, { b: later(4) })).toMatchObject(dropped);
-    expect(sentence(acknowledgedIsKept, { b: later(4) }, { a: semi, b: later(4) })).toMatchObject(dropped);
-    expect(sentence(acknowledgedIsKept, { a: semi }, { b: later(5) })).toBeUndefined();
+    expect(violationOf(acknowledgedIsKept, { a: semi }, { b: later(4) })).toMatchObject(dropped);
+    expect(violationOf(acknowledgedIsKept, { b: later(4) }, { a: semi, b: later(4) })).toMatchObject(dropped);
+    expect(violationOf(acknowledgedIsKept, { a: semi }, { b: later(5) })).toBeUndefined();
   });
 
   test("unless the epoch was lost with its disk, and its number is used again", () => {
     const reused = (start: number): NodeState => primary({ epoch: 5, follows: 1, start, acknowledged: start });
     const later = primary({ epoch: 7, follows: 5, start: 6, acknowledged: 6 });
-    expect(sentence(acknowledgedIsKept, { b: reused(9) }, { b: reused(5) }, { c: later })).toBeUndefined();
-    expect(sentence(acknowledgedIsKept, { b: reused(9) }, { c: later })).toMatchObject({ epoch: 5, place: 9, kept: 6 });
+    expect(violationOf(acknowledgedIsKept, { b: reused(9) }, { b: reused(5) }, { c: later })).toBeUndefined();
+    expect(violationOf(acknowledgedIsKept, { b: reused(9) }, { c: later })).toMatchObject({
+      epoch: 5,
+      place: 9,
+      kept: 6,
+    });
   });
 
   // Found by seed 5100000119 of failover on wal-stream:full: the only node that had joined the later epoch lost its disk.
   test("which a later epoch need not have if it has vanished", () => {
     const later = primary({ epoch: 5, start: 4, acknowledged: 4 });
-    expect(sentence(acknowledgedIsKept, { b: later }, { a: semi })).toBeUndefined();
-    expect(sentence(acknowledgedIsKept, { b: later }, { a: semi }, { a: semi, b: later })).toMatchObject({ later: 5 });
+    expect(violationOf(acknowledgedIsKept, { b: later }, { a: semi })).toBeUndefined();
+    expect(violationOf(acknowledgedIsKept, { b: later }, { a: semi }, { a: semi, b: later })).toMatchObject({
+      later: 5,
+    });
     const used = primary({ epoch: 5, start: 4, acknowledged: 5 });
-    expect(sentence(acknowledgedIsKept, { b: used }, { a: semi })).toMatchObject({ later: 5 });
+    expect(violationOf(acknowledgedIsKept, { b: used }, { a: semi })).toMatchObject({ later: 5 });
   });
 
   test("which an epoch without it does not get from one that came in between", () => {
@@ -72,7 +78,7 @@ describe("a primary acknowledges entry 5", () => {
     const between = primary({ epoch: 4, follows: 1, start: 1, acknowledged: 1 });
     const shown = primary({ epoch: 7, follows: 1, start: 2, acknowledged: 2 });
     const last = primary({ epoch: 10, follows: 4, start: 2, acknowledged: 2 });
-    expect(sentence(acknowledgedIsKept, { a: between }, { b: shown }, { c: last })).toMatchObject({
+    expect(violationOf(acknowledgedIsKept, { a: between }, { b: shown }, { c: last })).toMatchObject({
       place: 2,
       kept: 1,
     });
@@ -81,20 +87,27 @@ describe("a primary acknowledges entry 5", () => {
   test("which a longer log of another epoch does not replace", () => {
     const second = primary({ epoch: 5, start: 3, follows: 1, acknowledged: 5 });
     const third = (follows: number): NodeState => primary({ epoch: 7, start: 9, follows, acknowledged: 9 });
-    expect(sentence(acknowledgedIsKept, { a: second }, { b: third(5) })).toBeUndefined();
-    expect(sentence(acknowledgedIsKept, { a: second }, { b: third(1) })).toMatchObject({ epoch: 5, place: 5, kept: 3 });
+    expect(violationOf(acknowledgedIsKept, { a: second }, { b: third(5) })).toBeUndefined();
+    expect(violationOf(acknowledgedIsKept, { a: second }, { b: third(1) })).toMatchObject({
+      epoch: 5,
+      place: 5,
+      kept: 3,
+    });
   });
 });
 
 test("a replica never has or shows more than its primary allows", () => {
   const leader = primary({ flushed: 9, shown: 6 });
-  expect(sentence(replicasStayBehind, { a: leader, b: replica({ flushed: 9, applied: 6 }) })).toBeUndefined();
-  expect(sentence(replicasStayBehind, { a: leader, b: replica({ flushed: 10 }) })).toMatchObject({
+  expect(violationOf(replicasStayBehind, { a: leader, b: replica({ flushed: 9, applied: 6 }) })).toBeUndefined();
+  expect(violationOf(replicasStayBehind, { a: leader, b: replica({ flushed: 10 }) })).toMatchObject({
     place: 10,
     limit: 9,
   });
-  expect(sentence(replicasStayBehind, { a: leader, b: replica({ applied: 7 }) })).toMatchObject({ place: 7, limit: 6 });
-  expect(sentence(replicasStayBehind, { a: leader, b: replica({ applied: 7, epoch: 5 }) })).toBeUndefined();
+  expect(violationOf(replicasStayBehind, { a: leader, b: replica({ applied: 7 }) })).toMatchObject({
+    place: 7,
+    limit: 6,
+  });
+  expect(violationOf(replicasStayBehind, { a: leader, b: replica({ applied: 7, epoch: 5 }) })).toBeUndefined();
 });
 
 const fresh = freshnessIsTrue({ readerOf: rolesOf, published: "published", applied: "applied" });
@@ -104,9 +117,9 @@ test("a replica has what its primary had published, unless that was in an epoch 
   const reader = { ...replica({ applied: 5 }), roles };
   const before = { a: primary({ published: 9 }) };
   const restarted = { a: primary({ published: 5 }), b: reader };
-  expect(sentence(fresh, before, restarted, restarted)).toMatchObject({ applied: 5, needed: 9 });
+  expect(violationOf(fresh, before, restarted, restarted)).toMatchObject({ applied: 5, needed: 9 });
   const replaced = { a: primary({ published: 5, copy: 9 }), b: reader };
-  expect(sentence(fresh, before, replaced, replaced)).toBeUndefined();
+  expect(violationOf(fresh, before, replaced, replaced)).toBeUndefined();
 });
 
 // The old primary had answered it while the new one already published.
@@ -114,15 +127,15 @@ test("a replica that follows another primary does not count the old one's answer
   const roles = { asOf: 2, now: 1 };
   const of = (epoch: number): NodeState => ({ ...replica({ epoch, applied: 5 }), roles }) as NodeState;
   const leaders = { a: primary({ published: 5 }), c: primary({ epoch: 5, published: 9 }) };
-  expect(sentence(fresh, { ...leaders, b: of(1) }, { ...leaders, b: of(1) })).toBeUndefined();
-  expect(sentence(fresh, { ...leaders, b: of(1) }, { ...leaders, b: of(5) })).toMatchObject({ needed: 9 });
+  expect(violationOf(fresh, { ...leaders, b: of(1) }, { ...leaders, b: of(1) })).toBeUndefined();
+  expect(violationOf(fresh, { ...leaders, b: of(1) }, { ...leaders, b: of(5) })).toMatchObject({ needed: 9 });
 });
 
 test("a node that has stopped being the primary would not be it again after a crash", () => {
   const demoted = (role: string): NodeState =>
     ({ ...replica({}), roles: { data: { metadata: { role, history: { last: 1 } } } } }) as NodeState;
-  expect(sentence(endedTermsStayOver, { a: demoted("replica") })).toBeUndefined();
-  expect(sentence(endedTermsStayOver, { a: demoted("primary") })).toMatchObject({ host: "a", epoch: 1 });
+  expect(violationOf(endedTermsStayOver, { a: demoted("replica") })).toBeUndefined();
+  expect(violationOf(endedTermsStayOver, { a: demoted("primary") })).toMatchObject({ host: "a", epoch: 1 });
 });
 
 test("a promotion shows its effect even if another node leads a later epoch, or replaces the node at once", () => {
@@ -150,9 +163,9 @@ test("a node keeps its promise until it gets other data, and does not serve in a
     ...replica({ promised: epoch, ...fields }),
     ready: false,
   });
-  expect(sentence(promisesAreKept, { a: promised(4) }, { a: promised(1) })).toMatchObject({ before: 4, now: 1 });
-  expect(sentence(promisesAreKept, { a: promised(4) }, { a: promised(1, { copy: 9 }) })).toBeUndefined();
-  expect(sentence(promisesAreKept, { a: replica({ promised: 4 }) })).toMatchObject({ before: 4, now: 1 });
+  expect(violationOf(promisesAreKept, { a: promised(4) }, { a: promised(1) })).toMatchObject({ before: 4, now: 1 });
+  expect(violationOf(promisesAreKept, { a: promised(4) }, { a: promised(1, { copy: 9 }) })).toBeUndefined();
+  expect(violationOf(promisesAreKept, { a: replica({ promised: 4 }) })).toMatchObject({ before: 4, now: 1 });
 });
 
 describe("a mistake in the design breaks an invariant:", () => {
@@ -266,8 +279,8 @@ test("a replica does not count before its data is consistent, even if it has eve
     };
     return { ...primary({}), roles } as NodeState;
   };
-  expect(sentence(acknowledgementsAreTrue, { a: replicated(true) })).toBeUndefined();
-  expect(sentence(acknowledgementsAreTrue, { a: replicated(false) })).toMatchObject({
+  expect(violationOf(acknowledgementsAreTrue, { a: replicated(true) })).toBeUndefined();
+  expect(violationOf(acknowledgementsAreTrue, { a: replicated(false) })).toMatchObject({
     host: "a",
     other: "b",
     place: 9,

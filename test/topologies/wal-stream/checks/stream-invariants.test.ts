@@ -19,7 +19,7 @@ import {
   silenceEndsStreams,
 } from "../../../../topologies/wal-stream/checks/stream-invariants.ts";
 import { logsAreTrimmed, searchesGoOn } from "../../../../topologies/wal-stream/checks/upkeep-invariants.ts";
-import { primary, replica, msg } from "../support/states.ts";
+import { primary, replica, violationOf } from "../support/states.ts";
 
 /** A state with a part of the node's inside. */
 const inside = (state: NodeState, roles: object, ticked = 0): NodeState => ({ ...state, roles, ticked }) as NodeState;
@@ -30,14 +30,14 @@ test("both ends of a stream tell what is new", () => {
     inside(primary({}), { primary: { context, published: 5, publication: { noticed } } }, ticked * SECOND);
   const follower = (isUntold: boolean): NodeState =>
     inside(replica({}), { replica: { receiver: { isUntold, primary: "a" } } });
-  expect(sentence(progressIsSent, { b: follower(false), c: replica({}) })).toBeUndefined();
-  expect(sentence(progressIsSent, { b: follower(true) })).toEqual({
+  expect(violationOf(progressIsSent, { b: follower(false), c: replica({}) })).toBeUndefined();
+  expect(violationOf(progressIsSent, { b: follower(true) })).toEqual({
     kind: "invariant-durable-untold",
     host: "b",
     other: "a",
   });
   const after = (...noticed: readonly number[]): unknown =>
-    sentence(progressIsSent, ...noticed.map((lsn, ticked) => ({ a: leader(lsn, ticked) })));
+    violationOf(progressIsSent, ...noticed.map((lsn, ticked) => ({ a: leader(lsn, ticked) })));
   expect(after(3, 3, 3, 3)).toEqual({ kind: "invariant-published-untold", host: "a", place: 5 });
   expect(after(3, 3, 3)).toBeUndefined();
   expect(after(2, 3, 3, 3)).toBeUndefined();
@@ -53,11 +53,11 @@ test("a primary keeps its log for a replica only from what that has acknowledged
         retention: { heldFor: () => held },
       },
     });
-  expect(sentence(holdsMoveOn, { a: keeping(9) })).toBeUndefined();
-  expect(sentence(holdsMoveOn, { a: keeping(4) })).toMatchObject({ other: "b", held: 4, place: 9 });
+  expect(violationOf(holdsMoveOn, { a: keeping(9) })).toBeUndefined();
+  expect(violationOf(holdsMoveOn, { a: keeping(4) })).toMatchObject({ other: "b", held: 4, place: 9 });
   // The log was dropped because the replica is too slow, or the connection has just ended.
-  expect(sentence(holdsMoveOn, { a: keeping(undefined) })).toBeUndefined();
-  expect(sentence(holdsMoveOn, { a: keeping(4, true) })).toBeUndefined();
+  expect(violationOf(holdsMoveOn, { a: keeping(undefined) })).toBeUndefined();
+  expect(violationOf(holdsMoveOn, { a: keeping(4, true) })).toBeUndefined();
 });
 
 test("a connection ends with the first periodic work after a long silence", () => {
@@ -67,19 +67,19 @@ test("a connection ends with the first periodic work after a long silence", () =
     return (ticked) => inside(replica({}), { context, replica: { receiver } }, ticked);
   };
   const quiet = hearing(SECOND);
-  expect(sentence(silenceEndsStreams, { b: quiet(SECOND) }, { b: quiet(2 * SECOND) })).toBeUndefined();
+  expect(violationOf(silenceEndsStreams, { b: quiet(SECOND) }, { b: quiet(2 * SECOND) })).toBeUndefined();
   // It may have begun to stream only after its last periodic work.
-  expect(sentence(silenceEndsStreams, { b: quiet(3 * SECOND) }, { b: quiet(3 * SECOND) })).toBeUndefined();
-  expect(sentence(silenceEndsStreams, { b: quiet(3 * SECOND) }, { b: quiet(4 * SECOND) })).toMatchObject({
+  expect(violationOf(silenceEndsStreams, { b: quiet(3 * SECOND) }, { b: quiet(3 * SECOND) })).toBeUndefined();
+  expect(violationOf(silenceEndsStreams, { b: quiet(3 * SECOND) }, { b: quiet(4 * SECOND) })).toMatchObject({
     other: "a",
     time: 3 * SECOND,
   });
   const copying = hearing(SECOND, false);
-  expect(sentence(silenceEndsStreams, { b: copying(3 * SECOND) }, { b: copying(4 * SECOND) })).toBeUndefined();
+  expect(violationOf(silenceEndsStreams, { b: copying(3 * SECOND) }, { b: copying(4 * SECOND) })).toBeUndefined();
   const sender = { heard: 0, streaming: true, ended: false };
   const leader = (ticked: number): NodeState =>
     inside(primary({}), { context, primary: { connected: new Map([["b", sender]]) } }, ticked);
-  expect(sentence(silenceEndsStreams, { a: leader(2 * SECOND) }, { a: leader(3 * SECOND) })).toMatchObject({
+  expect(violationOf(silenceEndsStreams, { a: leader(2 * SECOND) }, { a: leader(3 * SECOND) })).toMatchObject({
     other: "b",
   });
 });
@@ -101,27 +101,33 @@ test("a new epoch continues all epochs that begin before it", () => {
     { epoch: 7, after: 5 },
   ];
   const before = { a: knowing("replica", [first, empty]) };
-  expect(sentence(epochsAreRemembered, before, { a: knowing("primary", [first, empty, next]) })).toBeUndefined();
+  expect(violationOf(epochsAreRemembered, before, { a: knowing("primary", [first, empty, next]) })).toBeUndefined();
   const forgotten = { kind: "invariant-epoch-forgotten", host: "a", epoch: 7, lost: 4 };
-  expect(sentence(epochsAreRemembered, before, { a: knowing("primary", [first, next]) })).toEqual(forgotten);
-  expect(sentence(epochsAreRemembered, before, { a: knowing("replica", [empty]) })).toMatchObject({
+  expect(violationOf(epochsAreRemembered, before, { a: knowing("primary", [first, next]) })).toEqual(forgotten);
+  expect(violationOf(epochsAreRemembered, before, { a: knowing("replica", [empty]) })).toMatchObject({
     epoch: 4,
     lost: 1,
   });
   // It never had the entries before epoch 4, follows another primary, or has other data.
   const earlier = { epoch: 7, after: 3 };
-  expect(sentence(epochsAreRemembered, before, { a: knowing("primary", [first, earlier]) })).toBeUndefined();
-  expect(sentence(epochsAreRemembered, before, { a: knowing("replica", [first, next]) })).toBeUndefined();
-  expect(sentence(epochsAreRemembered, before, { a: knowing("primary", [next], { copy: 8 }) })).toBeUndefined();
+  expect(violationOf(epochsAreRemembered, before, { a: knowing("primary", [first, earlier]) })).toBeUndefined();
+  expect(violationOf(epochsAreRemembered, before, { a: knowing("replica", [first, next]) })).toBeUndefined();
+  expect(violationOf(epochsAreRemembered, before, { a: knowing("primary", [next], { copy: 8 }) })).toBeUndefined();
 });
 
 test("a primary goes on after a restart, unless another node knows a later epoch", () => {
   const starts = [{ epoch: 4, after: 0 }];
   const running = knowing("primary", starts);
   const stopped = { a: knowing("replica", starts) };
-  expect(sentence(restartedGoOn, { a: running }, stopped)).toEqual({ kind: "invariant-gave-up", host: "a", epoch: 4 });
-  expect(sentence(restartedGoOn, { a: running }, { a: knowing("replica", starts, { promised: 7 }) })).toBeUndefined();
-  expect(sentence(restartedGoOn, { a: running }, { a: knowing("replica", starts, { copy: 8 }) })).toBeUndefined();
+  expect(violationOf(restartedGoOn, { a: running }, stopped)).toEqual({
+    kind: "invariant-gave-up",
+    host: "a",
+    epoch: 4,
+  });
+  expect(
+    violationOf(restartedGoOn, { a: running }, { a: knowing("replica", starts, { promised: 7 }) }),
+  ).toBeUndefined();
+  expect(violationOf(restartedGoOn, { a: running }, { a: knowing("replica", starts, { copy: 8 }) })).toBeUndefined();
   // In the same incarnation, it may have stopped because it could not renew its lease.
   const { roles } = running as unknown as { readonly roles: { data: object } };
   const { data } = (stopped.a as unknown as { readonly roles: { data: object } }).roles;
@@ -134,21 +140,21 @@ test("a primary goes on after a restart, unless another node knows a later epoch
 test("changes that are over do not count as waiting", () => {
   const term = (isPublishing: boolean, unpublishedBytes: number): NodeState =>
     inside(primary({}), { primary: { publication: { isPublishing, unpublishedBytes } } });
-  expect(sentence(changesUnlock, { a: term(true, 20) })).toBeUndefined();
-  expect(sentence(changesUnlock, { a: term(false, 0) })).toBeUndefined();
-  expect(sentence(changesUnlock, { a: term(false, 20) })).toMatchObject({ bytes: 20 });
+  expect(violationOf(changesUnlock, { a: term(true, 20) })).toBeUndefined();
+  expect(violationOf(changesUnlock, { a: term(false, 0) })).toBeUndefined();
+  expect(violationOf(changesUnlock, { a: term(false, 20) })).toMatchObject({ bytes: 20 });
 });
 
 test("a node that has changed to a timeline follows no earlier epoch", () => {
-  expect(sentence(promisesAreKept, { a: replica({ branch: 4, promised: 4, epoch: 4 }) })).toBeUndefined();
-  expect(sentence(promisesAreKept, { a: replica({ branch: 4 }) })).toMatchObject({ before: 4, now: 1 });
+  expect(violationOf(promisesAreKept, { a: replica({ branch: 4, promised: 4, epoch: 4 }) })).toBeUndefined();
+  expect(violationOf(promisesAreKept, { a: replica({ branch: 4 }) })).toMatchObject({ before: 4, now: 1 });
 });
 
 test("after a rewind, a node no longer relies on what its data had before", () => {
   const rewound = (durableLsn: number): NodeState =>
     inside(replica({ applied: 5, flushed: 9 }), { copy: { durableLsn } });
-  expect(sentence(appliedIsDurable, { a: rewound(5) })).toBeUndefined();
-  expect(sentence(appliedIsDurable, { a: rewound(7) })).toMatchObject({ applied: 5, durable: 7 });
+  expect(violationOf(appliedIsDurable, { a: rewound(5) })).toBeUndefined();
+  expect(violationOf(appliedIsDurable, { a: rewound(7) })).toMatchObject({ applied: 5, durable: 7 });
 });
 
 test("a replica restarts with consistent data if its log allows that", () => {
@@ -163,7 +169,7 @@ test("a replica restarts with consistent data if its log allows that", () => {
       log: { last: { lsn: last } },
     };
     const history = new EpochHistory([{ epoch: 1, after: 0 }]);
-    return sentence(restartsAreWhole, { a: inside(replica({}), { copy, history, replica: { receiver } }) });
+    return violationOf(restartsAreWhole, { a: inside(replica({}), { copy, history, replica: { receiver } }) });
   };
   expect(restarted(9)).toEqual({ kind: "invariant-not-completed", host: "a", applied: 5, needed: 9 });
   expect(restarted(8)).toBeUndefined();
@@ -175,7 +181,7 @@ test("an operator begins no round twice, but another operator may", () => {
   const promised = (promisedTo: string, epoch = 4): NodeState =>
     inside(replica({}), { data: { metadata: { promised: epoch, promisedTo } } });
   const after = (...states: readonly NodeState[]): unknown =>
-    sentence(roundsAreNew, ...states.map((state, index) => ({ [`node-${index}`]: state })));
+    violationOf(roundsAreNew, ...states.map((state, index) => ({ [`node-${index}`]: state })));
   expect(after(promised("ann/1"), promised("ann/1"), promised("ann/2", 7))).toBeUndefined();
   expect(after(promised("ann/1"), promised("ben/2"), promised(""))).toBeUndefined();
   expect(after(promised("ann/1"), promised("ann/2"))).toEqual({

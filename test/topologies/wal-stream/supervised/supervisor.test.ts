@@ -9,7 +9,7 @@ import {
   leaseExcludesOthers,
   leaseIsRenewed,
 } from "../../../../topologies/wal-stream/checks/supervisor-invariants.ts";
-import { primary, msg } from "../support/states.ts";
+import { primary, violationOf } from "../support/states.ts";
 
 const SENTENCES: Sentences = {
   "became-primary": NODE_SENTENCES["became-primary"] as Sentences[string],
@@ -170,7 +170,7 @@ describe("after a power loss has reset the clocks of both nodes,", () => {
 
   /** Node a renews its lease at 50, and at 10 on the new clock. Then it is lost. */
   const takenAt = (time: number): unknown =>
-    sentence(
+    violationOf(
       leaseExcludesOthers,
       { a: at(1, 50, 50), b: at(1, 50) },
       { a: at(2, 10, 10), b: at(2, 10) },
@@ -184,7 +184,7 @@ describe("after a power loss has reset the clocks of both nodes,", () => {
 
 test("a lease counts from when its holder asked for it", () => {
   const holding = (renewed: number | undefined): unknown =>
-    sentence(leaseCountsFromRequest, {
+    violationOf(leaseCountsFromRequest, {
       a: { ...primary({}), lease: { renewed, requested: 10 } } as unknown as NodeState,
     });
   expect(holding(10)).toBeUndefined();
@@ -198,7 +198,8 @@ test("a primary that has not begun to renew its lease in time is found, unless i
     return { ...primary({}), ticked, lease } as NodeState;
   };
   const late = [holding(23, 1), holding(24, 2), holding(25, 3)];
-  const after = (...states: readonly NodeState[]): unknown => sentence(leaseIsRenewed, ...states.map((a) => ({ a })));
+  const after = (...states: readonly NodeState[]): unknown =>
+    violationOf(leaseIsRenewed, ...states.map((a) => ({ a })));
   expect(after(...late)).toEqual({ kind: "invariant-lease-unrenewed", host: "a", age: 15 });
   expect(after(...late.slice(1))).toBeUndefined();
   expect(after(holding(23, 1), holding(24, 2), holding(25, 3, 24))).toBeUndefined();

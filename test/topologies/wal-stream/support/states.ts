@@ -16,7 +16,7 @@ export const replica = (fields: Fields): NodeState => ({
 });
 
 /** Shows an invariant one state of the cluster after the other. @returns what it said about the last one */
-export function msg(
+export function violationOf(
   invariant: StepInvariant,
   ...states: readonly Readonly<Record<string, NodeState>>[]
 ): TraceEvent | undefined {
