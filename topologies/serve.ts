@@ -1,4 +1,5 @@
 import type { Host } from "../host/host.ts";
+import type { Service } from "../host/network.ts";
 import type { ClientOperation } from "./operation.ts";
 import {
   CLIENT_PORT,
@@ -10,11 +11,20 @@ import {
 } from "./protocol.ts";
 
 /**
- * Processor time for decoding a request, scheduling it and encoding its reply, in nanoseconds. The engine's work and the two messages
- * come on top, so a request takes at least 25 µs, and eight cores answer at most 320,000 per second. etcd does more per request: it needs
- * eight cores for 44,000 to 50,000 writes per second (etcd documentation, "Performance").
+ * Processor time for decoding a request, scheduling it and encoding its reply, in nanoseconds. The engine's work and
+ * the two messages come on top, so a request takes at least 25 µs, and eight cores answer at most 320,000 per second.
+ * etcd does more per request: it needs eight cores for 44,000 to 50,000 writes per second (etcd documentation,
+ * "Performance").
  */
 const REQUEST_COST = 15_000;
+
+/** Listens on the client port. Every design does so through this function, so that a request costs the same in all. */
+export function serveRequests(host: Host, answer: (request: Uint8Array) => Promise<Uint8Array>): Service {
+  return host.net.serve(CLIENT_PORT, async (bytes) => {
+    await host.cpu(REQUEST_COST);
+    return await answer(bytes);
+  });
+}
 
 /** Serves clients on the client port until the node is told to stop. */
 export async function serveClients(
@@ -22,8 +32,7 @@ export async function serveClients(
   answer: (operation: ClientOperation, terms: RequestTerms) => Promise<ClientReply>,
 ): Promise<void> {
   const protocol = new ClientProtocol();
-  const service = host.net.serve(CLIENT_PORT, async (bytes) => {
-    await host.cpu(REQUEST_COST);
+  const service = serveRequests(host, async (bytes) => {
     let request: ClientRequest;
     try {
       request = protocol.decodeRequest(bytes);

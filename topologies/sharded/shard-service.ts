@@ -8,6 +8,7 @@ import type { RaftDriver } from "../raft/group/driver.ts";
 import type { Proposed } from "../raft/group/pending-requests.ts";
 import { DATA } from "../raft/group/storage.ts";
 import { refusalOf, refusedRead } from "../refusal.ts";
+import { serveRequests } from "../serve.ts";
 import { COORDINATOR } from "./layout.ts";
 import type { ShardOutcome } from "./outcome.ts";
 import { type Placement, placementOf } from "./placement.ts";
@@ -16,9 +17,6 @@ import type { ShardedSettings } from "./settings.ts";
 import { ShardMachine } from "./shard/shard-machine.ts";
 import { keysIn, type Refusal, ShardProtocol, type ShardReply, type ShardRequest } from "./shard-protocol.ts";
 import type { ShardReads } from "./shard/shard-reads.ts";
-
-/** Processor time to decode, route and encode a request, in nanoseconds, besides the engine's own work. */
-const REQUEST_COST = 5_000;
 
 const NOT_LEADER = "not-leader";
 
@@ -59,8 +57,7 @@ export class ShardService {
   serve(): Service {
     const { protocol } = this;
     const { host } = this.node;
-    return host.net.serve(CLIENT_PORT, async (bytes) => {
-      await host.cpu(REQUEST_COST);
+    return serveRequests(host, async (bytes) => {
       const request = protocol.decodeRequest(bytes);
       if (request === undefined) {
         const reason = "no request to a sharded cluster";
