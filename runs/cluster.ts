@@ -53,7 +53,7 @@ export interface MountPlan {
 interface StartedNode {
   readonly node: TopologyNode;
   readonly incarnation: number;
-  /** Its state at the last {@link Cluster.look}; undefined if it may have changed since. */
+  /** Its state at the last {@link Cluster.sample}; undefined if it may have changed since. */
   state: NodeState | undefined;
 }
 
@@ -69,7 +69,7 @@ export class Cluster {
   /** All disks: the nodes' own by host, then the one that nodes share. */
   readonly disks: ReadonlyMap<string, VirtualDisk | SharedDisk>;
   private readonly nodes = new Map<string, StartedNode>();
-  /** What the last {@link look} found. */
+  /** What the last {@link sample} found. */
   private seen: ReadonlyMap<string, NodeState> = new Map();
 
   /** Adds the machines to a simulation and starts their nodes. @throws PlanError for an unknown profile */
@@ -149,7 +149,7 @@ export class Cluster {
   }
 
   /**
-   * Like {@link inspect}, for use between two steps: asks only nodes whose code has run since the last look. Returns the same map if
+   * Like {@link inspect}, for use between two steps: asks only nodes whose code has run since the last call. Returns the same map if
    * no state has changed.
    */
   sample(): ReadonlyMap<string, NodeState> {

@@ -30,7 +30,7 @@ export class EffectWatch implements StepInvariant {
     return async (operator, own, subject) => {
       const awaited: Awaited = { shows: effect(subject, config) };
       this.awaited.add(awaited);
-      const before = livesOf(cluster);
+      const before = incarnationsOf(cluster);
       try {
         await run(operator, own, subject);
       } catch (error) {
@@ -42,13 +42,13 @@ export class EffectWatch implements StepInvariant {
       // A node that has failed meanwhile may have been the only one to know of the effect. One that has a role shows its state,
       // whether it serves or not.
       const isCertain =
-        livesOf(cluster) === before && [...nodes.values()].every(({ ready, role }) => ready || role !== "none");
+        incarnationsOf(cluster) === before && [...nodes.values()].every(({ ready, role }) => ready || role !== "none");
       if (!isShown && isCertain) this.broken ??= { kind: "invariant-success-too-early", action: name, host: subject };
     };
   }
 }
 
 /** Changes whenever a node starts or ends. */
-function livesOf({ machines }: Cluster): string {
+function incarnationsOf({ machines }: Cluster): string {
   return [...machines.values()].map(({ running, incarnation }) => `${running ? "up" : "down"} ${incarnation}`).join();
 }

@@ -87,7 +87,7 @@ export const failover: Scenario = {
         drawChaos(random("faults"), { steps, pause, classes: [...COMMON_FAULTS, "wipe", "disk-full"] }),
         {
           oneIn: 4,
-          most: 2,
+          max: 2,
           draw: () => ({
             on: { role: hands.pick(["replica", "primary", "node"]), choice: hands.below(60) },
             fault: { kind: "operator", action: hands.pick(["promote", "promote", "failover"]) },

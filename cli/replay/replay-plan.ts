@@ -120,7 +120,13 @@ export async function replayPlan(subject: Subject, view: View, context: CommandC
   // Show a client's lane only if the explanation is about what that client saw.
   const witnesses = new Set([explanation?.record, ...(explanation?.context ?? [])].map((record) => record?.host));
   const shown = view.all ? machines : machines.filter((host) => lanes.includes(host) || witnesses.has(host));
-  const timeline = show(out, explanation, trace, shown, disksOf(topology, plan), report.findings.length > 0, view);
+  const timeline = show(out, view, {
+    explanation,
+    trace,
+    lanes: shown,
+    disks: disksOf(topology, plan),
+    violates: report.findings.length > 0,
+  });
   printLoad(out, shownIn.metrics, plan.faults.length > 0);
   const crash = crashes.find(({ host, time }) => host === finding?.host && time === finding.time);
   const place = finding?.kind === "node-crashed" ? thrownAt(crash?.error) : undefined;
@@ -183,15 +189,21 @@ async function runWatched(plan: Plan, { err, interrupted }: CommandContext): Pro
   return result;
 }
 
+/** A run whose events are to be printed. */
+interface ShownRun {
+  readonly explanation: Shown | undefined;
+  readonly trace: RetainedTrace;
+  /** The machines that get a column. */
+  readonly lanes: readonly string[];
+  readonly disks: readonly string[];
+  readonly violates: boolean;
+}
+
 /** Prints the events that the view selects, and returns them. */
 function show(
   out: Terminal,
-  explanation: Shown | undefined,
-  trace: RetainedTrace,
-  lanes: readonly string[],
-  disks: readonly string[],
-  violates: boolean,
   view: View,
+  { explanation, trace, lanes, disks, violates }: ShownRun,
 ): Timeline | undefined {
   const record = explanation?.record;
   const wholeRun = view.all || view.host !== undefined || view.from !== undefined || view.to !== undefined;

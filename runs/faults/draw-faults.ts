@@ -132,7 +132,7 @@ function withMoments(random: RandomStream, faults: readonly PlannedFault[]): rea
 export interface OperatorStepsOptions {
   /** One plan in this many has any steps. */
   readonly oneIn: number;
-  readonly most: number;
+  readonly max: number;
   /** Draws what an operator does, and to whom. */
   readonly draw: () => Pick<PlannedFault, "on" | "fault">;
 }
@@ -141,7 +141,7 @@ export interface OperatorStepsOptions {
 export function withOperatorSteps<Chaos extends { readonly faults: readonly PlannedFault[] }>(
   random: RandomStream,
   chaos: Chaos,
-  { oneIn, most: max, draw }: OperatorStepsOptions,
+  { oneIn, max, draw }: OperatorStepsOptions,
 ): Chaos {
   if (!random.chance(1, oneIn)) return chaos;
   const latest = chaos.faults.at(-1)?.at ?? 100 * MILLISECOND;

@@ -71,8 +71,8 @@ interface FaultTraits<Target extends keyof Targets, Of extends Settings> {
    * strike clients: a restarted client would do all its steps again.
    */
   readonly crash?: true;
-  /** Whether it takes a primary away from its clients. Metrics then measure the time until the next change succeeds. */
-  readonly silences?: true;
+  /** Whether the fault makes a primary unreachable. Metrics then measure the time until the next change succeeds. */
+  readonly causesOutage?: true;
   /**
    * Whether data may be lost for good. If so, a fault model limits how many hosts are struck in the whole run, not at a time.
    *

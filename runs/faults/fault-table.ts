@@ -27,34 +27,34 @@ export const FAULTS = {
   kill: fault({
     strikes: "process",
     crash: true,
-    silences: true,
+    causesOutage: true,
     strike: (machine) => bringDown(machine, "kill"),
     strikeDiskServer: crashServer,
   }),
   "power-loss": fault({
     strikes: "process",
     crash: true,
-    silences: true,
+    causesOutage: true,
     strike: (machine) => bringDown(machine, "power-loss"),
     strikeDiskServer: crashServer,
   }),
   wipe: fault({
     strikes: "own-disk",
     crash: true,
-    silences: true,
+    causesOutage: true,
     damage: "erased",
     strike: (machine) => bringDown(machine, "wipe"),
   }),
   pause: fault({
     strikes: "process",
-    silences: true,
+    causesOutage: true,
     strike: pause,
     strikeDiskServer: (disk, { conditions }) => stall({ host: disk.server.host, disk }, conditions),
   }),
 
   partition: fault({
     strikes: "network",
-    silences: true,
+    causesOutage: true,
     separates: true,
     settings: { shape: setting(v.picklist(PARTITION_SHAPES), PARTITION_SHAPES, "isolate") },
     strikeTogether: (subjects, { shape }, { simulation, hosts, healed }) => [
@@ -63,7 +63,7 @@ export const FAULTS = {
   }),
   clog: fault({
     strikes: "network",
-    silences: true,
+    causesOutage: true,
     strike: (host, _values, { simulation }) => clog(simulation.network, host),
   }),
   "swizzle-clog": fault({

@@ -20,14 +20,14 @@ export function bringDown(machine: Machine, how: "kill" | "power-loss" | "wipe")
 /** Pauses a process, and resumes it when the fault ends. Does nothing if the process is already paused or down. */
 export function pause(machine: Machine): Effect {
   if (!machine.running || machine.paused) return NOTHING;
-  const life = machine.incarnation;
+  const { incarnation } = machine;
   machine.pause();
   return {
     hosts: [machine.name],
     fired: () => true,
     end() {
       // If the process was restarted since, a pause of the new one belongs to another fault.
-      if (machine.incarnation === life) machine.resume();
+      if (machine.incarnation === incarnation) machine.resume();
     },
   };
 }

@@ -40,8 +40,8 @@ class Flows {
 /** What an account held at some time during an operation. */
 interface Bounds {
   readonly account: string;
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   /** The last change that was certain when the operation began. */
   readonly last: Operation | undefined;
 }
@@ -55,7 +55,7 @@ export function impossibleBalances(operations: readonly Operation[]): Violation[
   const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   return boundsDuring(reads, (read) => Object.keys(balancesOf(read)), operations).flatMap(([read, accounts]) => {
     const balances = balancesOf(read);
-    const [first] = accounts.flatMap(({ account, least: min, most: max, last }) => {
+    const [first] = accounts.flatMap(({ account, min, max, last }) => {
       const balance = balances[account] ?? 0;
       return balance >= min && balance <= max ? [] : [{ last, params: { account, balance, least: min, most: max } }];
     });
@@ -71,8 +71,8 @@ export function wronglyOverdrawn(operations: readonly RecordedOperation[]): Viol
   const accounts = operations.filter(({ workload }) => workload === "bank");
   return boundsDuring(refused, (transfer) => [inputOf(transfer).from], accounts).flatMap(([transfer, [bounds]]) => {
     const { amount } = inputOf(transfer);
-    if (bounds === undefined || bounds.least < amount) return [];
-    const { account, least: min, last } = bounds;
+    if (bounds === undefined || bounds.min < amount) return [];
+    const { account, min, last } = bounds;
     return [violationOf(transfer, last, "finding-wrong-overdrawn", { account, amount, least: min })];
   });
 }
@@ -119,7 +119,7 @@ function boundsDuring<Some extends Operation>(
             const before = certain.get(observer)?.get(account) ?? NOTHING;
             const until = begun.of(account);
             const [min, max] = [before.paidIn - until.takenOut, until.paidIn - before.takenOut];
-            return { account, least: min, most: max, last: before.last };
+            return { account, min, max, last: before.last };
           });
           found.push([observer, bounds]);
         },

@@ -9,17 +9,17 @@ import type { Violation } from "../../checkers/verdict.ts";
 
 /** What numbers may be at the end. */
 class Ranges {
-  private readonly ranges = new Map<string, { least: number; most: number }>();
+  private readonly ranges = new Map<string, { min: number; max: number }>();
 
   add(name: string, amount: number, isCertain: boolean): void {
-    const range = this.ranges.get(name) ?? { least: 0, most: 0 };
+    const range = this.ranges.get(name) ?? { min: 0, max: 0 };
     this.ranges.set(name, range);
-    if (isCertain || amount < 0) range.least += amount;
-    if (isCertain || amount > 0) range.most += amount;
+    if (isCertain || amount < 0) range.min += amount;
+    if (isCertain || amount > 0) range.max += amount;
   }
 
-  of(name: string): { readonly least: number; readonly most: number } {
-    return this.ranges.get(name) ?? { least: 0, most: 0 };
+  of(name: string): { readonly min: number; readonly max: number } {
+    return this.ranges.get(name) ?? { min: 0, max: 0 };
   }
 }
 
@@ -33,7 +33,7 @@ export function lostIncrements(operations: readonly Operation[]): Violation[] {
     if (!isRead(change) && outcome !== "fail") ranges.add(key, input as number, outcome === "ok");
   }
   return finalReads(operations, isRead).flatMap(({ index, key = "", value }): Violation[] => {
-    const { least: min, most: max } = ranges.of(key);
+    const { min, max } = ranges.of(key);
     const found = value as number;
     if (found >= min && found <= max) return [];
     const params = { key, value: found, least: min, most: max };
@@ -60,7 +60,7 @@ export function lostTransfers(operations: readonly Operation[]): Violation[] {
   }
   return finalReads(operations, isRead).flatMap(({ index, process, value }) =>
     Object.entries(value as Readonly<Record<string, number>>).flatMap(([account, balance]): Violation[] => {
-      const { least: min, most: max } = ranges.of(account);
+      const { min, max } = ranges.of(account);
       if (balance >= min && balance <= max) return [];
       const params = { process, account, balance, least: min, most: max };
       return [{ kind: "lost-transfer", operations: [index], message: { id: "finding-lost-transfer", params } }];

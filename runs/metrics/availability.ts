@@ -39,7 +39,7 @@ export const availability: MetricGroup = {
       .sort((a, b) => a.completed - b.completed || a.index - b.index);
     const nextAfter = (time: number): number | undefined =>
       acknowledged.find(({ invoked }) => invoked >= time)?.completed;
-    const losses = run.strikes.filter(({ kind, primary }) => primary && definitionOf(kind).silences === true);
+    const losses = run.strikes.filter(({ kind, primary }) => primary && definitionOf(kind).causesOutage === true);
     if (run.strikes.length > 0) add("primary-losses", losses.length);
     for (const { from } of losses) {
       const next = nextAfter(from);

@@ -58,7 +58,7 @@ export const raftChaos: Scenario = {
         }),
         {
           oneIn: 2,
-          most: 4,
+          max: 4,
           draw: () => ({
             on: { role: "node", choice: hands.below(60) },
             fault: { kind: "operator", action: "transfer-leader" },

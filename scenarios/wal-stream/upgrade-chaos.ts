@@ -43,7 +43,7 @@ export const upgradeChaos: Scenario = {
     });
     const { faults, ...rest } = withOperatorSteps(hands, chaos, {
       oneIn: 3,
-      most: 3,
+      max: 3,
       draw: () => ({
         on: { role: hands.pick(["replica", "primary", "node"]), choice: hands.below(60) },
         fault: {
