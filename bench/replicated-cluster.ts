@@ -75,7 +75,11 @@ async function simulate(
   virtualSeconds: number,
   config: ClusterConfig,
 ): Promise<Result> {
-  const invariants = new InvariantWatch(new ObservedTrace([]), topology.invariants, nodeNames(config), true);
+  const invariants = new InvariantWatch(new ObservedTrace([]), topology.invariants, {
+    hosts: nodeNames(config),
+    tracesChanges: true,
+    replicated: true,
+  });
   const world = new Simulation({
     seed: "1",
     trace: invariants,
@@ -96,7 +100,7 @@ async function simulate(
   const { events, crashes, fingerprint } = await world.run({
     drain: new NodeDrain(),
     until: () => {
-      invariants.check(world.kernel.now, inspect);
+      invariants.stepped(undefined, world.kernel.now, inspect);
       return false;
     },
     deadline: virtualSeconds * SECOND,

@@ -13,33 +13,50 @@ export interface BrokenInvariant {
   readonly event: TraceEvent;
 }
 
+/** The nodes whose states invariants read. */
+export interface WatchedNodes {
+  /** Their hosts. What clients and operators do changes no node's state. */
+  readonly hosts: Iterable<string>;
+  /** See `Topology.tracesChanges`. Default false. */
+  readonly tracesChanges?: boolean | undefined;
+  /**
+   * Whether each node has its own copy of the data. Then it concerns no other node what an engine does with its files,
+   * which is most of what nodes trace. Default false.
+   */
+  readonly replicated?: boolean;
+}
+
 /**
- * Checks a topology's invariants after each step in which a node traced something, and passes the trace on. Only the
- * first violation of each invariant is kept: later ones follow from it.
+ * Checks a topology's invariants after each step that may have changed a node's state and at the end of the run, and
+ * passes the trace on. Only the first violation of each invariant is kept: later ones follow from it.
  */
 export class InvariantWatch extends TraceWatch {
   readonly broken: BrokenInvariant[] = [];
   private watches: readonly { readonly name: string; readonly watch: StepWatch }[];
+  /** The hosts whose every step is followed by a check, whether it traced something or not. */
+  private readonly untraced: ReadonlySet<string> | undefined;
   private due = false;
   private before: ReadonlyMap<string, NodeState> | undefined;
 
-  /**
-   * @param nodes the hosts of nodes: what clients and operators trace changes no node's state
-   * @param replicated whether each node has its own copy of the data. Then it concerns no other node what an engine does with its
-   * files, which is most of what nodes trace
-   */
-  constructor(sink: TraceSink, invariants: readonly StepInvariant[], nodes: Iterable<string>, replicated = false) {
-    const own = new Set(nodes);
+  constructor(sink: TraceSink, invariants: readonly StepInvariant[], nodes: WatchedNodes) {
+    const { tracesChanges = false, replicated = false } = nodes;
+    const own = new Set(nodes.hosts);
     super(sink, ({ incarnation, host, data }) => {
       if (incarnation > 0 && own.has(host) && !(replicated && isOfEngine(data))) this.due = true;
     });
+    this.untraced = tracesChanges ? undefined : own;
     this.watches = invariants.map((invariant) => ({ name: invariant.name, watch: invariant.watch() }));
   }
 
-  /** Call this between two steps. */
+  /** Call this between two steps. @param host whose code ran in the last step; undefined if none did */
+  stepped(host: string | undefined, time: number, states: () => ReadonlyMap<string, NodeState>): void {
+    if (this.due || (host !== undefined && this.untraced?.has(host) === true)) this.check(time, states);
+  }
+
+  /** Checks the invariants now, whatever the last step was. Call this when the run has ended. */
   check(time: number, states: () => ReadonlyMap<string, NodeState>): void {
-    if (!this.due || this.watches.length === 0) return;
     this.due = false;
+    if (this.watches.length === 0) return;
     const nodes = states();
     for (const each of this.watches) {
       const event = each.watch.check(nodes, this.before);

@@ -164,14 +164,14 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
     options.trace ?? new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...GLYPH_KINDS, ...completions.values()]);
   const { nodes } = topology.place(plan.cluster);
   const effects = new EffectWatch();
-  // Looking at the nodes after each step takes an eighth of the time, and without a verdict nobody asks for the result.
-  const watched = options.answersOnly === true ? [] : [...topology.invariants, effects];
-  const invariants = new InvariantWatch(
-    observed,
-    watched,
-    nodes.map(({ name }) => name),
-    nodes.length > 1 && !nodes.some(({ mounts }) => mounts.includes("shared")),
-  );
+  const hasEffects = topology.actions.some(({ effect }) => effect !== undefined);
+  // Inspecting the nodes after each step takes an eighth of the time, and without a verdict nobody asks for the result.
+  const watched = options.answersOnly === true ? [] : [...topology.invariants, ...(hasEffects ? [effects] : [])];
+  const invariants = new InvariantWatch(observed, watched, {
+    hosts: nodes.map(({ name }) => name),
+    tracesChanges: topology.tracesChanges,
+    replicated: nodes.length > 1 && !nodes.some(({ mounts }) => mounts.includes("shared")),
+  });
   const prepared = await options.databases?.disksFor(topology, plan, options.drain, options.onPrepare);
   const world = buildWorld(topology, plan, { trace: invariants, steps: options.steps, prepared, effects });
   const { simulation, operations, cluster, nemesis, verification } = world;
@@ -183,7 +183,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
     until: () => {
       onEvent?.(kernel.event);
       cluster.stepped(kernel.current);
-      invariants.check(kernel.now, inspect);
+      invariants.stepped(kernel.current?.incarnation.host, kernel.now, inspect);
       options.onStep?.(inspect);
       return world.finished();
     },
@@ -191,6 +191,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
     ...(options.maxEvents === undefined ? {} : { maxEvents: options.maxEvents }),
     ...(options.batch === undefined ? {} : { batch: options.batch }),
   });
+  if (result.failure === undefined) invariants.check(result.time, inspect);
   options.onEnd?.(result.crashes);
   const { fingerprint, nodeDigest, events, time, crashes } = result;
   const faults = nemesis.reports();

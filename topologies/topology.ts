@@ -174,8 +174,8 @@ export interface StepInvariant {
 /** Checks an invariant during one run. */
 export interface StepWatch {
   /**
-   * Called after each step in which a node traced something, with the states of all running nodes. If each node has its own copy of
-   * the data, what its engine does with the files does not count.
+   * Called after each step in which a node ran and at the end of the run, with the states of all running nodes. See
+   * {@link Topology.tracesChanges} for the steps that may be skipped.
    *
    * @param before the states at the last call. The state of a node that has not changed may be the same object
    * @returns the violation as a message id with its parameters; undefined if there is none
@@ -260,6 +260,12 @@ export interface Topology {
   readonly faultModel: FaultModel;
   readonly roles: readonly RoleRule[];
   readonly invariants: readonly StepInvariant[];
+  /**
+   * Whether a node traces an event in each step that changes what the invariants read. They are then checked only after
+   * such steps and at the end, which is faster. If each node has its own copy of the data, the events of its engine do
+   * not count. Default false: they are checked after each step in which a node ran.
+   */
+  readonly tracesChanges?: boolean;
   readonly actions: readonly OperatorAction[];
   /** Undefined if the design was never counted. */
   readonly complexity?: Complexity;

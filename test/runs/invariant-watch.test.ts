@@ -35,15 +35,22 @@ const recordOf = (host: string, incarnation = 1): TraceRecord => ({
 });
 
 function watching(...invariants: StepInvariant[]): InvariantWatch {
-  return new InvariantWatch(new ObservedTrace(["said"]), invariants, NODES);
+  return new InvariantWatch(new ObservedTrace(["said"]), invariants, { hosts: NODES, tracesChanges: true });
 }
 
 describe("step invariants", () => {
-  test("are checked only after steps in which a node traced an event", () => {
+  test("are checked after each step of a node, and after no other", () => {
+    const invariant = breaking("one");
+    const watch = new InvariantWatch(new ObservedTrace([]), [invariant], { hosts: NODES });
+    for (const host of ["a", "client", undefined, "b", "b"]) watch.stepped(host, 7, () => STATES);
+    expect(invariant.calls).toBe(3);
+  });
+
+  test("of a design that traces its changes are checked only after steps in which a node traced an event", () => {
     const invariant = breaking("one");
     const watch = watching(invariant);
     const calls = (): number => {
-      watch.check(7, () => STATES);
+      watch.stepped("a", 7, () => STATES);
       return invariant.calls;
     };
     expect(calls()).toBe(0);
@@ -63,9 +70,13 @@ describe("step invariants", () => {
     const flushed = { ...recordOf("a"), data: { kind: "flush-finished", database: "/data" } };
     const checksAfter = (record: TraceRecord, replicated: boolean): number => {
       const invariant = breaking("one");
-      const watch = new InvariantWatch(new ObservedTrace([]), [invariant], NODES, replicated);
+      const watch = new InvariantWatch(new ObservedTrace([]), [invariant], {
+        hosts: NODES,
+        tracesChanges: true,
+        replicated,
+      });
       watch.record(record);
-      watch.check(7, () => STATES);
+      watch.stepped("a", 7, () => STATES);
       return invariant.calls;
     };
     expect(checksAfter(flushed, false)).toBe(1);
@@ -76,7 +87,7 @@ describe("step invariants", () => {
   test("do not inspect the nodes if there is nothing to check", () => {
     const watch = watching();
     watch.record(recordOf("a"));
-    watch.check(7, () => {
+    watch.stepped("a", 7, () => {
       throw new Error("inspected");
     });
   });
@@ -86,7 +97,7 @@ describe("step invariants", () => {
     const watch = watching(first, second, third);
     for (let time = 1; time <= 4; time++) {
       watch.record(recordOf("a"));
-      watch.check(time, () => STATES);
+      watch.stepped("a", time, () => STATES);
     }
     expect(watch.broken).toEqual([
       { name: "first", time: 2, event: { kind: "first-broken", call: 2 } },
@@ -98,7 +109,7 @@ describe("step invariants", () => {
 
   test("pass on everything that is traced", () => {
     const trace = new ObservedTrace(["said"]);
-    const watch = new InvariantWatch(trace, [breaking("one", 1)], NODES);
+    const watch = new InvariantWatch(trace, [breaking("one", 1)], { hosts: NODES });
     watch.record(recordOf("a"));
     watch.record(recordOf("client"));
     watch.record(recordOf("a", 0));
@@ -141,6 +152,20 @@ describe("a broken invariant", () => {
     const [third, fourth] = operations.slice(2);
     expect(findings[0]?.time).toBeGreaterThan(third?.invoked ?? Infinity);
     expect(findings[0]?.time).toBeLessThanOrEqual(fourth?.invoked ?? 0);
+  });
+
+  test("is detected although no node traces anything, even if it holds again at the end", async () => {
+    const forgetful: Script = (operation, node) => {
+      if (node.registers.size === 3) node.registers.clear();
+      return registers(operation, node);
+    };
+    const { findings } = await runOn(scripted(forgetful, { invariants: [few] }), plan);
+    expect(findings).toMatchObject([{ kind: "invariant-broken", message: { params: { held: 3 } } }]);
+  });
+
+  test("is detected at the end, even if the design wrongly says that it traces its changes", async () => {
+    const { findings, time } = await runOn(scripted(registers, { invariants: [few], tracesChanges: true }), plan);
+    expect(findings).toMatchObject([{ kind: "invariant-broken", time, message: { params: { held: 4 } } }]);
   });
 
   test("is detected in every run, including unbounded runs in which no fault went beyond the model", async () => {

@@ -73,6 +73,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
       { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "nobody" },
       { role: "disk", holders: () => [], whenVacant: "leader" },
     ],
+    tracesChanges: true,
     invariants: [...raftInvariants, contentsAgree],
     actions: raftActions,
     place: (config) => onLocalDisks(nodeNames(config)),

@@ -89,6 +89,7 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
       { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "leader" },
       { role: "disk", holders: () => [], whenVacant: "leader" },
     ],
+    tracesChanges: true,
     invariants: [
       ...[...raftInvariants, contentsAgree].map(inEachGroup),
       ...shardInvariants,

@@ -119,6 +119,7 @@ export function sharedDisk(
         ? { role: "disk", holders: () => [], whenVacant: "nobody" }
         : { role: "disk", holders: () => [DISK], whenVacant: "nobody" },
     ],
+    tracesChanges: true,
     invariants: [
       ...(switches.epochs
         ? [positionsRiseWithinEpoch, onePrimaryAnEpoch, successorsArePromoted, replicasAreFresh]

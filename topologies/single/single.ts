@@ -37,6 +37,7 @@ export const single: Topology = {
     },
     { role: "disk", holders: () => [], whenVacant: "primary" },
   ],
+  tracesChanges: true,
   invariants: [positionsNeverRegress],
   actions: [],
   // Requests from clients and replies to them. The node has a single state.

@@ -152,6 +152,7 @@ export const raftToSharded: Topology = {
   // A node that loses its disk gets a new identity in each of its two programs, at different times.
   faultModel: tolerates(...COMMON_AND_FOREIGN),
   roles: shardedReadIndex.roles,
+  tracesChanges: true,
   invariants: [...shardedReadIndex.invariants, shardsHaveData],
   actions: [
     {

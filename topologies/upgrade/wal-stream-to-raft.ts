@@ -93,6 +93,7 @@ export function walStreamToRaft({ id, summary, sync, begins, parts = defaultUpgr
       { role: "disk", holders: () => [], whenVacant: "primary" },
     ],
     // Each invariant uses fields that the nodes of one protocol report, or those of both.
+    tracesChanges: true,
     invariants: [...begins.invariants, ...raftInvariants, oneProtocolTakesChanges, ...bootstrapInvariants],
     actions: [
       ...begins.actions.map((action) => alsoRefused(action, ...(REFUSALS_BY_RAFT.get(action.name) ?? []))),

@@ -114,6 +114,7 @@ export function walStream({
       { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "nobody" },
       { role: "disk", holders: () => [], whenVacant: "primary" },
     ],
+    tracesChanges: true,
     invariants: [
       positionsNeverRegress,
       contentsAgree,

@@ -69,6 +69,7 @@ export const shardedWalStream: Topology = {
     { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "primary" },
     { role: "disk", holders: () => [], whenVacant: "primary" },
   ],
+  tracesChanges: true,
   invariants: walStreamSupervised.invariants.map(inEachGroup),
   actions: streamActions,
   complexity: complexity(),

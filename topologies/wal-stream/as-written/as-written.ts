@@ -30,6 +30,7 @@ export const walStreamAsWritten: Topology = {
     { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "nobody" },
     { role: "disk", holders: () => [], whenVacant: "primary" },
   ],
+  tracesChanges: true,
   invariants: [],
   actions: [],
   // Requests, replies and entries; primary and replica.

@@ -99,7 +99,7 @@ export class Story {
     this.notebook = new Notebook(sentences, (node) => this.state(node)?.role === "primary");
     const config = { replicas, engine, settings };
     const nodes = topology.place(config).nodes.map(({ name }) => name);
-    this.invariants = new InvariantWatch(this.notebook, topology.invariants, nodes);
+    this.invariants = new InvariantWatch(this.notebook, topology.invariants, { hosts: nodes, tracesChanges: true });
     this.simulation = new Simulation({
       seed,
       trace: this.invariants,
@@ -122,7 +122,7 @@ export class Story {
     const result = await simulation.run({
       drain: new NodeDrain(),
       until: () => {
-        this.invariants.check(simulation.kernel.now, inspect);
+        this.invariants.stepped(undefined, simulation.kernel.now, inspect);
         return machine.mainFinished || machine.crashes.length > 0;
       },
       deadline: 300 * SECOND,
