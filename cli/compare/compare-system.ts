@@ -17,6 +17,7 @@ import { fileReplay } from "../../report/replay-command.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { CommandContext } from "../terminal/command.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
+import { wordsOf } from "../terminal/usage-error.ts";
 import type { MeasuringRequest } from "./measure-designs.ts";
 import { writeOutput } from "../files/output-file.ts";
 import { printChoice, type Replay } from "./print-choice.ts";
@@ -56,8 +57,9 @@ export async function compareSystem(
   context: CommandContext,
 ): Promise<number> {
   const { file, designs, seeds, sweep } = request;
-  const { system, defaults } = readSystemFile(file);
+  const { system, defaults, taken } = readSystemFile(file);
   const { out, interrupted } = context;
+  if (taken.length > 0) out.write(`${taken.map((line) => wordsOf(line, out.language)).join("\n")}\n\n`);
   const measured = (on: System, which: readonly Topology[], settings: Settings = {}): Promise<Measurements> =>
     measureOn(on, { ...request, designs: which }, settings, measure, context);
   if (sweep !== undefined) {

@@ -13,15 +13,15 @@ import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 const HINT = text("system-file-template");
 
 /** Reads an architect's system file. @throws UsageError that lists everything that is wrong with it */
-export function readSystemFile(path: string): ReadSystem {
-  const { content, problems } = withSources(path, parse(path, readTextFile("system", path, HINT)));
+export function readSystemFile(path: string): ReadSystem & { readonly taken: readonly Sentence[] } {
+  const { content, problems, taken } = withSources(path, parse(path, readTextFile("system", path, HINT)));
   const read = readSystem(content);
   const ofFields = read.mistakes.flatMap(({ id, params, known = [] }) => [
     text(id as MessageId, params),
     ...suggest(String(params["place"]), known),
   ]);
   const [first, ...others] = [...ofFields, ...problems];
-  if (first === undefined) return read;
+  if (first === undefined) return { ...read, taken };
   const count = read.mistakes.length + problems.length;
   if (count === 1) throw fileError("system", path, first, ...others, HINT);
   throw fileError("system", path, text("system-file-mistakes", { count }), first, ...others, HINT);

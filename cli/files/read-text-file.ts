@@ -15,7 +15,7 @@ const REASONS: ReadonlyMap<string, Message> = new Map([
 
 /** The kinds of files that users name, as the catalogues call them. */
 export type FileKind =
-  "trace" | "case" | "report" | "blob" | "outcomes" | "exploration" | "run" | "measurements" | "system";
+  "trace" | "case" | "report" | "blob" | "outcomes" | "exploration" | "run" | "measurements" | "system" | "tool-output";
 
 /** Files that Faultline itself writes, by the beginning of their format. People give them to the wrong command. */
 const OWN_FORMATS = {
@@ -42,6 +42,8 @@ export function fileError(what: FileKind, path: string, reason: Text, ...hints: 
 export function readTextFile(what: FileKind, path: string, ...hints: Sentence[]): string {
   try {
     const content = decodeWhole(readBytes(readablePath(path)));
+    // Consoles save the output of fio and ping in any code page. Only its ASCII is read.
+    if (what !== "tool-output") refuseInvalidBytes(content);
     const own = ownKind(content);
     if (own !== undefined && own !== what) throw new UsageError(text(`file-is-${own}`));
     return content;
@@ -72,8 +74,11 @@ function decodeWhole(bytes: Uint8Array): string {
   if (problem !== undefined) throw new UsageError(problem);
   if (isGzip(bytes)) return decodeWhole(gunzipSync(bytes, { maxOutputLength: MAX_MEBIBYTES * MEBIBYTE }));
   const decoder = new UserTextDecoder();
-  const content = decoder.decode(bytes) + decoder.end();
+  return decoder.decode(bytes) + decoder.end();
+}
+
+function refuseInvalidBytes(content: string): void {
   const invalid = content.indexOf(INVALID_BYTE);
-  if (invalid === -1) return content;
+  if (invalid === -1) return;
   throw new UsageError(text("file-invalid-text", { line: content.slice(0, invalid).split("\n").length }));
 }

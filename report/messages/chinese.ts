@@ -15,6 +15,7 @@ import { diffChinese } from "./diff.ts";
 import { documentChinese } from "./document.ts";
 import { faultsChinese } from "./faults.ts";
 import { filesChinese } from "./files.ts";
+import { hardwareChinese } from "./hardware.ts";
 import { helpChinese } from "./help.ts";
 import { lessonStepsChinese } from "./lesson-steps.ts";
 import { lessonsChinese } from "./lessons.ts";
@@ -201,6 +202,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...documentChinese,
   ...faultsChinese,
   ...filesChinese,
+  ...hardwareChinese,
   ...helpChinese,
   ...lessonStepsChinese,
   ...lessonsChinese,

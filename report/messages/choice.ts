@@ -7,7 +7,7 @@ export const choiceEnglish = {
   "about-machines.count": "for designs with replicas; a single node uses one",
   "about-machines.cores": "of each machine",
   "about-machines.requestCost": "processor time of one request, without the storage engine",
-  "about-disk": 'the disk in each machine; or take the numbers from the JSON output of fio: { fio: "fio.json" }',
+  "about-disk": 'the disk in each machine; or take the numbers from the output of fio: { fio: "fio.json" }',
   "about-disk.sync":
     "writing a few kilobytes durably: half of all, and 99 of 100, take at most this long; fio --fdatasync=1",
   "about-disk.read": "reading a block",
@@ -59,9 +59,6 @@ export const choiceEnglish = {
   "system-file-unknown": "there is no field {place}",
   "system-file-source": "{place}: {reason}",
   "ycsb-unknown": "{text} is not a workload of YCSB; write one of {names}",
-  "fio-unusable":
-    "no latencies; run fio --name=sync --rw=write --bs=4k --size=64m --fdatasync=1 --output-format=json --output=FILE",
-  "ping-unusable": "no round trips; run ping -c 20 HOST > FILE",
   "system-file-p99": "{place} is less than p50; 99 of 100 operations cannot be faster than half of them",
   "system-file-template": "faultline compare --template FILE writes a file with every field",
   "template-exists": "--template: {path} exists already; name a new file",
@@ -147,7 +144,7 @@ export const choiceChinese: Readonly<Record<keyof typeof choiceEnglish, string>>
   "about-machines.count": "供带副本的设计使用；单节点只用一台",
   "about-machines.cores": "每台机器的核数",
   "about-machines.requestCost": "处理一次请求所需的处理器时间，不含存储引擎",
-  "about-disk": '每台机器自己的磁盘；也可以取自 fio 的 JSON 输出：{ fio: "fio.json" }',
+  "about-disk": '每台机器自己的磁盘；也可以取自 fio 的输出：{ fio: "fio.json" }',
   "about-disk.sync": "持久写入几 KB 所需时间：一半的操作、99 % 的操作不超过该值；可用 fio --fdatasync=1 测得",
   "about-disk.read": "读取一个块",
   "about-sharedDisk": "共享磁盘设计中所有机器共用的磁盘",
@@ -196,9 +193,6 @@ export const choiceChinese: Readonly<Record<keyof typeof choiceEnglish, string>>
   "system-file-unknown": "没有字段 {place}",
   "system-file-source": "{place} 有误：{reason}",
   "ycsb-unknown": "{text} 不是 YCSB 的工作负载；请填写 {names} 之一",
-  "fio-unusable":
-    "没有延迟数据；请运行 fio --name=sync --rw=write --bs=4k --size=64m --fdatasync=1 --output-format=json --output=FILE",
-  "ping-unusable": "没有往返时间；请运行 ping -c 20 HOST > FILE",
   "system-file-p99": "{place} 小于 p50；99 % 的操作不可能比一半的操作更快",
   "system-file-template": "faultline compare --template FILE 可生成包含全部字段的文件",
   "template-exists": "--template：{path} 已存在；请指定新文件",

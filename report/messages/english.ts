@@ -14,6 +14,7 @@ import { diffEnglish } from "./diff.ts";
 import { documentEnglish } from "./document.ts";
 import { faultsEnglish } from "./faults.ts";
 import { filesEnglish } from "./files.ts";
+import { hardwareEnglish } from "./hardware.ts";
 import { helpEnglish } from "./help.ts";
 import { lessonStepsEnglish } from "./lesson-steps.ts";
 import { lessonsEnglish } from "./lessons.ts";
@@ -217,6 +218,7 @@ const messages = {
   ...documentEnglish,
   ...faultsEnglish,
   ...filesEnglish,
+  ...hardwareEnglish,
   ...helpEnglish,
   ...lessonStepsEnglish,
   ...lessonsEnglish,
