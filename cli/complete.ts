@@ -5,8 +5,9 @@ import { FINDING_KINDS } from "../runs/scenario.ts";
 import { scenarios, topologies } from "../scenarios/catalogue.ts";
 import { suites } from "../scenarios/suites.ts";
 import type { Command, CommandTable } from "./terminal/command.ts";
-import { descriptionOf, GENERAL_OPTIONS, summaryOf } from "./print-help.ts";
+import { descriptionOf, summaryOf } from "./print-help.ts";
 import { REPORTER_NAMES } from "./reporters/reporter-set.ts";
+import { allOptions, GENERAL_OPTIONS, type Option, type Syntax } from "./terminal/syntax.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
 /** A word that may come next, and what it means. */
@@ -15,21 +16,7 @@ export interface Candidate {
   readonly meaning: string;
 }
 
-/** An option or an argument, as the help of a command shows it. */
-interface Usage {
-  readonly options: readonly Option[];
-  /** The placeholders of the arguments at each place, such as SCENARIO. */
-  readonly places: readonly ReadonlySet<string>[];
-}
-
-interface Option {
-  readonly name: string;
-  /** The placeholder of its value; undefined for an option without one. */
-  readonly value: string | undefined;
-  readonly meaning: string;
-}
-
-/** The known values of the placeholders in help texts. All others, such as FILE, are left to the shell. */
+/** The known values of the placeholders. All others, such as FILE, are left to the shell. */
 const VALUES: ReadonlyMap<string, (language: Language) => readonly Candidate[]> = new Map<
   string,
   (language: Language) => readonly Candidate[]
@@ -55,10 +42,7 @@ function plain(words: readonly string[]): Candidate[] {
   return words.map((word) => ({ word, meaning: "" }));
 }
 
-/**
- * Returns what the last of the words may become. The words follow `faultline`, and the last one may be empty. Everything comes
- * from the help texts, so a new option is completed as soon as the help shows it.
- */
+/** Returns what the last of the words may become. The words follow `faultline`, and the last one may be empty. */
 export async function complete(
   words: readonly string[],
   out: Terminal,
@@ -83,9 +67,13 @@ async function commandNames(out: Terminal, commands: CommandTable): Promise<Cand
 
 function nextWords(command: Command | undefined, words: readonly string[], out: Terminal): readonly Candidate[] {
   if (command === undefined) return [];
-  const { options, places } = usageOf(command, out);
-  const valuesOf = (placeholder: string): readonly Candidate[] => VALUES.get(placeholder)?.(out.language) ?? [];
-  const optionOf = (word = ""): Option | undefined => options.find((option) => option.name === word);
+  const options = new Map<string, Option>(
+    [...allOptions(command), ...Object.entries(GENERAL_OPTIONS)].map(([name, option]) => [`--${name}`, option]),
+  );
+  // Of "[SCENARIO...]" and "REPORTER[=FILE]", the first name counts.
+  const valuesOf = (placeholder: string): readonly Candidate[] =>
+    VALUES.get(/\w+/.exec(placeholder)?.[0] ?? "")?.(out.language) ?? [];
+  const optionOf = (word = ""): Option | undefined => options.get(word);
   const last = words.at(-1) ?? "";
   const before = words.slice(0, -1);
   const awaiting = optionOf(before.at(-1))?.value;
@@ -94,37 +82,19 @@ function nextWords(command: Command | undefined, words: readonly string[], out: 
   if (equals !== undefined) {
     return valuesOf(optionOf(option)?.value ?? "").map(({ word, meaning }) => ({ word: `${option}=${word}`, meaning }));
   }
-  if (last.startsWith("-")) return options.map(({ name: word, meaning }) => ({ word, meaning }));
+  if (last.startsWith("-")) {
+    return [...options]
+      .filter(([, { hidden }]) => hidden !== true)
+      .map(([word, each]) => ({ word, meaning: descriptionOf(out, each) }));
+  }
   const place = before.filter(
     (word, at) => !word.startsWith("-") && optionOf(before[at - 1])?.value === undefined,
   ).length;
-  return [...(places[place] ?? [])].flatMap(valuesOf);
+  return placeholdersAt(command, place).flatMap(valuesOf);
 }
 
-/** Reads the options and arguments of a command from its help. */
-function usageOf({ name, help }: Command, out: Terminal): Usage {
-  const options = new Map<string, Option>();
-  const places: Set<string>[] = [];
-  for (const line of [...help, ...GENERAL_OPTIONS]) {
-    const [words] = line;
-    const ownLine = words.startsWith("  --");
-    for (const [, option = "", value] of words.matchAll(/(--[a-z][\w-]*)(?:\[?[ =]([A-Z\d][^\s\]]*))?/g)) {
-      // Its own line says what the option does; the first line only shows where it stands.
-      if (ownLine || !options.has(option)) {
-        options.set(option, {
-          name: option,
-          value: value?.replace(/\[.*/, ""),
-          meaning: ownLine ? descriptionOf(out, line) : "",
-        });
-      }
-    }
-    if (!words.startsWith(`faultline ${name} `)) continue;
-    const given = words
-      .slice(`faultline ${name} `.length)
-      .replaceAll(/\[?--[\w-]+(?:[ =][A-Z][^\s\]]*)?\]?/g, "")
-      .split(" ")
-      .filter((word) => word !== "");
-    for (const [place, word] of given.entries()) (places[place] ??= new Set()).add(word.replaceAll(/[[\].]/g, ""));
-  }
-  return { options: [...options.values()], places };
+/** Returns what the forms of a command expect as the argument with this index. */
+function placeholdersAt({ forms }: Syntax, index: number): string[] {
+  const found = forms.flatMap(({ usage }) => usage.split(" ").filter((word) => !word.includes("--"))[index] ?? []);
+  return [...new Set(found)];
 }

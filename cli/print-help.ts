@@ -1,23 +1,26 @@
 import { oneOf } from "./terminal/arguments.ts";
-import type { Command, CommandTable, HelpLine } from "./terminal/command.ts";
+import type { Command, CommandTable } from "./terminal/command.ts";
+import {
+  allOptions,
+  GENERAL_OPTIONS,
+  type Described,
+  type Form,
+  type Note,
+  type Option,
+  type Syntax,
+} from "./terminal/syntax.ts";
 import { displayWidth, fit, wrap, type Terminal } from "./terminal/terminal.ts";
 
 /** The maximum width of the left column. Longer commands and options get a line of their own. */
 const WIDEST_WORDS = 30;
 const GAP = 2;
 
-/** The options that every command accepts; see language.ts. */
-export const GENERAL_OPTIONS: readonly HelpLine[] = [["  --lang LANG", "help-lang"]];
-
 /** Prints the help of a command, or the list of commands if no name is given. @throws UsageError for an unknown command */
 export async function printHelp(out: Terminal, name: string | undefined, commands: CommandTable): Promise<void> {
   if (name !== undefined) {
     const command = await oneOf("command", name, commands)();
     out.write(`${summaryOf(out, command)}\n\n`);
-    const { help } = command;
-    // Insert --lang after the last option, before any remarks.
-    const place = help.findLastIndex(([words]) => words.trimStart().startsWith("--")) + 1 || help.length;
-    printLines(out, [...help.slice(0, place), ...GENERAL_OPTIONS, ...help.slice(place)]);
+    printLines(out, helpLines(command));
     return;
   }
   for (const line of wrap(out.say("help-lead"), out.width, "  ")) out.write(`${line}\n`);
@@ -37,17 +40,40 @@ export function summaryOf(out: Terminal, { name }: Command): string {
   return out.render({ id: `command-${name}`, params: {} });
 }
 
-/** Returns what a line of the help says about its words. */
-export function descriptionOf(out: Terminal, [, text, params = {}]: HelpLine): string {
-  if (text === undefined) return "";
-  return typeof text === "string" ? out.say(text, params) : text(out.language);
+/** Returns what the help says about a form, an option or a note. */
+export function descriptionOf(out: Terminal, { help, params = {} }: Described): string {
+  if (help === undefined) return "";
+  return typeof help === "string" ? out.say(help, params) : help(out.language);
 }
 
-function printLines(out: Terminal, lines: readonly HelpLine[]): void {
-  const widths = lines.flatMap(([words, text]) => (text === undefined ? [] : [displayWidth(words)]));
+function helpLines(syntax: Syntax): Note[] {
+  const { name, forms, notes = [] } = syntax;
+  const options = allOptions(syntax);
+  const withValues = (usage: string): string =>
+    usage.replaceAll(/--([\w-]+)/g, (_, option: string) => spell(option, options.get(option)));
+  const lines = forms.flatMap((form, index) => {
+    const listed = optionLines(form.options);
+    const gap = listed.length > 0 && index < forms.length - 1 ? [{}] : [];
+    return [{ ...form, term: `faultline ${name} ${withValues(form.usage)}`.trimEnd() }, ...listed, ...gap];
+  });
+  return [...lines, ...optionLines(GENERAL_OPTIONS), ...(notes.length > 0 ? [{}, ...notes] : [])];
+}
+
+function optionLines(options: Form["options"] = {}): Note[] {
+  return Object.entries(options)
+    .filter(([, { help }]) => help !== undefined)
+    .map(([name, option]) => ({ ...option, term: `  ${spell(name, option)}` }));
+}
+
+function spell(name: string, { value }: Option = {}): string {
+  return value === undefined ? `--${name}` : `--${name} ${value}`;
+}
+
+function printLines(out: Terminal, lines: readonly Note[]): void {
+  const widths = lines.flatMap(({ term = "", help }) => (help === undefined ? [] : [displayWidth(term)]));
   const width = Math.max(0, ...widths.filter((each) => each <= WIDEST_WORDS));
   for (const line of lines) {
-    const [words] = line;
+    const { term: words = "" } = line;
     const description = descriptionOf(out, line);
     if (words === "" || description === "") {
       for (const line of wrap(`  ${words}${description}`, out.width, "  ")) out.write(`${line}\n`);

@@ -1,4 +1,4 @@
-import { oneOf } from "./terminal/arguments.ts";
+import { oneOf, parseArguments } from "./terminal/arguments.ts";
 import { build, version } from "./build.ts";
 import { commands } from "./commands/all.ts";
 import type { CommandContext } from "./terminal/command.ts";
@@ -35,7 +35,7 @@ export async function runCommand(words: readonly string[], context: Omit<Command
       await printHelp(out, name, commands);
       return ExitCode.AS_EXPECTED;
     }
-    return await command.run(rest, { ...context, out, err, namedLanguage, commands });
+    return await command.run(parseArguments(command, rest), { ...context, out, err, namedLanguage, commands });
   } catch (error) {
     if (error instanceof UsageError) {
       err.write(`${labelled(err.say("error-label"), err.red, wordsOf(error.said, err.language))}\n`);

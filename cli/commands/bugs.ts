@@ -1,7 +1,7 @@
 import { excludedBugs, excludedDesignBugs, plantedBugs, plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
 import type { PlantedBug, PlantedDesignBug } from "../../scenarios/bugs/planted-bug.ts";
 import { bugTitle, exclusionReason } from "../../report/messages/bugs.ts";
-import { numberOfWorkers, oneOf, parseArguments } from "../terminal/arguments.ts";
+import { numberOfWorkers, oneOf } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
 import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
 import { CrashPool } from "../crash/crash-pool.ts";
@@ -9,22 +9,26 @@ import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, findingTitle } from "../reporters/wording.ts";
 import { displayWidth, highlighted, wrap, type Terminal } from "../terminal/terminal.ts";
 import { crashWorkerProgram } from "../workers/worker-program.ts";
-import type { Command, CommandContext } from "../terminal/command.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import { WORKERS_OPTION } from "../terminal/syntax.ts";
 import { circumstances, problemText, replayCommand, writeIndented } from "../crash/crash-failure.ts";
 
-export const bugs: Command = {
+export const bugs = defineCommand({
   name: "bugs",
-  help: [
-    ["faultline bugs [--workers N]", "help-bugs"],
-    ["faultline bugs ST-2", "help-bugs-one"],
-    ["  --times", "help-bugs-times"],
+  forms: [
+    { usage: "", help: "help-bugs" },
+    {
+      usage: "ST-2",
+      help: "help-bugs-one",
+      options: {
+        times: { help: "help-bugs-times" },
+        workers: WORKERS_OPTION,
+      },
+    },
   ],
+  maxWords: 1,
 
-  async run(words, context) {
-    const parsed = parseArguments("bugs", words, { workers: { type: "string" }, times: { type: "boolean" } }, 1);
-    const { times, ...rest } = parsed.values;
-    const { workers } = rest as Record<string, string | undefined>;
-    const [id] = parsed.words;
+  async run({ values: { times, workers }, words: [id] }, context) {
     const excluded = allExcluded.find((bug) => bug.id === id);
     const chosen = id === undefined ? [...allBugs.values()] : excluded === undefined ? [oneOf("bug", id, allBugs)] : [];
     const given = numberOfWorkers(workers);
@@ -38,7 +42,7 @@ export const bugs: Command = {
       context,
     );
   },
-};
+});
 
 /** Bugs that cannot occur here, with the reasons. */
 const allExcluded = [...excludedBugs, ...excludedDesignBugs];

@@ -20,7 +20,7 @@ import type { Finding } from "../../runs/scenario.ts";
 import { explain } from "../../scenarios/explain.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
-import { numberOfWorkers, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { numberOfWorkers, wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { databases } from "../workers/prepared-databases.ts";
@@ -28,11 +28,12 @@ import { printTimeline } from "../reporters/print-timeline.ts";
 import { Progress } from "../terminal/progress.ts";
 import { findingTitle } from "../reporters/wording.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
-import { TRACE_OPTION_NAMES, TRACE_OPTIONS } from "../files/trace-options.ts";
+import { TRACE_RUN_FORM } from "../files/trace-options.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
 import { WorkerPool } from "../workers/worker-pool.ts";
 import { workerProgram } from "../workers/worker-program.ts";
-import type { Command, CommandContext } from "../terminal/command.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import { WORKERS_OPTION } from "../terminal/syntax.ts";
 import { subjectOf, violationOf } from "../replay/subject.ts";
 
 const DEFAULT_FUTURES = 20;
@@ -42,32 +43,32 @@ const BAR_WIDTH = 40;
 const EVENTS_SHOWN = 8;
 
 /** Shows from when on a failure could hardly be avoided, and what happened at that moment. */
-export const cause: Command = {
+export const cause = defineCommand({
   name: "cause",
-  help: [
-    ["faultline cause SCENARIO [--topology T] --seed S", "help-cause"],
-    ["faultline cause CASE.json", "help-cause-case"],
-    ["  --finding KIND", "help-replay-finding"],
-    ["  --futures N", "help-cause-futures", { futures: DEFAULT_FUTURES }],
-    ["  --workers N", "help-workers"],
-    [`  ${TRACE_OPTION_NAMES}`, "help-trace-options"],
-  ],
-
-  async run(words, context) {
-    const parsed = parseArguments(
-      "cause",
-      words,
-      {
-        topology: { type: "string" },
-        seed: { type: "string" },
-        finding: { type: "string" },
-        futures: { type: "string" },
-        workers: { type: "string" },
-        ...TRACE_OPTIONS,
+  forms: [
+    {
+      usage: "SCENARIO [--topology] --seed",
+      help: "help-cause",
+      options: {
+        topology: { value: "T" },
+        seed: { value: "S" },
       },
-      1,
-    );
-    const { finding: kind, futures, workers } = parsed.values as Record<string, string | undefined>;
+    },
+    {
+      usage: "CASE.json",
+      help: "help-cause-case",
+      options: {
+        finding: { value: "KIND", help: "help-replay-finding" },
+        futures: { value: "N", help: "help-cause-futures", params: { futures: DEFAULT_FUTURES } },
+        workers: WORKERS_OPTION,
+      },
+    },
+    TRACE_RUN_FORM,
+  ],
+  maxWords: 1,
+
+  async run(parsed, context) {
+    const { finding: kind, futures, workers } = parsed.values;
     const subject = await subjectOf("cause", parsed.words[0], parsed.values, context);
     const threads = numberOfWorkers(workers);
     const many = futures === undefined ? DEFAULT_FUTURES : wholeNumber("futures", futures, 1, MAX_FUTURES);
@@ -98,7 +99,7 @@ export const cause: Command = {
     }
     return cutShort ? ExitCode.INTERRUPTED : ExitCode.AS_EXPECTED;
   },
-};
+});
 
 /** Prints the last events before a moment that were among the causes of the failure. */
 function printWayTo(

@@ -4,7 +4,7 @@ import { parseEdn } from "../../checkers/formats/syntax/edn.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
 import { modelSummary } from "../../report/messages/catalogue.ts";
-import { oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { oneOf, wholeNumber } from "../terminal/arguments.ts";
 import type { CheckRequest } from "../check/check-messages.ts";
 import { CheckProcess, type CheckOutcome } from "../check/check-process.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
@@ -14,7 +14,8 @@ import { labelled, type Terminal } from "../terminal/terminal.ts";
 import { text, UsageError, wordsOf } from "../terminal/usage-error.ts";
 import { parseColumns } from "../files/trace-options.ts";
 import { checkProgram } from "../workers/worker-program.ts";
-import type { Command, CommandContext, HelpLine } from "../terminal/command.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import type { Arguments, Note } from "../terminal/syntax.ts";
 
 const MEBIBYTE = 1_048_576;
 
@@ -33,42 +34,57 @@ interface Request {
   readonly memory: number;
 }
 
-export const check: Command = {
+const FORMS = [
+  {
+    usage: "FILE... --model",
+    help: "help-check",
+    options: {
+      model: { value: "MODEL" },
+      keyed: { help: "help-check-keyed" },
+      init: { value: "VALUE", help: "help-check-init" },
+      consistency: { value: "NAME,...", help: "help-check-consistency" },
+      total: { value: "N", help: "help-check-total" },
+      "negative-balances": { help: "help-check-negative" },
+      linearizable: { help: "help-check-linearizable" },
+      "group-size": { value: "N", help: "help-check-group-size" },
+      skip: { value: "NAME,...", help: "help-check-skip" },
+      columns: { value: "key=NAME,...", help: "help-check-columns" },
+      "nil-unknown": { help: "help-check-nil-unknown" },
+      steps: { value: "N", help: "help-check-steps" },
+      memory: { value: "MIB", help: "help-check-memory" },
+      json: { help: "help-check-json" },
+      "consistency-models": { value: "NAME,...", hidden: true },
+      "total-amount": { value: "N", hidden: true },
+      "allow-negative-balances": { hidden: true },
+    },
+  },
+] as const;
+
+type CheckArguments = Arguments<typeof FORMS>;
+
+export const check = defineCommand({
   name: "check",
-  help: [
-    ["faultline check FILE... --model MODEL", "help-check"],
-    ["  --keyed", "help-check-keyed"],
-    ["  --init VALUE", "help-check-init"],
-    ["  --consistency NAME,...", "help-check-consistency"],
-    ["  --total N", "help-check-total"],
-    ["  --negative-balances", "help-check-negative"],
-    ["  --linearizable", "help-check-linearizable"],
-    ["  --group-size N", "help-check-group-size"],
-    ["  --skip NAME,...", "help-check-skip"],
-    ["  --columns key=NAME,...", "help-check-columns"],
-    ["  --nil-unknown", "help-check-nil-unknown"],
-    ["  --steps N", "help-check-steps"],
-    ["  --memory MIB", "help-check-memory"],
-    ["  --json", "help-check-json"],
-    [""],
-    ["", "help-check-formats"],
-    ["  JSON", "help-check-format-json"],
-    ["  EDN", "help-check-format-edn"],
-    ["  Jepsen", "help-check-format-log"],
-    ["  Porcupine", "help-check-format-porcupine"],
-    ["  *.log", "help-check-format-maps"],
-    [""],
-    ["", "help-check-models"],
-    ...[...models.values()].map(({ name, summary }): HelpLine => [
-      `  ${name}`,
-      (language) => modelSummary(name, summary, language),
-    ]),
-    [""],
-    ["", "help-check-exit-codes"],
+  forms: FORMS,
+  maxWords: Infinity,
+  notes: [
+    { help: "help-check-formats" },
+    { term: "  JSON", help: "help-check-format-json" },
+    { term: "  EDN", help: "help-check-format-edn" },
+    { term: "  Jepsen", help: "help-check-format-log" },
+    { term: "  Porcupine", help: "help-check-format-porcupine" },
+    { term: "  *.log", help: "help-check-format-maps" },
+    {},
+    { help: "help-check-models" },
+    ...[...models.values()].map(({ name, summary }): Note => ({
+      term: `  ${name}`,
+      help: (language) => modelSummary(name, summary, language),
+    })),
+    {},
+    { help: "help-check-exit-codes" },
   ],
 
-  async run(words, context) {
-    const request = parseRequest(words);
+  async run(parsed, context) {
+    const request = parseRequest(parsed);
     const checker = new CheckProcess({ program: checkProgram, memory: request.memory });
     const stop = (): void => checker.stop();
     context.interrupted.addEventListener("abort", stop);
@@ -80,35 +96,11 @@ export const check: Command = {
       checker.end();
     }
   },
-};
+});
 
 /** @throws UsageError */
-function parseRequest(words: readonly string[]): Request {
-  const parsed = parseArguments(
-    "check",
-    words,
-    {
-      model: { type: "string" },
-      keyed: { type: "boolean" },
-      init: { type: "string" },
-      steps: { type: "string" },
-      memory: { type: "string" },
-      consistency: { type: "string" },
-      "consistency-models": { type: "string" },
-      skip: { type: "string" },
-      columns: { type: "string" },
-      "nil-unknown": { type: "boolean" },
-      total: { type: "string" },
-      "total-amount": { type: "string" },
-      "negative-balances": { type: "boolean" },
-      "allow-negative-balances": { type: "boolean" },
-      "group-size": { type: "string" },
-      linearizable: { type: "boolean" },
-      json: { type: "boolean" },
-    },
-    Infinity,
-  );
-  const { model, memory, skip, columns } = parsed.values as Record<string, string | undefined>;
+function parseRequest(parsed: CheckArguments): Request {
+  const { model, memory, skip, columns, "nil-unknown": nilUnknown } = parsed.values;
   const names = [...models.keys()].join(", ");
   if (parsed.words.length === 0) {
     throw new UsageError(text("error-which-file", { command: "check" }), text("error-check-usage"));
@@ -122,20 +114,20 @@ function parseRequest(words: readonly string[]): Request {
     checks: parsed.words.map((file) => ({
       file,
       model,
-      keyed: parsed.values["keyed"] === true,
-      nilUnknown: parsed.values["nil-unknown"] === true,
+      keyed: parsed.values.keyed === true,
+      nilUnknown: nilUnknown === true,
       skip: skip?.split(",").map((name) => name.trim().replace(/^:/, "")) ?? [],
       ...(columns === undefined ? {} : { columns: parseColumns(columns, COLUMNS) }),
       options,
     })),
-    json: parsed.values["json"] === true,
+    json: parsed.values.json === true,
     memory: memory === undefined ? defaultMemory() : wholeNumber("memory", memory, MIN_MEMORY, 1_048_576),
   };
 }
 
 /** Reads the options of a model. @throws UsageError for an invalid value, or an option that the model does not have */
-function optionsFor(model: HistoryModel, values: Readonly<Record<string, string | boolean | undefined>>): CheckOptions {
-  const { init, steps, "group-size": groupSize } = values as Record<string, string | undefined>;
+function optionsFor(model: HistoryModel, values: CheckArguments["values"]): CheckOptions {
+  const { init, steps, "group-size": groupSize } = values;
   const consistency = eitherOf(values, "consistency", "consistency-models");
   const total = eitherOf(values, "total", "total-amount");
   const options: CheckOptions = {
@@ -147,7 +139,7 @@ function optionsFor(model: HistoryModel, values: Readonly<Record<string, string 
     ...(values["negative-balances"] === true || values["allow-negative-balances"] === true
       ? { negativeBalances: true }
       : {}),
-    ...(values["linearizable"] === true ? { linearizable: true } : {}),
+    ...(values.linearizable === true ? { linearizable: true } : {}),
   };
   for (const name of Object.keys(options) as (keyof CheckOptions)[]) {
     if (model.options.includes(name)) continue;

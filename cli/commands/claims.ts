@@ -2,7 +2,7 @@ import { claimAgreement } from "../../report/judge-suite.ts";
 import type { Claim } from "../../scenarios/claims/claim.ts";
 import { entriesFor } from "../../scenarios/claims/entries-for.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
-import { numberOfWorkers, oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { numberOfWorkers, oneOf, wholeNumber } from "../terminal/arguments.ts";
 import { exitCodeOf, ExitCode } from "../terminal/exit-code.ts";
 import { printClaims, printNeeds, printSaved } from "../reporters/print-claims.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
@@ -13,46 +13,47 @@ import { fileError } from "../files/read-text-file.ts";
 import { readSavedReport } from "../files/saved-report.ts";
 import { seedsToRun } from "../run/suite-runner.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import type { Command, CommandContext } from "../terminal/command.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import { REPORTER_OPTION, WORKERS_OPTION } from "../terminal/syntax.ts";
 import { extrasFor } from "../run/report-extras.ts";
 import { conclude, runSuite } from "../run/run-and-report.ts";
 
-export const claims: Command = {
+export const claims = defineCommand({
   name: "claims",
-  help: [
-    ["faultline claims [ID...]", "help-claims"],
-    ["  --method", "help-claims-method"],
-    ["  --markdown", "help-claims-markdown"],
-    ["faultline claims ID... --run", "help-claims-run"],
-    ["  --seeds N", "help-claims-seeds"],
-    ["  --workers N", "help-workers"],
-    ["  --reporter REPORTER[=FILE]", "help-reporter"],
-    ["faultline claims --from REPORT [ID...]", "help-claims-from"],
-    ["  --record", "help-claims-record"],
-    ["  --because TEXT", "help-claims-because"],
-    ["", "help-exit-codes-of-run"],
-  ],
-
-  async run(words, context) {
-    const parsed = parseArguments(
-      "claims",
-      words,
-      {
-        run: { type: "boolean" },
-        method: { type: "boolean" },
-        markdown: { type: "boolean" },
-        seeds: { type: "string" },
-        workers: { type: "string" },
-        reporter: { type: "string", multiple: true },
-        from: { type: "string" },
-        record: { type: "boolean" },
-        because: { type: "string" },
+  forms: [
+    {
+      usage: "[ID...]",
+      help: "help-claims",
+      options: {
+        method: { help: "help-claims-method" },
+        markdown: { help: "help-claims-markdown" },
       },
-      Infinity,
-    );
-    const { run, record, method, markdown, ...rest } = parsed.values;
-    const values = rest as Record<string, string | undefined>;
-    const { seeds, workers, from, because } = values;
+    },
+    {
+      usage: "ID... --run",
+      help: "help-claims-run",
+      options: {
+        run: {},
+        seeds: { value: "N", help: "help-claims-seeds" },
+        workers: WORKERS_OPTION,
+        reporter: REPORTER_OPTION,
+      },
+    },
+    {
+      usage: "--from [ID...]",
+      help: "help-claims-from",
+      options: {
+        from: { value: "REPORT" },
+        record: { help: "help-claims-record" },
+        because: { value: "TEXT", help: "help-claims-because" },
+      },
+    },
+  ],
+  maxWords: Infinity,
+  notes: [{ help: "help-exit-codes-of-run" }],
+
+  async run(parsed, context) {
+    const { run, record, method, markdown, seeds, workers, from, because } = parsed.values;
     const chosen = parsed.words.map((id) => oneOf("claim", id, ledger));
     const asked = chosen.length === 0 ? [...ledger.values()] : [...new Set(chosen)];
     if (from !== undefined) {
@@ -63,14 +64,14 @@ export const claims: Command = {
       if (value !== undefined) throw new UsageError(text("error-needs-from", { option }));
     }
     if (run !== true) {
-      const given = ["seeds", "workers"].find((option) => values[option] !== undefined);
+      const given = ["seeds", "workers"].find((option) => option in parsed.values);
       if (given !== undefined) throw new UsageError(text("error-needs-run", { option: given }));
       if (method === true) printNeeds(context.out, asked);
       else if (markdown === true) context.out.write(findingsDocument(asked, context.out.language));
       else printSaved(context.out, asked);
       return ExitCode.AS_EXPECTED;
     }
-    const reporters = new ReporterSet(parsed.lists["reporter"] ?? [], context.out);
+    const reporters = new ReporterSet(parsed.lists.reporter, context.out);
     const count = seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS);
     const lanes = numberOfWorkers(workers);
     const request = requestClaims(asked, count);
@@ -81,7 +82,7 @@ export const claims: Command = {
     );
     return conclude(reporters.end(report, await extrasFor(report, reporters, context)), exitCodeOf(report), context);
   },
-};
+});
 
 interface ReviewOptions {
   readonly record: boolean;

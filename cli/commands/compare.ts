@@ -7,7 +7,7 @@ import { FULL } from "../../evaluation/trial.ts";
 import { designRows, type DesignRow } from "../../report/designs/design-rows.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { numberOfWorkers, oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { numberOfWorkers, oneOf, wholeNumber } from "../terminal/arguments.ts";
 import { compareSystem, LIVE_SEEDS } from "../compare/compare-system.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { loadTopology } from "../files/load-topology.ts";
@@ -23,42 +23,40 @@ import { wrap, type Terminal } from "../terminal/terminal.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { workerProgram } from "../workers/worker-program.ts";
 import { findTopology } from "../files/choose.ts";
-import type { Command, CommandContext } from "../terminal/command.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import { WORKERS_OPTION } from "../terminal/syntax.ts";
 
 /** Seeds per experiment: failures scatter more than latencies. */
 const SEEDS = { usual: 12, rare: 60 };
 
 /** Prints the figures of designs on one system, or measures them again. */
-export const compare: Command = {
+export const compare = defineCommand({
   name: "compare",
-  help: [
-    ["faultline compare [DESIGN...]", "help-compare"],
-    ["  --from FILE", "help-compare-from", { path: join(REPORT_FOLDER, MEASUREMENTS_JSON) }],
-    ["faultline compare --measure [DESIGN...]", "help-compare-measure"],
-    ["faultline compare --system FILE [DESIGN...]", "help-compare-system"],
-    ["  --sweep NAME=FROM..TO", "help-compare-sweep"],
-    ["faultline compare --template FILE", "help-compare-template"],
-    ["  --seeds N", "help-compare-seeds", { usual: SEEDS.usual, rare: SEEDS.rare }],
-    ["  --workers N", "help-workers"],
-  ],
-
-  async run(words, context) {
-    const parsed = parseArguments(
-      "compare",
-      words,
-      {
-        measure: { type: "boolean" },
-        system: { type: "string" },
-        sweep: { type: "string" },
-        template: { type: "string" },
-        from: { type: "string" },
-        seeds: { type: "string" },
-        workers: { type: "string" },
+  forms: [
+    {
+      usage: "[DESIGN...]",
+      help: "help-compare",
+      options: {
+        from: { value: "FILE", help: "help-compare-from", params: { path: join(REPORT_FOLDER, MEASUREMENTS_JSON) } },
       },
-      Infinity,
-    );
-    const { measure, ...rest } = parsed.values;
-    const { from, seeds, workers, system, sweep, template } = rest as Record<string, string | undefined>;
+    },
+    { usage: "--measure [DESIGN...]", help: "help-compare-measure", options: { measure: {} } },
+    {
+      usage: "--system [DESIGN...]",
+      help: "help-compare-system",
+      options: {
+        system: { value: "FILE" },
+        sweep: { value: "NAME=FROM..TO", help: "help-compare-sweep" },
+        seeds: { value: "N", help: "help-compare-seeds", params: { usual: SEEDS.usual, rare: SEEDS.rare } },
+        workers: WORKERS_OPTION,
+      },
+    },
+    { usage: "--template", help: "help-compare-template", options: { template: { value: "FILE" } } },
+  ],
+  maxWords: Infinity,
+
+  async run(parsed, context) {
+    const { measure, from, seeds, workers, system, sweep, template } = parsed.values;
     if (template !== undefined) {
       writeTemplate(template, context.out);
       return ExitCode.AS_EXPECTED;
@@ -100,7 +98,7 @@ export const compare: Command = {
     if (measured.batches.length > 0) show(context.out, measured, parsed.words);
     return context.interrupted.aborted ? ExitCode.INTERRUPTED : ExitCode.AS_EXPECTED;
   },
-};
+});
 
 /** Returns the designs to measure, which may be a user's own. @throws UsageError */
 async function designsNamed(names: readonly string[]): Promise<readonly Topology[]> {

@@ -1,8 +1,8 @@
-import { oneOf, parseArguments } from "../terminal/arguments.ts";
+import { oneOf } from "../terminal/arguments.ts";
 import { complete } from "../complete.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import type { Command } from "../terminal/command.ts";
+import { defineCommand } from "../terminal/command.ts";
 
 /** The word that the scripts use to ask for candidates. */
 const ASK = "words";
@@ -63,17 +63,17 @@ complete -c faultline -f -a '(__faultline)'
   ],
 ]);
 
-export const completion: Command = {
+export const completion = defineCommand({
   name: "completion",
-  help: [
-    ["faultline completion bash", "help-completion-bash"],
-    ["faultline completion zsh", "help-completion-zsh"],
-    ["faultline completion fish", "help-completion-fish"],
-    [`faultline completion ${ASK} -- WORD...`, "help-completion-words"],
+  forms: [
+    { usage: "bash", help: "help-completion-bash" },
+    { usage: "zsh", help: "help-completion-zsh" },
+    { usage: "fish", help: "help-completion-fish" },
+    { usage: `${ASK} -- WORD...`, help: "help-completion-words" },
   ],
+  maxWords: Infinity,
 
-  async run(words, { out, commands }) {
-    const [shell, ...rest] = parseArguments("completion", words, {}, Infinity).words;
+  async run({ words: [shell, ...rest] }, { out, commands }) {
     const names = [...SCRIPTS.keys()].join(", ");
     if (shell === undefined) throw new UsageError(text("error-which-shell"), text("error-valid", { names }));
     if (shell === ASK) {
@@ -85,4 +85,4 @@ export const completion: Command = {
     out.write(oneOf("shell", shell, SCRIPTS));
     return ExitCode.AS_EXPECTED;
   },
-};
+});

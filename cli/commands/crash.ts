@@ -10,7 +10,7 @@ import type { CrashWorkload } from "../../crash/engine/workload.ts";
 import { plantedBugs } from "../../scenarios/bugs/catalogue.ts";
 import { COSTS } from "../../crash/engine/costs.ts";
 import { NamedStream } from "../../sim/random.ts";
-import { numberOfWorkers, oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { givenOptions, numberOfWorkers, oneOf, wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
 import { CRASH_MODELS, crashJobs, DEFAULT_BOUND, type CrashScope } from "../crash/crash-jobs.ts";
 import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
@@ -24,8 +24,8 @@ import { text, UsageError } from "../terminal/usage-error.ts";
 import { crashWorkerProgram } from "../workers/worker-program.ts";
 import { isScenarioFile } from "../files/scenario-word.ts";
 import { MAX_SEED } from "../files/choose.ts";
-import type { Command, CommandContext } from "../terminal/command.ts";
-import { crashLibraries, libraryHelp } from "../crash/crash-library.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import { crashLibraries, LIBRARY_FORM } from "../crash/crash-library.ts";
 import {
   DEFAULT_SEED,
   deathText,
@@ -47,78 +47,90 @@ interface Settings extends CrashScope {
   readonly file: string | undefined;
 }
 
-export const crash: Command = {
+export const crash = defineCommand({
   name: "crash",
-  help: [
-    ["faultline crash [--workload W] [--model M] [--bound N] [--seed S] [--workers N]", "help-crash"],
-    ["faultline crash --long [--states N]", "help-crash-long"],
-    ["  --resume FILE", "help-crash-resume"],
-    ["faultline crash --workload W --point K --state S [--then K:S]", "help-crash-state"],
-    ["faultline crash --workload W --fault K:FAULT", "help-crash-fault"],
-    ["faultline crash --workload W --point K --rot FILE:POSITION:BIT", "help-crash-rot"],
-    ...libraryHelp,
-  ],
-
-  async run(words, context) {
-    const [first = ""] = words;
-    if (!first.startsWith("-") && isScenarioFile(first)) return crashLibraries(words, context);
-    const parsed = parseArguments(
-      "crash",
-      words,
-      {
-        workload: { type: "string" },
-        model: { type: "string" },
-        bound: { type: "string" },
-        seed: { type: "string" },
-        workers: { type: "string" },
-        long: { type: "boolean" },
-        states: { type: "string" },
-        resume: { type: "string" },
-        point: { type: "string" },
-        state: { type: "string" },
-        then: { type: "string" },
-        fault: { type: "string" },
-        rot: { type: "string" },
-        bug: { type: "string" },
+  forms: [
+    {
+      usage: "[--workload] [--model] [--bound] [--seed] [--workers]",
+      help: "help-crash",
+      options: {
+        workload: { value: "W" },
+        model: { value: "M" },
+        bound: { value: "N" },
+        seed: { value: "S" },
+        workers: { value: "N" },
+        bug: { value: "ID", hidden: true },
       },
-      0,
-    );
-    const { long, ...rest } = parsed.values;
-    const values = rest as Record<string, string | undefined>;
+    },
+    {
+      usage: "--long [--states]",
+      help: "help-crash-long",
+      options: {
+        long: {},
+        states: LIBRARY_FORM.options.states,
+        resume: { value: "FILE", help: "help-crash-resume" },
+      },
+    },
+    {
+      usage: "--workload --point --state [--then]",
+      help: "help-crash-state",
+      options: {
+        point: { value: "K" },
+        state: { value: "S" },
+        then: { value: "K:S" },
+      },
+    },
+    { usage: "--workload --fault", help: "help-crash-fault", options: { fault: { value: "K:FAULT" } } },
+    { usage: "--workload --point --rot", help: "help-crash-rot", options: { rot: { value: "FILE:POSITION:BIT" } } },
+    LIBRARY_FORM,
+  ],
+  maxWords: Infinity,
+
+  async run(parsed, context) {
+    const [file] = parsed.words;
+    if (file !== undefined) {
+      if (!isScenarioFile(file)) throw new UsageError(text("error-extra-word", { command: "crash", word: file }));
+      const other = givenOptions(parsed).find((name) => !(name in LIBRARY_FORM.options));
+      if (other !== undefined) throw new UsageError(text("error-exclusive", { one: file, other: `--${other}` }));
+      return crashLibraries(parsed, context);
+    }
+    const ofFiles = givenOptions(parsed).find((name) => name in LIBRARY_FORM.options && name !== "states");
+    if (ofFiles !== undefined) throw new UsageError(text("error-needs-workload-file", { option: ofFiles }));
+    const { long, ...values } = parsed.values;
     const { workload, model, point } = values;
     if (workload !== undefined && workload !== COSTS) known(workload);
-    if (values["bug"] !== undefined) oneOf("bug", values["bug"], plantedBugs);
+    if (values.bug !== undefined) oneOf("bug", values.bug, plantedBugs);
     const models = model === undefined ? [...CRASH_MODELS.values()] : [oneOf("model", model, CRASH_MODELS)];
-    const seed = values["seed"] === undefined ? DEFAULT_SEED : wholeNumber("seed", values["seed"], 0, MAX_SEED);
-    if (point !== undefined || values["fault"] !== undefined) {
+    const seed = values.seed === undefined ? DEFAULT_SEED : wholeNumber("seed", values.seed, 0, MAX_SEED);
+    if (point !== undefined || values.fault !== undefined) {
       if (workload === undefined) {
         const option = point === undefined ? "fault" : "point";
         throw new UsageError(text("error-needs-option", { option, other: "workload" }));
       }
       return replay(workload, models[0] ?? "strict", seed, values, context);
     }
-    for (const option of ["state", "then", "rot"]) {
+    for (const option of ["state", "then", "rot"] as const) {
       if (values[option] !== undefined) throw new UsageError(text("error-needs-option", { option, other: "point" }));
     }
-    const isLong = long === true || values["states"] !== undefined;
+    const isLong = long === true || values.states !== undefined;
     const bound = isLong ? LONG_BOUND : DEFAULT_BOUND;
-    const states = values["states"] === undefined ? LONG_STATES : wholeNumber("states", values["states"], 1, 1e9);
+    const states = values.states === undefined ? LONG_STATES : wholeNumber("states", values.states, 1, 1e9);
     return explore(
       {
         workloads: workload === undefined ? [...crashWorkloads.keys()] : [workload],
         drawn: workload === undefined,
         models,
         seed,
-        bound: values["bound"] === undefined ? bound : wholeNumber("bound", values["bound"], 1, 100_000),
-        workers: numberOfWorkers(values["workers"]),
+        bound: values.bound === undefined ? bound : wholeNumber("bound", values.bound, 1, 100_000),
+        workers: numberOfWorkers(values.workers),
         states: isLong ? states : undefined,
-        bug: values["bug"],
-        file: values["resume"],
+        bug: values.bug,
+        file: values.resume,
       },
       context,
     );
   },
-};
+});
 
 /** Looks up a workload of the library. @throws UsageError */
 function known(name: string): CrashWorkload {
@@ -215,22 +227,24 @@ async function replay(
   } else {
     const deaths = [{ call: wholeNumber("point", point ?? "", 1), outcome: parseState("state", state) }];
     if (then !== undefined) deaths.push(parseThen(then));
-    return replayFailure(workload, model, seed, deaths, bug, out, plant);
+    return replayFailure(out, { workload, model, seed, deaths, bug, plant });
   }
   for (const failure of failures) printFailure(out, failure);
   if (failures.length === 0) out.write(`  ${out.say("crash-recovered")} ${out.green("✔")}\n`);
   return failures.length === 0 ? ExitCode.AS_EXPECTED : ExitCode.VIOLATION;
 }
 
-async function replayFailure(
-  workload: string,
-  model: ExploredModel,
-  seed: number,
-  deaths: readonly Pick<CrashSite, "call" | "outcome">[],
-  bug: string | undefined,
-  out: CommandContext["out"],
-  plant: object,
-): Promise<number> {
+/** A crash to repeat, with the planted bug, if any, and the classes that plant it. */
+interface Replayed {
+  readonly workload: string;
+  readonly model: ExploredModel;
+  readonly seed: number;
+  readonly deaths: readonly Pick<CrashSite, "call" | "outcome">[];
+  readonly bug: string | undefined;
+  readonly plant: object;
+}
+
+async function replayFailure(out: Terminal, { workload, model, seed, deaths, bug, plant }: Replayed): Promise<number> {
   let told;
   try {
     told = await replayCrash(known(workload), { drain: new NodeDrain(), model, seed, deaths, ...plant });

@@ -8,44 +8,43 @@ import {
   type ReportDifference,
 } from "../../report/report-difference.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { parseArguments } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, entryName, findingTitle, problemText } from "../reporters/wording.ts";
 import { readSavedReport } from "../files/saved-report.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import type { Command } from "../terminal/command.ts";
+import { defineCommand } from "../terminal/command.ts";
 
 /** The version of the output of --json, which docs/running.md describes. */
 const SCHEMA = "faultline-diff/1";
 
-export const diff: Command = {
+export const diff = defineCommand({
   name: "diff",
-  help: [
-    ["faultline diff OLD.json NEW.json", "help-diff"],
-    ["faultline diff OLDEST.json ... NEW.json", "help-diff-more"],
-    ["  --all", "help-diff-all"],
-    ["  --json", "help-diff-json"],
-    ["", "help-diff-exit-codes"],
+  forms: [
+    { usage: "OLD.json NEW.json", help: "help-diff" },
+    {
+      usage: "OLDEST.json ... NEW.json",
+      help: "help-diff-more",
+      options: {
+        all: { help: "help-diff-all" },
+        json: { help: "help-diff-json" },
+      },
+    },
   ],
+  maxWords: Infinity,
+  notes: [{ help: "help-diff-exit-codes" }],
 
-  run(words, { out }) {
-    const { values, words: paths } = parseArguments(
-      "diff",
-      words,
-      { all: { type: "boolean" }, json: { type: "boolean" } },
-      Infinity,
-    );
+  run({ values, words: paths }, { out }) {
     if (paths.length < 2) throw new UsageError(text("error-two-reports"), text("error-give-reports"));
     const reports = paths.map(readSavedReport);
     const difference = compareReports(reports);
-    if (values["json"] === true) out.write(`${JSON.stringify({ schema: SCHEMA, ...difference }, undefined, 2)}\n`);
-    else print(out, difference, reports, values["all"] === true);
+    if (values.json === true) out.write(`${JSON.stringify({ schema: SCHEMA, ...difference }, undefined, 2)}\n`);
+    else print(out, difference, reports, values.all === true);
     const worse = difference.findings.some(isRegression);
     return Promise.resolve(worse ? ExitCode.VIOLATION : ExitCode.AS_EXPECTED);
   },
-};
+});
 
 function print(
   out: Terminal,

@@ -4,12 +4,12 @@ import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf } from "../../runs/suite.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { suites } from "../../scenarios/suites.ts";
-import { didYouMean, parseArguments } from "../terminal/arguments.ts";
+import { didYouMean } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, expectationText } from "../reporters/wording.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import type { Command } from "../terminal/command.ts";
+import { defineCommand } from "../terminal/command.ts";
 
 /** The version of the output of --json, which docs/running.md describes. */
 const SCHEMA = "faultline-list/1";
@@ -31,17 +31,13 @@ interface Listed {
   readonly topologies: readonly { readonly name: string; readonly summary: string }[];
 }
 
-export const list: Command = {
+export const list = defineCommand({
   name: "list",
-  help: [
-    ["faultline list [TEXT]", "help-list"],
-    ["  --json", "help-list-json"],
-  ],
+  forms: [{ usage: "[TEXT]", help: "help-list", options: { json: { help: "help-list-json" } } }],
+  maxWords: 1,
 
-  run(words, { out, namedLanguage = "en" }) {
-    const { values, words: given } = parseArguments("list", words, { json: { type: "boolean" } }, 1);
-    const [filter = ""] = given;
-    const json = values["json"] === true;
+  run({ values, words: [filter = ""] }, { out, namedLanguage = "en" }) {
+    const json = values.json === true;
     const all = everything(json ? namedLanguage : out.language);
     const found = filter === "" ? all : containing(all, filter.toLowerCase());
     if (found.suites.length + found.scenarios.length + found.topologies.length === 0) {
@@ -52,7 +48,7 @@ export const list: Command = {
     else print(out, found);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
-};
+});
 
 function everything(language: Language): Listed {
   return {

@@ -1,33 +1,25 @@
 import { mergeReports, MergeError, type NamedReport } from "../../report/merge-reports.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { parseArguments } from "../terminal/arguments.ts";
 import { readBlob } from "../run/blob.ts";
 import { exitCodeOf } from "../terminal/exit-code.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import { casesAndModes, counted } from "../reporters/wording.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import type { Command } from "../terminal/command.ts";
+import { defineCommand } from "../terminal/command.ts";
+import { REPORTER_OPTION } from "../terminal/syntax.ts";
 import { extrasFor } from "../run/report-extras.ts";
 import { conclude } from "../run/run-and-report.ts";
 
-export const merge: Command = {
+export const merge = defineCommand({
   name: "merge",
-  help: [
-    ["faultline merge BLOB...", "help-merge"],
-    ["  --reporter REPORTER[=FILE]", "help-reporter"],
-    ["", "help-exit-codes-of-run"],
-  ],
+  forms: [{ usage: "BLOB...", help: "help-merge", options: { reporter: REPORTER_OPTION } }],
+  maxWords: Infinity,
+  notes: [{ help: "help-exit-codes-of-run" }],
 
-  async run(words, context) {
-    const { lists, words: paths } = parseArguments(
-      "merge",
-      words,
-      { reporter: { type: "string", multiple: true } },
-      Infinity,
-    );
+  async run({ lists, words: paths }, context) {
     if (paths.length === 0) throw new UsageError(text("error-which-blobs"), text("error-give-blobs"));
     const { out } = context;
-    const reporters = new ReporterSet(lists["reporter"] ?? [], out);
+    const reporters = new ReporterSet(lists.reporter, out);
     const report = join(paths.map(readBlob));
     const shards = counted("shard", paths.length, out);
     const build = out.say("console-build", { build: report.build });
@@ -45,7 +37,7 @@ export const merge: Command = {
     const errors = reporters.end(report, await extrasFor(report, reporters, context));
     return conclude(errors, exitCodeOf(report), context);
   },
-};
+});
 
 function join(parts: readonly NamedReport[]): SuiteReport {
   try {

@@ -1,24 +1,29 @@
 import { join } from "node:path";
-import { parseArguments } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { openCommand } from "../terminal/open-command.ts";
 import { writeOutput } from "../files/output-file.ts";
 import { reportPage } from "../files/report-page.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_HTML, REPORT_JSON } from "../files/saved-report.ts";
 import { ownPlans } from "../files/own-plans.ts";
-import type { Command } from "../terminal/command.ts";
+import { defineCommand } from "../terminal/command.ts";
 
-export const report: Command = {
+export const report = defineCommand({
   name: "report",
-  help: [
-    ["faultline report [REPORT.json]", "help-report-file", { path: `${REPORT_FOLDER}/${REPORT_JSON}` }],
-    ["  --out FILE", "help-report-file", { path: `${REPORT_FOLDER}/${REPORT_HTML}` }],
+  forms: [
+    {
+      usage: "[REPORT.json]",
+      help: "help-report-file",
+      params: { path: `${REPORT_FOLDER}/${REPORT_JSON}` },
+      options: {
+        out: { value: "FILE", help: "help-report-file", params: { path: `${REPORT_FOLDER}/${REPORT_HTML}` } },
+      },
+    },
   ],
+  maxWords: 1,
 
-  async run(words, { out, err }) {
-    const { values, words: given } = parseArguments("report", words, { out: { type: "string" } }, 1);
+  async run({ values, words: given }, { out, err }) {
     const saved = readSavedReport(given[0] ?? join(REPORT_FOLDER, REPORT_JSON));
-    const target = typeof values["out"] === "string" ? values["out"] : join(REPORT_FOLDER, REPORT_HTML);
+    const target = values.out ?? join(REPORT_FOLDER, REPORT_HTML);
     const page = reportPage(saved, await ownPlans(saved, err));
     writeOutput(target, page);
     const megabytes = (page.length / 1e6).toFixed(2);
@@ -26,4 +31,4 @@ export const report: Command = {
     out.write(`${out.say("console-open")}  ${out.cyan(openCommand(target))}\n`);
     return ExitCode.AS_EXPECTED;
   },
-};
+});

@@ -1,45 +1,50 @@
 import { setFlagsFromString } from "node:v8";
 import { isDataFile } from "../files/scenario-word.ts";
+import { TRACE_OPTIONS } from "../files/trace-options.ts";
 import { SeedThread } from "../workers/worker-pool.ts";
 import { workerProgram } from "../workers/worker-program.ts";
-import type { Command } from "../terminal/command.ts";
+import { defineCommand } from "../terminal/command.ts";
+import { REPORTER_OPTION, WORKERS_OPTION, type Arguments } from "../terminal/syntax.ts";
 
-export const run: Command = {
+const FORMS = [
+  { usage: "SCENARIO", help: "help-run" },
+  {
+    usage: "--suite",
+    help: "help-run-suite",
+    options: {
+      suite: { value: "SUITE" },
+      topology: { value: "T", help: "help-run-topology", multiple: true },
+      seeds: { value: "N", help: "help-run-seeds" },
+      seed: { value: "S", help: "help-run-seed" },
+      "seed-base": { value: "B", help: "help-run-seed-base" },
+      time: { value: "10m", help: "help-run-time" },
+      bail: { help: "help-run-bail" },
+      workers: WORKERS_OPTION,
+      shard: { value: "I/N", help: "help-run-shard" },
+      blob: { value: "FILE", help: "help-run-blob" },
+      cases: { value: "FOLDER", help: "help-run-cases" },
+      resume: { value: "FILE", help: "help-run-resume" },
+      reporter: REPORTER_OPTION,
+    },
+  },
+  { usage: "TRACE", help: "help-trace", options: TRACE_OPTIONS },
+] as const;
+
+export type RunArguments = Arguments<typeof FORMS>;
+
+export const run = defineCommand({
   name: "run",
-  help: [
-    ["faultline run SCENARIO", "help-run"],
-    ["faultline run --suite SUITE", "help-run-suite"],
-    ["  --topology T", "help-run-topology"],
-    ["  --seeds N", "help-run-seeds"],
-    ["  --seed S", "help-run-seed"],
-    ["  --seed-base B", "help-run-seed-base"],
-    ["  --time 10m", "help-run-time"],
-    ["  --bail", "help-run-bail"],
-    ["  --workers N", "help-workers"],
-    ["  --shard I/N", "help-run-shard"],
-    ["  --blob FILE", "help-run-blob"],
-    ["  --cases FOLDER", "help-run-cases"],
-    ["  --resume FILE", "help-run-resume"],
-    ["  --reporter REPORTER", "help-reporter"],
-    ["  --reporter REPORTER=FILE", "help-reporter-file"],
-    [""],
-    ["faultline run TRACE", "help-trace"],
-    ["  --unit UNIT", "help-trace-unit"],
-    ["  --columns COLUMN=NAME,...", "help-trace-columns"],
-    ["  --most N", "help-trace-most"],
-    ["  --speed-up N", "help-trace-speed-up"],
-    ["  --clients N", "help-trace-clients"],
-    [""],
-    ["", "help-run-exit-codes"],
-  ],
+  forms: FORMS,
+  maxWords: 1,
+  notes: [{ help: "help-run-exit-codes" }],
 
-  async run(words, context) {
-    const started = isDataFile(words[0] ?? "") ? beginReplay() : undefined;
+  async run(parsed, context) {
+    const started = isDataFile(parsed.words[0] ?? "") ? beginReplay() : undefined;
     // Loaded only now, so that the thread loads its program at the same time.
     const { runAsAsked } = await import("../run/run-and-report.ts");
-    return runAsAsked(words, context, started);
+    return runAsAsked(parsed, context, started);
   },
-};
+});
 
 /** The newest version of Node whose V8 is known to have the option below, as in cli/faultline.js. V8 prints an error if it lacks one. */
 const NEWEST_WITH_OPTION = 26;

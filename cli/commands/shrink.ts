@@ -6,16 +6,16 @@ import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { shrinkViolation } from "../../runs/shrink/shrink-violation.ts";
-import { parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
 import { caseFileName, writeCase } from "../files/case-file.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { caseSubject } from "../files/read-case.ts";
 import { counted, findingTitle } from "../reporters/wording.ts";
 import { CLEAR_LINE, type Terminal } from "../terminal/terminal.ts";
-import { TRACE_OPTION_NAMES, TRACE_OPTIONS } from "../files/trace-options.ts";
+import { TRACE_RUN_FORM } from "../files/trace-options.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
-import type { Command, CommandContext } from "../terminal/command.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
 import { DEFAULT_VIEW, replayPlan } from "../replay/replay-plan.ts";
 import { subjectOf, violationOf } from "../replay/subject.ts";
 import { databases } from "../workers/prepared-databases.ts";
@@ -25,33 +25,33 @@ const MAX_TRIES = 10_000_000;
 const REDRAW_EVERY = 100;
 const LINE_EVERY = 30_000;
 
-export const shrink: Command = {
+export const shrink = defineCommand({
   name: "shrink",
-  help: [
-    ["faultline shrink SCENARIO [--topology T] --seed S", "help-shrink"],
-    ["faultline shrink CASE.json", "help-shrink-case"],
-    ["  --finding KIND", "help-shrink-finding"],
-    ["  --out FILE", "help-shrink-out"],
-    ["  --tries N", "help-shrink-tries", { tries: DEFAULT_TRIES }],
-    [`  ${TRACE_OPTION_NAMES}`, "help-trace-options"],
-    ["", "help-shrink-stop"],
-  ],
-
-  async run(words, context) {
-    const parsed = parseArguments(
-      "shrink",
-      words,
-      {
-        topology: { type: "string" },
-        seed: { type: "string" },
-        finding: { type: "string" },
-        out: { type: "string" },
-        tries: { type: "string" },
-        ...TRACE_OPTIONS,
+  forms: [
+    {
+      usage: "SCENARIO [--topology] --seed",
+      help: "help-shrink",
+      options: {
+        topology: { value: "T" },
+        seed: { value: "S" },
       },
-      1,
-    );
-    const { finding, out: path, tries } = parsed.values as Record<string, string | undefined>;
+    },
+    {
+      usage: "CASE.json",
+      help: "help-shrink-case",
+      options: {
+        finding: { value: "KIND", help: "help-shrink-finding" },
+        out: { value: "FILE", help: "help-shrink-out" },
+        tries: { value: "N", help: "help-shrink-tries", params: { tries: DEFAULT_TRIES } },
+      },
+    },
+    TRACE_RUN_FORM,
+  ],
+  maxWords: 1,
+  notes: [{ help: "help-shrink-stop" }],
+
+  async run(parsed, context) {
+    const { finding, out: path, tries } = parsed.values;
     const subject = await subjectOf("shrink", parsed.words[0], parsed.values, context);
     const budget = tries === undefined ? DEFAULT_TRIES : wholeNumber("tries", tries, 1, MAX_TRIES);
     const { out } = context;
@@ -72,7 +72,7 @@ export const shrink: Command = {
     out.write(`\n${out.say("console-replay")}\n  ${out.cyan(fileReplay(file))}\n`);
     return ExitCode.AS_EXPECTED;
   },
-};
+});
 
 async function search(
   plan: Plan,

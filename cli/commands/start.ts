@@ -10,7 +10,7 @@ import { scenarioSummary } from "../../report/messages/catalogue.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { shellWord } from "../../report/replay-command.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { numberOfWorkers, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { numberOfWorkers, wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
 import { exitCodeOf } from "../terminal/exit-code.ts";
 import type { MeasuringRun } from "../compare/measure-designs.ts";
@@ -28,27 +28,32 @@ import { REPORT_FOLDER, REPORT_HTML, REPORT_JSON } from "../files/saved-report.t
 import { seedsToRun, SuiteRun, type SuiteRequest } from "../run/suite-runner.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 import { workerProgram } from "../workers/worker-program.ts";
-import type { Command, CommandContext } from "../terminal/command.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import { WORKERS_OPTION } from "../terminal/syntax.ts";
 
 /** Compares all designs under the same plans: prints a table and writes a report page with the evidence. */
-export const start: Command = {
+export const start = defineCommand({
   name: "start",
-  help: [
-    ["faultline start", "help-start"],
-    ["  --seeds N", "help-start-seeds"],
-    ["  --workers N", "help-workers"],
-    ["  --out FOLDER", "help-start-out", { json: REPORT_JSON, html: REPORT_HTML, folder: REPORT_FOLDER }],
-    ["", "help-exit-codes-of-run"],
+  forms: [
+    {
+      usage: "",
+      help: "help-start",
+      options: {
+        seeds: { value: "N", help: "help-start-seeds" },
+        workers: WORKERS_OPTION,
+        out: {
+          value: "FOLDER",
+          help: "help-start-out",
+          params: { json: REPORT_JSON, html: REPORT_HTML, folder: REPORT_FOLDER },
+        },
+      },
+    },
   ],
+  maxWords: 0,
+  notes: [{ help: "help-exit-codes-of-run" }],
 
-  async run(words, context) {
-    const { values } = parseArguments(
-      "start",
-      words,
-      { seeds: { type: "string" }, workers: { type: "string" }, out: { type: "string" } },
-      0,
-    );
-    const { seeds, workers, out: folder = REPORT_FOLDER } = values as Record<string, string | undefined>;
+  async run({ values }, context) {
+    const { seeds, workers, out: folder = REPORT_FOLDER } = values;
     checkWritable(folder);
     const options = {
       seeds: seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS),
@@ -89,7 +94,7 @@ export const start: Command = {
     printNext(out, report, { json, html });
     return exitCodeOf(report);
   },
-};
+});
 
 /** Runs the seeds, and then the measurement on the same threads, which have compiled most of its code by then. */
 async function runQuietly(

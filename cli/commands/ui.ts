@@ -1,27 +1,31 @@
 import { createServer, type Server } from "node:http";
 import { join } from "node:path";
-import { parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { wholeNumber } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { ownPlans } from "../files/own-plans.ts";
 import { reportPage } from "../files/report-page.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import type { Command } from "../terminal/command.ts";
+import { defineCommand } from "../terminal/command.ts";
 
 /** Listen on the loopback interface only, because a report may contain confidential details. */
 const ADDRESS = "127.0.0.1";
 const DEFAULT_PORT = 4123;
 
-export const ui: Command = {
+export const ui = defineCommand({
   name: "ui",
-  help: [
-    ["faultline ui [REPORT.json]", "help-report-file", { path: `${REPORT_FOLDER}/${REPORT_JSON}` }],
-    ["  --port N", "help-ui-port", { port: DEFAULT_PORT }],
+  forms: [
+    {
+      usage: "[REPORT.json]",
+      help: "help-report-file",
+      params: { path: `${REPORT_FOLDER}/${REPORT_JSON}` },
+      options: { port: { value: "N", help: "help-ui-port", params: { port: DEFAULT_PORT } } },
+    },
   ],
+  maxWords: 1,
 
-  async run(words, { out, err, interrupted }) {
-    const { values, words: given } = parseArguments("ui", words, { port: { type: "string" } }, 1);
-    const port = typeof values["port"] === "string" ? wholeNumber("port", values["port"], 0, 65_535) : DEFAULT_PORT;
+  async run({ values, words: given }, { out, err, interrupted }) {
+    const port = values.port === undefined ? DEFAULT_PORT : wholeNumber("port", values.port, 0, 65_535);
     const path = given[0] ?? join(REPORT_FOLDER, REPORT_JSON);
     // Report a damaged file here rather than in the browser.
     const plans = await ownPlans(readSavedReport(path), err);
@@ -53,7 +57,7 @@ export const ui: Command = {
     server.closeAllConnections();
     return ExitCode.AS_EXPECTED;
   },
-};
+});
 
 /** Returns whether a request is addressed to this machine, by a name that no other site can have. */
 function isOwnHost(host = ""): boolean {

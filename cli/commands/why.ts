@@ -6,14 +6,14 @@ import { formatCellWithUnit } from "../../report/comparison/format-cell.ts";
 import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { seedReplay } from "../../report/replay-command.ts";
-import { oneOf, parseArguments } from "../terminal/arguments.ts";
+import { oneOf } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, findingTitle, problemText } from "../reporters/wording.ts";
 import { topologyFound } from "../files/found-again.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import type { Command } from "../terminal/command.ts";
+import { defineCommand } from "../terminal/command.ts";
 
 type MetricName = ColumnId | "consistency";
 
@@ -24,23 +24,23 @@ const METRICS: ReadonlyMap<string, MetricName> = new Map(
 /** The maximum number of seeds to print. */
 const MAX_SEEDS = 12;
 
-export const why: Command = {
+export const why = defineCommand({
   name: "why",
-  help: [
-    ["faultline why MODE METRIC", "help-why"],
-    ["  METRIC", "help-why-metric", { metrics: [...METRICS.keys()].join(", ") }],
-    ["  --scenario SCENARIO", "help-why-scenario"],
-    ["  --report REPORT.json", "help-report-file", { path: `${REPORT_FOLDER}/${REPORT_JSON}` }],
+  forms: [
+    {
+      usage: "MODE METRIC",
+      help: "help-why",
+      options: {
+        scenario: { value: "SCENARIO", help: "help-why-scenario" },
+        report: { value: "REPORT.json", help: "help-report-file", params: { path: `${REPORT_FOLDER}/${REPORT_JSON}` } },
+      },
+    },
   ],
+  maxWords: 2,
+  notes: [{ term: "METRIC", help: "help-why-metric", params: { metrics: [...METRICS.keys()].join(", ") } }],
 
-  run(words, { out }) {
-    const { values, words: given } = parseArguments(
-      "why",
-      words,
-      { scenario: { type: "string" }, report: { type: "string" } },
-      2,
-    );
-    const { scenario, report: path } = values as Record<string, string | undefined>;
+  run({ values, words: given }, { out }) {
+    const { scenario, report: path } = values;
     const place = path ?? join(REPORT_FOLDER, REPORT_JSON);
     const report = readSavedReport(place);
     const comparisons = new Map(comparisonsOf(report).map((comparison) => [comparison.scenario, comparison]));
@@ -62,7 +62,7 @@ export const why: Command = {
     print(out, chosen, compared, oneOf("metric", metric, METRICS), { build: report.build, replay });
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
-};
+});
 
 /** The report that a figure comes from. */
 interface Source {

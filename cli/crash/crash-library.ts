@@ -1,6 +1,6 @@
 import type { CrashTestOptions } from "../../crash/library/index.ts";
 import type { Timeline } from "../../crash/library/timeline.ts";
-import { oneOf, parseArguments, wholeNumber } from "../terminal/arguments.ts";
+import { oneOf, wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { importModule } from "../files/import-module.ts";
@@ -9,12 +9,19 @@ import { crashPage, type TestedFile } from "../reporters/crash-page.ts";
 import { junitDocument, type Outcome, type TestCase } from "../reporters/junit-document.ts";
 import { CLEAR_LINE, printable } from "../terminal/terminal.ts";
 import { text, UsageError, wordsOf } from "../terminal/usage-error.ts";
-import type { CommandContext, HelpLine } from "../terminal/command.ts";
+import type { CommandContext } from "../terminal/command.ts";
+import type { Arguments } from "../terminal/syntax.ts";
 
-export const libraryHelp: readonly HelpLine[] = [
-  ["faultline crash FILE... [--states N] [--reporter junit|html=FILE]", "help-crash-file"],
-  ["  --only CASE", "help-crash-only"],
-];
+/** The form of `faultline crash` that tests users' libraries. */
+export const LIBRARY_FORM = {
+  usage: "FILE... [--states] [--reporter]",
+  help: "help-crash-file",
+  options: {
+    states: { value: "N" },
+    reporter: { value: "junit|html=FILE", multiple: true },
+    only: { value: "CASE", help: "help-crash-only" },
+  },
+} as const;
 
 /** What the file of a workload exports: the options of `crashTest`, by name or as its default export. */
 type Exported = Partial<CrashTestOptions<unknown>> & { readonly default?: unknown };
@@ -32,23 +39,16 @@ interface Result extends TestedFile {
 }
 
 /** Tests users' libraries: `faultline crash ./workload.mjs`. @returns the exit code */
-export async function crashLibraries(words: readonly string[], context: CommandContext): Promise<number> {
-  const {
-    values,
-    lists,
-    words: paths,
-  } = parseArguments(
-    "crash",
-    words,
-    { only: { type: "string" }, states: { type: "string" }, reporter: { type: "string", multiple: true } },
-    Infinity,
-  );
-  const { only, states } = values as Readonly<Record<string, string | undefined>>;
+export async function crashLibraries(
+  { values, lists, words: paths }: Arguments<[typeof LIBRARY_FORM]>,
+  context: CommandContext,
+): Promise<number> {
+  const { only, states } = values;
   const given = {
     ...(only === undefined ? {} : { only }),
     ...(states === undefined ? {} : { states: wholeNumber("states", states, 1, 1e9) }),
   };
-  const files = reportFiles(lists["reporter"] ?? []);
+  const files = reportFiles(lists.reporter);
   const startedAt = new Date().toISOString();
   const begun = performance.now();
   const results: Result[] = [];

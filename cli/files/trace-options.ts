@@ -4,17 +4,21 @@ import { text, UsageError } from "../terminal/usage-error.ts";
 
 /** The options of commands that replay a recorded trace. */
 export const TRACE_OPTIONS = {
-  unit: { type: "string" },
-  columns: { type: "string" },
-  most: { type: "string" },
-  "speed-up": { type: "string" },
-  clients: { type: "string" },
+  unit: { value: "UNIT", help: "help-trace-unit" },
+  columns: { value: "COLUMN=NAME,...", help: "help-trace-columns" },
+  most: { value: "N", help: "help-trace-most" },
+  "speed-up": { value: "N", help: "help-trace-speed-up" },
+  clients: { value: "N", help: "help-trace-clients" },
+} as const;
+
+/** The form of a command that takes one run of a trace. */
+export const TRACE_RUN_FORM = {
+  usage: "TRACE [--topology] --seed",
+  help: "help-trace",
+  options: TRACE_OPTIONS,
 } as const;
 
 const NAMES = Object.keys(TRACE_OPTIONS);
-
-/** All of them, as the help of a command lists them. */
-export const TRACE_OPTION_NAMES = NAMES.map((name) => `--${name}`).join(", ");
 
 /** Where the options begin in a word that has them. */
 const OPTION = new RegExp(` (?=--(?:${NAMES.join("|")})=)`);

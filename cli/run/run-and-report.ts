@@ -14,6 +14,7 @@ import { Progress } from "../terminal/progress.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import type { RunTitle } from "../reporters/reporter.ts";
 import { casesAndModes, counted } from "../reporters/wording.ts";
+import type { RunArguments } from "../commands/run.ts";
 import { parseRunOptions } from "./run-options.ts";
 import { RunFile } from "./saved-run.ts";
 import { seedsToRun, SuiteRun, type SuiteRequest, type SuiteRunOptions } from "./suite-runner.ts";
@@ -30,11 +31,11 @@ import { workerProgram } from "../workers/worker-program.ts";
  * @throws UsageError
  */
 export async function runAsAsked(
-  words: readonly string[],
+  parsed: RunArguments,
   context: CommandContext,
   started: SeedThread | undefined,
 ): Promise<number> {
-  const { request, reporters: names, blob, cases, resume } = await parseRunOptions(words);
+  const { request, reporters: names, blob, cases, resume } = await parseRunOptions(parsed);
   const reporters = new ReporterSet(names, context.out);
   const file = resume === undefined ? undefined : new RunFile(resume);
   if (blob !== undefined) checkOutput(blob);

@@ -5,7 +5,8 @@ import { coveredBy } from "../../scenarios/claims/entries-for.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { modesOf, type Shard, type Suite } from "../../runs/suite.ts";
 import { suites } from "../../scenarios/suites.ts";
-import { numberOfWorkers, oneOf, parseArguments, someScenarios, wholeNumber } from "../terminal/arguments.ts";
+import { numberOfWorkers, oneOf, someScenarios, wholeNumber } from "../terminal/arguments.ts";
+import type { RunArguments } from "../commands/run.ts";
 import { readCases } from "./case-folder.ts";
 import { chooseAll, MAX_SEED, type Choice } from "../files/choose.ts";
 import { parseDuration } from "../terminal/duration.ts";
@@ -23,7 +24,7 @@ const MAX_LISTED = 1_000;
 /** Joins the chosen topologies in a report. */
 const TOPOLOGY_SEPARATOR = ",";
 
-/** The parsed arguments of `faultline run`. */
+/** The checked arguments of `faultline run`. */
 export interface RunOptions {
   readonly request: SuiteRequest;
   readonly reporters: readonly string[];
@@ -34,33 +35,11 @@ export interface RunOptions {
   readonly resume: string | undefined;
 }
 
-/** Parses the arguments of `faultline run`. @throws UsageError */
-export async function parseRunOptions(words: readonly string[]): Promise<RunOptions> {
-  const parsed = parseArguments(
-    "run",
-    words,
-    {
-      suite: { type: "string" },
-      topology: { type: "string", multiple: true },
-      seeds: { type: "string" },
-      seed: { type: "string" },
-      "seed-base": { type: "string" },
-      time: { type: "string" },
-      bail: { type: "boolean" },
-      workers: { type: "string" },
-      shard: { type: "string" },
-      blob: { type: "string" },
-      cases: { type: "string" },
-      resume: { type: "string" },
-      reporter: { type: "string", multiple: true },
-      ...TRACE_OPTIONS,
-    },
-    1,
-  );
-  const { bail, ...rest } = parsed.values;
-  const values = rest as Record<string, string | undefined>;
+/** Checks the arguments of `faultline run`. @throws UsageError */
+export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions> {
+  const { bail, ...values } = parsed.values;
   const { suite, seed, shard, blob, cases, resume } = values;
-  const chosen = parsed.lists["topology"] ?? [];
+  const chosen = parsed.lists.topology;
   const [scenario] = parsed.words;
   if (suite !== undefined && scenario !== undefined) {
     throw new UsageError(text("error-exclusive", { one: scenario, other: "--suite" }));
@@ -72,12 +51,12 @@ export async function parseRunOptions(words: readonly string[]): Promise<RunOpti
       text("error-valid-suites", { names: [...suites.keys()].map((name) => `--suite ${name}`).join(", ") }),
     );
   }
-  for (const option of ["seeds", "seed-base", "time"]) {
+  for (const option of ["seeds", "seed-base", "time"] as const) {
     if (seed !== undefined && values[option] !== undefined) {
       throw new UsageError(text("error-exclusive", { one: "--seed", other: `--${option}` }));
     }
   }
-  const traceOption = Object.keys(TRACE_OPTIONS).find((name) => values[name] !== undefined);
+  const traceOption = Object.keys(TRACE_OPTIONS).find((name) => name in values);
   if (suite !== undefined && traceOption !== undefined) {
     throw new UsageError(text("error-exclusive", { one: "--suite", other: `--${traceOption}` }));
   }
@@ -89,11 +68,11 @@ export async function parseRunOptions(words: readonly string[]): Promise<RunOpti
     suite === undefined
       ? await requestScenario(await chooseAll("run", scenario, chosen, values), options, part)
       : requestSuite(oneOf("suite", suite, suites), options, part, chosen);
-  const lanes = numberOfWorkers(values["workers"]);
+  const lanes = numberOfWorkers(values.workers);
   const kept = cases === undefined ? [] : await readCases(cases, request.modes);
   const all = { ...request, cases: [...kept, ...request.cases] };
   const workers = Math.max(1, Math.min(lanes, seedsToRun(all)));
-  return { request: { ...all, workers }, reporters: parsed.lists["reporter"] ?? [], blob, cases, resume };
+  return { request: { ...all, workers }, reporters: parsed.lists.reporter, blob, cases, resume };
 }
 
 type SharedOptions = Omit<SuiteReport["options"], "scenario" | "scenarioHash">;

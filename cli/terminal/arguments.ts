@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { parseArgs, type ParseArgsConfig } from "node:util";
+import { allOptions, GENERAL_OPTIONS, type Arguments, type Syntax } from "./syntax.ts";
 import { text, UsageError, type Sentence } from "./usage-error.ts";
 
 /** More suggestions would be no help. */
@@ -9,45 +10,46 @@ const LISTED_SCENARIOS = 12;
 
 type Options = NonNullable<ParseArgsConfig["options"]>;
 
-interface ParsedArguments {
-  readonly values: Readonly<Record<string, string | boolean | undefined>>;
-  /** Options that may be repeated, each with all its values in order. */
-  readonly lists: Readonly<Record<string, readonly string[]>>;
-  readonly words: string[];
-}
-
 /**
  * Parses the arguments of a command.
  *
  * @throws UsageError for an unknown option, a missing value, a surplus argument, or a repeated option that takes one value
  */
-export function parseArguments(
-  command: string,
-  words: readonly string[],
-  options: Options,
-  positionals: number,
-): ParsedArguments {
+export function parseArguments(syntax: Syntax, words: readonly string[]): Arguments {
+  const { name: command, maxWords } = syntax;
+  const options: Options = {};
+  for (const [name, { value, multiple = false }] of allOptions(syntax)) {
+    options[name] = { type: value === undefined ? "boolean" : "string", multiple };
+  }
   let parsed;
   try {
     parsed = parseArgs({ args: [...words], options, allowPositionals: true, strict: true, tokens: true });
   } catch (error) {
-    const names = [...Object.keys(options), "lang"].map((name) => `--${name}`);
+    const names = Object.keys({ ...options, ...GENERAL_OPTIONS }).map((name) => `--${name}`);
     const { code, message } = error as NodeJS.ErrnoException;
     const [option = ""] = /--?[\w-]+/.exec(message) ?? [];
     const meant = code === "ERR_PARSE_ARGS_UNKNOWN_OPTION" ? didYouMean(option, names) : [];
     const valid = text("error-valid-options", { names: names.join(", ") });
     throw new UsageError(mistakeOf(command, option, error), ...meant, valid);
   }
-  const extra = parsed.positionals[positionals];
+  const extra = parsed.positionals[maxWords];
   if (extra !== undefined) throw new UsageError(text("error-extra-word", { command, word: extra }));
   const values: Record<string, string | boolean | undefined> = {};
   const lists: Record<string, readonly string[]> = {};
-  for (const [name, value] of Object.entries(parsed.values)) {
+  for (const [name, { multiple }] of Object.entries(options)) {
+    const value = parsed.values[name];
     if (Array.isArray(value)) lists[name] = value.map(String);
-    else values[name] = value;
+    else if (multiple === true) lists[name] = [];
+    else if (value !== undefined) values[name] = value;
   }
   refuseRepeated(command, parsed.tokens, options);
-  return { values, lists, words: parsed.positionals };
+  return { values, lists, words: parsed.positionals, typed: words };
+}
+
+/** Returns the names of the options that were given. */
+export function givenOptions({ values, lists }: Arguments): string[] {
+  const repeated = Object.entries<readonly string[]>(lists).filter(([, list]) => list.length > 0);
+  return [...Object.keys(values), ...repeated.map(([name]) => name)];
 }
 
 /** Translates an error of Node's argument parser. */

@@ -1,7 +1,6 @@
-import type { Message } from "../../checkers/message.ts";
-import type { MessageId } from "../../report/messages/english.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { CheckProcess } from "../check/check-process.ts";
+import type { Arguments, Form, Syntax } from "./syntax.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** All commands by name. Each is loaded on demand. */
@@ -21,18 +20,17 @@ export interface CommandContext {
   readonly judge?: CheckProcess["judge"];
 }
 
-/** A line of help: what to type, and what it does. If one of them is missing, it is a remark, a heading or an example. */
-export type HelpLine = readonly [
-  words: string,
-  text?: MessageId | ((language: Language) => string),
-  params?: Message["params"],
-];
+/** A command: what it accepts, and what it does. */
+export interface Command<Forms extends readonly Form[] = readonly Form[]> extends Syntax {
+  readonly forms: Forms;
+  /**
+   * @returns the exit code
+   * @throws UsageError for invalid arguments
+   */
+  run(parsed: Arguments<Forms>, context: CommandContext): Promise<number>;
+}
 
-/** A command. The message `command-NAME` describes it in the list of commands. */
-export interface Command {
-  readonly name: string;
-  /** The lines that `faultline help NAME` prints. */
-  readonly help: readonly HelpLine[];
-  /** Runs the command. @returns the exit code @throws UsageError for invalid arguments */
-  run(words: readonly string[], context: CommandContext): Promise<number>;
+/** Declares a command, so that `run` gets its options with the types that the forms give them. */
+export function defineCommand<const Forms extends readonly Form[]>(command: Command<Forms>): Command {
+  return command;
 }

@@ -120,6 +120,7 @@ export const crashEnglish = {
   "crash-problem-strayed": "an iterator is at '{found}' instead of '{wanted}' after these moves: {moves}",
 
   "error-needs-option": "--{option} needs --{other}",
+  "error-needs-workload-file": "--{option} needs the file of a workload: faultline crash FILE --{option} ...",
   "error-crash-byte": "--rot: there is no such byte at that point: {text}",
   "error-crash-call": "--point: call {call} of {calls} changes nothing on the disk",
   "error-crash-calls": "there are {calls} calls, and no state after call {call}",
@@ -274,6 +275,7 @@ export const crashChinese: Readonly<Record<keyof typeof crashEnglish, string>> =
   "crash-problem-strayed": "经过以下移动后，迭代器位于 '{found}'，而不是 '{wanted}'：{moves}",
 
   "error-needs-option": "--{option} 需要与 --{other} 一起使用",
+  "error-needs-workload-file": "--{option} 需要工作负载文件：faultline crash FILE --{option} ...",
   "error-crash-byte": "--rot：该时刻没有这个字节：{text}",
   "error-crash-call": "--point：第 {call} 次磁盘调用（共 {calls} 次）没有改变磁盘内容",
   "error-crash-calls": "共有 {calls} 次磁盘调用，第 {call} 次之后没有可用的状态",

@@ -4,8 +4,7 @@ export const helpEnglish = {
   "help-of-commands": "show how to call a command: faultline help run",
   "help-lang": "language: en or zh-CN; by default that of LC_ALL, LC_MESSAGES or LANG",
   "help-workers": "use N threads; by default one for each processor",
-  "help-reporter": "list, dot, html, json, junit or github; can be given several times",
-  "help-reporter-file": "the same, into a file",
+  "help-reporter": "list, dot, html, json, junit or github; with =FILE, into that file; can be given several times",
   "help-exit-codes-of-run": "exit codes: those of faultline run",
 
   "command-start": "compare every design under the same faults: a table here, the evidence in a page",
@@ -127,8 +126,6 @@ export const helpEnglish = {
   "help-bugs-one": "one of them",
   "help-bugs-times": "also print the processor time until each is caught; runs one at a time",
 
-  "help-trace-options": "how to read a trace, as for faultline run TRACE",
-
   "command-completion": "complete commands, options and names in your shell when you press Tab",
   "help-completion-bash": 'add this line to ~/.bashrc: eval "$(faultline completion bash)"',
   "help-completion-zsh": 'add this line to ~/.zshrc, after compinit: eval "$(faultline completion zsh)"',
@@ -154,8 +151,7 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
   "help-of-commands": "显示某个命令的用法，例如 faultline help run",
   "help-lang": "语言：en 或 zh-CN；默认依次读取环境变量 LC_ALL、LC_MESSAGES、LANG",
   "help-workers": "使用 N 个线程；默认每个处理器一个",
-  "help-reporter": "list、dot、html、json、junit 或 github；可指定多次",
-  "help-reporter-file": "同上，写入文件",
+  "help-reporter": "list、dot、html、json、junit 或 github；加上 =FILE 则写入该文件；可指定多次",
   "help-exit-codes-of-run": "退出码：与 faultline run 相同",
 
   "command-start": "让所有设计经历同样的故障并加以对比：结果表打印在终端，证据在网页中",
@@ -275,8 +271,6 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
   "help-bugs": "所有植入的缺陷，以及在这里不可能出现的缺陷和理由",
   "help-bugs-one": "其中一个",
   "help-bugs-times": "同时显示捕获每个缺陷所需的处理器时间；逐个运行",
-
-  "help-trace-options": "如何读取录制的操作轨迹，与 faultline run TRACE 相同",
 
   "command-completion": "按 Tab 键时，在 shell 中补全命令、选项和名称",
   "help-completion-bash": '在 ~/.bashrc 中加入一行：eval "$(faultline completion bash)"',

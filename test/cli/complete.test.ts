@@ -44,20 +44,15 @@ describe("pressing Tab offers", () => {
   });
 });
 
-/** Options for maintainers, and other tools' names of options, which the help leaves out on purpose. */
-const HIDDEN: ReadonlySet<string> = new Set([
-  "crash --bug",
-  "check --consistency-models",
-  "check --total-amount",
-  "check --allow-negative-balances",
-]);
+test("Tab does not offer options for maintainers, although they work", async () => {
+  expect(await candidates("crash --b")).toEqual(["--bound"]);
+  expect((await answer("crash --bug no-such-bug")).err).toContain("unknown bug 'no-such-bug'");
+});
 
-test.each([...commands.keys()])("the help of %s has every option that it accepts, so Tab offers it", async (name) => {
-  const { err } = await answer(`${name} --no-such-option`);
-  const accepted = /valid options: (.*(?:\n {4}.*)*)/.exec(err)?.[1]?.match(/--[\w-]+/g) ?? [];
-  expect(accepted).toContain("--lang");
-  const offered = await candidates(`${name} --`);
-  expect(accepted.filter((option) => !offered.includes(option) && !HIDDEN.has(`${name} ${option}`))).toEqual([]);
+test.each([...commands.keys()])("the help of %s shows exactly the options that Tab offers", async (name) => {
+  const terms = (await answer(`help ${name}`)).out.match(/^ {2}(?:faultline| {2}--).*?(?= {2}|$)/gm) ?? [];
+  const shown = new Set(terms.join(" ").match(/--[\w-]+/g));
+  expect(shown).toEqual(new Set(await candidates(`${name} --`)));
 });
 
 test("in bash, a topology is completed although bash splits words at its colon", async () => {
