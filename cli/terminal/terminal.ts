@@ -195,11 +195,12 @@ function createTerminal(
   };
 }
 
-/** Returns how many columns a text takes on a terminal: 2 for CJK and other wide characters, 1 for others. */
+/** Returns how many columns a text takes on a terminal: 2 for CJK and emoji, 0 for combining marks, 1 for others. */
 export function displayWidth(text: string): number {
   let width = 0;
   for (const character of text) {
     const code = character.codePointAt(0) ?? 0;
+    if (code >= 0x300 && /\p{Mn}|\p{Me}|\p{Cf}/u.test(character)) continue;
     const wide =
       (code >= 0x1100 && code <= 0x115f) ||
       (code >= 0x2e80 && code <= 0xa4cf) ||
@@ -207,7 +208,9 @@ export function displayWidth(text: string): number {
       (code >= 0xf900 && code <= 0xfaff) ||
       (code >= 0xfe30 && code <= 0xfe6f) ||
       (code >= 0xff00 && code <= 0xff60) ||
-      (code >= 0xffe0 && code <= 0xffe6);
+      (code >= 0xffe0 && code <= 0xffe6) ||
+      (code >= 0x20000 && code <= 0x3fffd) ||
+      (code >= 0x2000 && /\p{Emoji_Presentation}/u.test(character));
     width += wide ? 2 : 1;
   }
   return width;

@@ -1,6 +1,14 @@
 import { expect, test, vi } from "vitest";
 import { shownName } from "../../../cli/check/print-judgement.ts";
-import { highlighted, labelled, printable, terminal, textTerminal, wrap } from "../../../cli/terminal/terminal.ts";
+import {
+  displayWidth,
+  highlighted,
+  labelled,
+  printable,
+  terminal,
+  textTerminal,
+  wrap,
+} from "../../../cli/terminal/terminal.ts";
 
 const HOSTILE = "a\u001b[31m\n::error::b\u202e\u009b##[error]c";
 
@@ -61,4 +69,14 @@ test("a line never ends between a number and its unit", () => {
     for (const line of lines.slice(1)) expect(line).not.toMatch(/^(%|ms|s)(?!\p{L})/u);
   }
   expect(wrap(text, 12, "")).toContain("5 seeds of");
+});
+
+test.each([
+  ["table", 5],
+  ["日志", 4],
+  ["e\u0301", 1],
+  ["🔥", 2],
+  ["✔ µs …", 6],
+])("'%s' takes %d columns, so that tables stay aligned", (text, columns) => {
+  expect(displayWidth(text)).toBe(columns);
 });
