@@ -83,7 +83,7 @@ export function paintStrip(painter: Painter, box: LaneBox, strip: Strip): void {
       strokes.add(colourOf(painter, kind, weight), alpha, x, Math.max(COARSE, width), count);
     } else {
       context.globalAlpha = alpha;
-      paintBar(painter, box, top, mark, kind, weight, x, width);
+      paintBar(painter, box, top, { mark, kind, weight, start: x, length: width });
     }
     flagged.add(x, Math.max(COARSE, width), flags);
     free = x + width;
@@ -167,17 +167,16 @@ function paintShape(
   context.stroke();
 }
 
-/** Draws a mark that has a duration. */
-function paintBar(
-  painter: Painter,
-  box: LaneBox,
-  top: number,
-  mark: number,
-  kind: GlyphKind,
-  weight: number,
-  start: number,
-  length: number,
-): void {
+/** A mark that has a duration. Its start and length are in pixels. */
+interface Bar {
+  readonly mark: number;
+  readonly kind: GlyphKind;
+  readonly weight: number;
+  readonly start: number;
+  readonly length: number;
+}
+
+function paintBar(painter: Painter, box: LaneBox, top: number, { mark, kind, weight, start, length }: Bar): void {
   const { context, palette, view } = painter;
   const colour = weight >= Weight.WRONG && kind !== "down" ? palette.wrong : palette.marks[kind];
   // Clip the bar to the window: patterns and outlines that are millions of pixels long are slow and imprecise.
