@@ -1,6 +1,6 @@
 import { runAtCommit } from "../replay/at-commit.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
-import { parseMoment } from "../terminal/moment.ts";
+import { parseMoment } from "../terminal/duration.ts";
 import { checkOutputFolder } from "../files/output-folder.ts";
 import { TRACE_RUN_FORM } from "../files/trace-options.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";

@@ -9,7 +9,7 @@ import { numberOfWorkers, oneOf, someScenarios, wholeNumber } from "../terminal/
 import type { RunArguments } from "../commands/run.ts";
 import { readCases } from "./case-folder.ts";
 import { chooseAll, MAX_SEED, type Choice } from "../files/choose.ts";
-import { parseDuration } from "../terminal/duration.ts";
+import { parseSeconds } from "../terminal/duration.ts";
 import { scenarioHash, scenarioReference } from "../files/load-scenario.ts";
 import { parseShard } from "./shard.ts";
 import { seedsToRun, type SuiteRequest } from "./suite-runner.ts";
@@ -86,7 +86,7 @@ function seedOptions(
   return {
     seeds: seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS),
     firstSeed: base === undefined ? 1 : wholeNumber("seed-base", base, 0, MAX_SEED - MAX_SEEDS),
-    time: time === undefined ? null : parseDuration("time", time),
+    time: time === undefined ? null : parseSeconds("time", time),
   };
 }
 

@@ -1,15 +1,25 @@
+import { parseDuration } from "../../host/parse-duration.ts";
+import { SECOND, type Duration } from "../../host/time.ts";
 import { text, UsageError } from "./usage-error.ts";
 
-const UNITS: ReadonlyMap<string, number> = new Map([
-  ["s", 1],
-  ["m", 60],
-  ["h", 3600],
-]);
+/**
+ * Parses an option's value as a limit in real time, such as "90s" or "1.5h".
+ *
+ * @throws UsageError
+ */
+export function parseSeconds(option: string, given: string): number {
+  const duration = parseDuration(given) ?? 0;
+  if (duration === 0) throw new UsageError(text("error-time", { option, text: given }), text("error-time-example"));
+  return duration / SECOND;
+}
 
-/** Parses an option's value as a duration in real time, such as "90s", "10m" or "1.5h". @returns seconds @throws UsageError */
-export function parseDuration(option: string, given: string): number {
-  const [, amount, unit] = /^(\d{1,9}(?:\.\d{1,9})?)\s*([smh])$/.exec(given) ?? [];
-  const seconds = Number(amount) * (UNITS.get(unit ?? "") ?? NaN);
-  if (!(seconds > 0)) throw new UsageError(text("error-time", { option, text: given }), text("error-time-example"));
-  return seconds;
+/**
+ * Parses an option's value as a moment of a run, such as "1.5ms".
+ *
+ * @throws UsageError
+ */
+export function parseMoment(option: string, given: string): Duration {
+  const moment = parseDuration(given);
+  if (moment !== undefined) return moment;
+  throw new UsageError(text("error-moment", { option, text: given }), text("error-moment-example"));
 }

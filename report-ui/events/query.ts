@@ -1,4 +1,5 @@
-import { MOMENT_UNITS } from "../../report/timeline/moment-units.ts";
+import { parseDuration } from "../../host/parse-duration.ts";
+import { MILLISECOND } from "../../host/time.ts";
 
 /** The operator of a token. */
 export type Comparison = ":" | "<" | "<=" | ">" | ">=";
@@ -92,10 +93,7 @@ function readToken(
 
 /** Parses a time, such as "1.5ms", or a range, such as "1ms..2s". @returns nanoseconds */
 export function timesOf(text: string): readonly [from: number, to: number] | undefined {
-  const [from, to = from] = text.split("..").map((each) => {
-    const [, amount, unit = "ms"] = /^(\d+(?:\.\d+)?)(ns|us|µs|ms|s)?$/.exec(each) ?? [];
-    return amount === undefined ? undefined : Math.round(Number(amount) * (MOMENT_UNITS.get(unit) ?? 1));
-  });
+  const [from, to = from] = text.split("..").map((each) => parseDuration(each, MILLISECOND));
   return from === undefined || to === undefined ? undefined : [from, to];
 }
 

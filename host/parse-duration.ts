@@ -1,0 +1,26 @@
+import { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "./time.ts";
+
+/** The units in which people write durations. Keyboards give the micro sign or the Greek letter, which look alike. */
+const UNITS: ReadonlyMap<string, Duration> = new Map([
+  ["ns", 1],
+  ["us", MICROSECOND],
+  ["\u00b5s", MICROSECOND],
+  ["\u03bcs", MICROSECOND],
+  ["ms", MILLISECOND],
+  ["s", SECOND],
+  ["m", MINUTE],
+  ["min", MINUTE],
+  ["h", 60 * MINUTE],
+  ["d", 24 * 60 * MINUTE],
+]);
+
+/**
+ * Reads a duration as people write it: "250us", "1.5ms", "90 s", "10m", "2h". Returns undefined for any other text.
+ *
+ * @param defaultUnit the unit of a bare number; without it, a bare number is not a duration
+ */
+export function parseDuration(text: string, defaultUnit?: Duration): Duration | undefined {
+  const [, amount, name] = /^(\d{1,16}(?:\.\d+)?)\s*(\p{L}+)?$/u.exec(text.trim()) ?? [];
+  const unit = name === undefined ? defaultUnit : UNITS.get(name);
+  return amount === undefined || unit === undefined ? undefined : Math.round(Number(amount) * unit);
+}
