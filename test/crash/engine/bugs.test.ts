@@ -16,7 +16,7 @@ describe("published bugs of storage engines", () => {
     expect(ids).toHaveLength(22);
   });
 
-  // These take seconds each. The gate also runs `faultline bugs`, which searches for all.
+  // These take seconds each. `.ci/run` also runs `faultline bugs`, which searches for all.
   const slow = new Set(["ST-6", "ST-7", "ST-9", "ST-11", "ST-13", "ST-19", "ST-20", "ST-21"]);
 
   it.each([...plantedBugs.values()].filter(({ id }) => !slow.has(id)))(
