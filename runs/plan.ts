@@ -1,6 +1,6 @@
 import type { Duration } from "../host/time.ts";
 import type { NetworkProfileName } from "../sim/network/profile.ts";
-import { OPERATION_LIMITS } from "../topologies/decode-operation.ts";
+import { decodeOperation, OPERATION_LIMITS } from "../topologies/decode-operation.ts";
 import type { ClientOperation } from "../topologies/operation.ts";
 import type { ClusterConfig, OnCall, ReadTarget, SyncMode } from "../topologies/topology.ts";
 import type { ClusterMachines } from "./cluster.ts";
@@ -148,7 +148,9 @@ export function toClientOperation(operation: PlannedOperation): ClientOperation 
       return { op: "cas", key, from: from === null ? null : padded(from), to: padded(to) };
     }
     default:
-      return operation;
+      // Requests are encoded field by field, so the order of keys in a plan's JSON would change their bytes. Decoding
+      // gives the fields one order. What cannot be decoded is for the node to refuse.
+      return decodeOperation(operation) ?? operation;
   }
 }
 
