@@ -25,6 +25,7 @@ export const NOT_SIMULATED = [
   "scenarios/claims/outcomes.json",
   "evaluation/choice",
   "evaluation/figures",
+  "evaluation/hardware",
   "evaluation/saved",
 ];
 

@@ -21,7 +21,7 @@ export function callValuesOf(entry: Fields, type: unknown, f: string | undefined
     const results = type === "ok" ? fieldFor(entry, "answer") : undefined;
     return { key, value: Array.isArray(results) ? withResults(steps, results) : steps };
   }
-  // True and false rather tell how the operation was done, as in `lock: true`.
+  // A boolean is a flag, not a key: ignore `lock: true`.
   const named = key ?? nameOrNumber(fieldFor(entry, "key"));
   // What a read was asked for may still be there when it returns.
   if (type === "ok" && ASKING.has(f)) return keyWithin(named, foundIn(entry));

@@ -63,7 +63,7 @@ export interface CollectedHistory {
   readonly possibleKey: string | undefined;
   /** A field that may say that some operations had no effect. */
   readonly possibleSuccess: string | undefined;
-  /** What may be wrong with the recording if the history seems invalid. */
+  /** A suspected format error, reported instead of a violation if the check fails. */
   readonly suspectedError: HistoryFormatError | undefined;
 }
 

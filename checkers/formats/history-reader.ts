@@ -16,7 +16,7 @@ import { readLogLine, readLogMap } from "./jepsen-log.ts";
 import { readLogFields } from "./log-fields.ts";
 import { LineSplitter } from "./syntax/line-splitter.ts";
 import { linesWithin } from "./syntax/lines-within.ts";
-import { InexactNumberError, requireExact } from "./syntax/plain-value.ts";
+import { InexactNumberError, requireExact, requireShallow } from "./syntax/plain-value.ts";
 import { porcupineOperation, PorcupineEvents } from "./porcupine.ts";
 import { MAX_PART_LENGTH, type TextParts } from "./syntax/text-parts.ts";
 import { RecordLines } from "./syntax/record-lines.ts";
@@ -99,6 +99,7 @@ export class HistoryReader {
 
   /** Takes a part of JSON. @returns false if the text is not JSON */
   private takeJson(text: string, line: number): boolean {
+    requireShallow(text, line);
     let data = this.parseJson(text);
     if (data === undefined) return false;
     if (!this.longIntegers && historyWithin(data) !== undefined) {

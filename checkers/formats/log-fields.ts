@@ -9,7 +9,7 @@ import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 
 /** Matches a field as logs write it: name=value or name:value. A value with spaces is in quotes or brackets. */
 const FIELD =
-  /(?<![\w/])([a-z][\w.-]*)(?:=|:(?=[^\s:/]))("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\w*(?:\[(?:[^[\]]|\[[^[\]]*\])*\]|\((?:[^()]|\([^()]*\))*\))|\{[^{}]*\}|[^\s,;\])}]*)/gi;
+  /(?<![\w/])([a-z][\w.-]*)(?:=|:(?=[^\s:/]))("[^"\\]*(?:\\.[^"\\]*)*"|'[^'\\]*(?:\\.[^'\\]*)*'|\w*(?:\[(?:[^[\]]|\[[^[\]]*\])*\]|\((?:[^()]|\([^()]*\))*\))|\{[^{}]*\}|[^\s,;\])}]*)/gi;
 
 /**
  * Returns the operations that a line of a log describes, with fields such as op=read, or in records as programs print them.

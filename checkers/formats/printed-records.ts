@@ -1,7 +1,7 @@
 import { msg } from "../translatable.ts";
 import { cellValue } from "./syntax/cell-value.ts";
 import { HistoryFormatError } from "./format-error.ts";
-import { MAX_DEPTH } from "./syntax/plain-value.ts";
+import { MAX_DEPTH, TOO_DEEP } from "../nesting.ts";
 import { roleOf, type Fields } from "./usual-fields.ts";
 
 /** A record as a program prints it, with the place of its brackets in the line. */
@@ -126,7 +126,7 @@ function valueOf(name: string, text: string, line: number, depth: number): unkno
 }
 
 function nestedIn(text: string, line: number, depth: number): Fields | undefined {
-  if (depth === MAX_DEPTH) return undefined;
+  if (depth === MAX_DEPTH) throw new HistoryFormatError(line, TOO_DEEP);
   const [opening] = /^[&\w.]*\s?[{([]\s*(?=[A-Za-z_]\w*(?::|\s?=))/.exec(text) ?? [];
   const record = opening === undefined ? undefined : recordAt(text, opening.length, line, depth + 1);
   return record?.end === text.length ? record.fields : undefined;

@@ -3,9 +3,9 @@ import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { HistoryReader, type ParsedHistory, type ReadOptions } from "../../checkers/formats/history-reader.ts";
 import { OperationTable } from "../../checkers/formats/operation-table.ts";
-import { isGzip, SIGNATURE_BYTES, unreadableFormat } from "../files/file-signature.ts";
+import { isGzip, MAX_GZIP_LAYERS, SIGNATURE_BYTES, unreadableFormat } from "../files/file-signature.ts";
 import { readError } from "../files/read-text-file.ts";
-import { MEBIBYTE } from "../files/user-file.ts";
+import { MEBIBYTE, requireSize } from "../files/user-file.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { UserTextDecoder } from "../files/user-text-decoder.ts";
 
@@ -30,9 +30,11 @@ export async function readHistoryFile(
 ): Promise<ParsedHistory> {
   const reader = new HistoryReader(options, () => new OperationTable());
   const decoder = new UserTextDecoder();
-  const source = file === "-" ? process.stdin : createReadStream(file, { highWaterMark: PIECE_BYTES });
+  let source: Readable | undefined;
   let size = 0;
   try {
+    requireSize(file, MAX_HISTORY_MEBIBYTES);
+    source = file === "-" ? process.stdin : createReadStream(file, { highWaterMark: PIECE_BYTES });
     for await (const bytes of readable(source)) {
       size += bytes.length;
       if (size > MAX_HISTORY_MEBIBYTES * MEBIBYTE) {
@@ -45,14 +47,14 @@ export async function readHistoryFile(
     const problem = readError(error);
     throw problem === undefined ? error : new UsageError(problem);
   } finally {
-    source.destroy();
+    source?.destroy();
   }
   reader.push(decoder.end());
   return reader.end();
 }
 
 /** Returns the decompressed content of a file in pieces. The first piece is large enough to recognise the encoding. */
-async function* readable(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* readable(source: AsyncIterable<Uint8Array>, layers = 0): AsyncGenerator<Uint8Array> {
   const pieces = source[Symbol.asyncIterator]();
   let beginning = Buffer.alloc(0);
   let next = await pieces.next();
@@ -65,8 +67,9 @@ async function* readable(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
     yield beginning;
     for (; next.done !== true; next = await pieces.next()) yield next.value;
   };
-  if (isGzip(beginning)) yield* readable(gunzip(all()));
-  else yield* all();
+  if (!isGzip(beginning)) yield* all();
+  else if (layers < MAX_GZIP_LAYERS) yield* readable(gunzip(all()), layers + 1);
+  else throw new UsageError(text("file-damaged"));
 }
 
 async function* gunzip(pieces: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {

@@ -3,6 +3,7 @@ import { consistencyNames, models, type CheckOptions, type HistoryModel } from "
 import { parseEdn } from "../../checkers/formats/syntax/edn.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
+import { lineTooDeep, TOO_DEEP } from "../../checkers/nesting.ts";
 import { modelSummary } from "../../report/messages/catalogue.ts";
 import { oneOf, wholeNumber } from "../terminal/arguments.ts";
 import type { CheckRequest } from "../check/check-messages.ts";
@@ -179,6 +180,7 @@ function defaultMemory(): number {
 }
 
 function initialValue(given: string): HistoryValue {
+  if (lineTooDeep(given) !== undefined) throw new UsageError(text("error-init-deep", {}, { reason: TOO_DEEP }));
   try {
     return JSON.parse(given) as HistoryValue;
   } catch {

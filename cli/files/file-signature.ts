@@ -30,6 +30,9 @@ const SIGNATURES: readonly (readonly [signature: string, remedy: Message])[] = [
   ["Obj\x01", binary("Avro")],
 ];
 
+/** A download may compress a compressed file again. Without a limit, an archive that contains itself would never end. */
+export const MAX_GZIP_LAYERS = 4;
+
 export function isGzip(beginning: Uint8Array): boolean {
   return beginning[0] === 0x1f && beginning[1] === 0x8b;
 }

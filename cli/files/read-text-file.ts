@@ -1,7 +1,8 @@
 import { gunzipSync } from "node:zlib";
 import { INVALID_BYTE } from "../../checkers/formats/syntax/invalid-byte.ts";
 import type { Message } from "../../checkers/message.ts";
-import { isGzip, unreadableFormat } from "./file-signature.ts";
+import { lineTooDeep, TOO_DEEP } from "../../checkers/nesting.ts";
+import { isGzip, MAX_GZIP_LAYERS, unreadableFormat } from "./file-signature.ts";
 import { MEBIBYTE, MAX_MEBIBYTES, readablePath, readBytes } from "./user-file.ts";
 import { UserTextDecoder } from "./user-text-decoder.ts";
 import { text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
@@ -44,6 +45,7 @@ export function readTextFile(what: FileKind, path: string, ...hints: Sentence[])
     const content = decodeWhole(readBytes(readablePath(path)));
     // Consoles save the output of fio and ping in any code page. Only its ASCII is read.
     if (what !== "tool-output") refuseInvalidBytes(content);
+    refuseDeepNesting(what, content);
     const own = ownKind(content);
     if (own !== undefined && own !== what) throw new UsageError(text(`file-is-${own}`));
     return content;
@@ -69,12 +71,25 @@ function ownKind(content: string): keyof typeof OWN_FORMATS | undefined {
   return format === undefined ? undefined : kinds.find((kind) => format.startsWith(OWN_FORMATS[kind]));
 }
 
-function decodeWhole(bytes: Uint8Array): string {
+function decodeWhole(bytes: Uint8Array, layers = 0): string {
   const problem = unreadableFormat(bytes);
   if (problem !== undefined) throw new UsageError(problem);
-  if (isGzip(bytes)) return decodeWhole(gunzipSync(bytes, { maxOutputLength: MAX_MEBIBYTES * MEBIBYTE }));
+  if (isGzip(bytes)) {
+    if (layers === MAX_GZIP_LAYERS) throw new UsageError(text("file-damaged"));
+    return decodeWhole(gunzipSync(bytes, { maxOutputLength: MAX_MEBIBYTES * MEBIBYTE }), layers + 1);
+  }
   const decoder = new UserTextDecoder();
   return decoder.decode(bytes) + decoder.end();
+}
+
+/** Looks only at JSON: in CSV, in modules and in the notes that fio prints first, brackets need not match. */
+function refuseDeepNesting(what: FileKind, content: string): void {
+  const json5 = what === "system";
+  const start = json5 ? 0 : content.search(what === "tool-output" ? /^\{/m : /^\s*[[{]/);
+  const within = start === -1 ? undefined : lineTooDeep(content.slice(start), { singleQuotes: json5, comments: json5 });
+  if (within === undefined) return;
+  const line = content.slice(0, start).split("\n").length + within - 1;
+  throw new UsageError(text("file-too-deep", { line }, { reason: TOO_DEEP }));
 }
 
 function refuseInvalidBytes(content: string): void {

@@ -36,8 +36,16 @@ function isPipe(path: string): boolean {
   return found !== undefined && !found.isFile() && !found.isDirectory();
 }
 
+/** Refuses a file that is too large before any of it is read. @throws UsageError */
+export function requireSize(path: string, mebibytes: number): void {
+  if (path !== "-" && statSync(path).size > mebibytes * MEBIBYTE) {
+    throw new UsageError(text("file-too-large", { most: mebibytes }));
+  }
+}
+
 /** Reads to the end rather than to the file's size, because a pipe has none. @throws UsageError if it is too large */
 export function readBytes(path: string): Uint8Array {
+  requireSize(path, MAX_MEBIBYTES);
   const file = path === "-" ? 0 : openSync(path, "r");
   const pieces: Uint8Array[] = [];
   try {

@@ -12,6 +12,7 @@ export const checkEnglish = {
   "check-keys": "{count:count} keys",
   "check-key": "1 key",
 
+  "error-init-deep": "--init: {reason}",
   "check-line": "line {line}",
   "check-process": "process {process} is {name}",
   "check-bound": "The history has {size:count} {what}; the checker can judge at most {bound:count}.",
@@ -49,6 +50,7 @@ export const checkChinese: Readonly<Record<keyof typeof checkEnglish, string>> =
   "check-keys": "{count:count} 个键",
   "check-key": "1 个键",
 
+  "error-init-deep": "--init：{reason}",
   "check-line": "第 {line} 行",
   "check-process": "进程 {process} 即 {name}",
   "check-bound": "该历史有 {size:count} 个 {what}；检查器最多能判定 {bound:count} 个。",

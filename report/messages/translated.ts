@@ -153,7 +153,6 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
   ["a list", "列表"],
   ["a map", "map"],
   ["{1} is not exact: write integers beyond 2^53 as text", "{1} 不精确：超过 2^53 的整数请写成文本"],
-  ["the value is nested more than {1} levels deep", "该值的嵌套超过 {1} 层"],
   [
     "the input is {1}; expected Op ({2}, or 0, 1, 2), Key and Value. Go leaves out fields whose names begin with a small letter",
     "输入是 {1}；应有 Op（{2}，或 0、1、2）、Key 和 Value。Go 会略去名称以小写字母开头的字段",
@@ -363,6 +362,10 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
   // Recorded traces.
   ["the trace has no operations", "该文件中没有操作"],
   ["the trace has more than {1} operations; cut it, or allow more", "操作超过 {1} 个；请截短文件，或放宽上限"],
+  [
+    "time is {1}, whose unit cannot be told from its size: name it with --unit ns, 100ns, us, ms or s",
+    "时间为 {1}，无法从数值判断单位：请用 --unit 指定 ns、100ns、us、ms 或 s",
+  ],
   ["the trace lasts longer than 104 days; is the unit of its times right?", "操作历时超过 104 天；时间单位是否正确？"],
   ["a speed-up is a whole number of at least 1, not {1}", "倍速应为不小于 1 的整数，而不是 {1}"],
   [

@@ -6,7 +6,7 @@ export type TraceColumn = "time" | "operation" | "key" | "size" | "client";
 export interface OperationTraceOptions {
   /**
    * The unit of times. Default: that of the format if it defines one, or the one in which the first time is a time of this
-   * century, counted since 1970; otherwise "ms".
+   * century; "ms" if the first time is below a billion. Otherwise, it must be given.
    */
   readonly unit?: TimeUnit;
   /** The names of columns that differ from {@link DEFAULT_NAMES}. Upper and lower case are equal. */
@@ -36,6 +36,7 @@ export function namesOf(column: TraceColumn, { columns }: OperationTraceOptions)
 
 const UNITS: ReadonlyMap<string, TimeUnit> = new Map([
   ["ns", "ns"],
+  ["100ns", "100ns"],
   ["us", "us"],
   ["µs", "us"],
   ["μs", "us"],

@@ -1,6 +1,7 @@
 import { indexOfColumn, splitUnit, type OperationTraceOptions, type TraceColumn } from "./columns.ts";
 import { OperationTraceError, type TraceRow, type TraceRows } from "./trace-row.ts";
 import { withExactIntegers } from "../../checkers/exact-json.ts";
+import { lineTooDeep, TOO_DEEP } from "../../checkers/nesting.ts";
 import { msg } from "../../checkers/translatable.ts";
 
 /** Longer than any line with a valid key. */
@@ -43,7 +44,7 @@ function* jsonLines(text: string): Generator<JsonObject> {
 }
 
 /** An object without objects inside it, or any other character that is neither blank nor a comma. */
-const ELEMENT = /\{(?:[^"{}]|"(?:[^"\\]|\\.)*")*\}|[^\s,]/gy;
+const ELEMENT = /\{(?:[^"{}]|"[^"\\]*(?:\\.[^"\\]*)*")*\}|[^\s,]/gy;
 
 /** Reads a JSON array of objects. */
 function jsonArray(text: string): Iterable<JsonObject> {
@@ -74,7 +75,7 @@ function* objectsIn(text: string, start: number, end: number): Generator<JsonObj
 
 /** Returns the end of an object that may have others inside it. */
 function endOfObject(text: string, start: number): number {
-  const parts = /"(?:[^"\\]|\\.)*"|[{}]/g;
+  const parts = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g;
   parts.lastIndex = start;
   let depth = 0;
   for (let part = parts.exec(text); part !== null; part = parts.exec(text)) {
@@ -85,12 +86,14 @@ function endOfObject(text: string, start: number): number {
 }
 
 /** Matches a text, or what Python writes for a missing number. */
-const TEXT_OR_NAN = /"(?:[^"\\]|\\.)*"|NaN/g;
+const TEXT_OR_NAN = /"[^"\\]*(?:\\.[^"\\]*)*"|NaN/g;
 
 function objectOf(line: number, given: string): JsonObject {
   const text = given.includes("NaN")
     ? given.replaceAll(TEXT_OR_NAN, (part) => (part === "NaN" ? "null" : part))
     : given;
+  const deep = lineTooDeep(text);
+  if (deep !== undefined) throw new OperationTraceError(line + deep - 1, TOO_DEEP);
   let value: unknown;
   try {
     value = JSON.parse(withExactIntegers(text));

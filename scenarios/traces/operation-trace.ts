@@ -51,7 +51,7 @@ const OPERATIONS: ReadonlyMap<string, TracedOperation["op"]> = new Map(
 const MAX_OPERATIONS = 100_000;
 const DEFAULT_SCAN = 100;
 
-/** In seconds. No client's clock is so wrong, but one without a date begins anew at midnight. */
+/** In seconds. A jump back of more than 12 hours means that a time of day has passed midnight. */
 const HALF_A_DAY = 43_200;
 
 /**
@@ -87,6 +87,12 @@ function read(text: string, options: OperationTraceOptions): OperationTrace {
   const table = new TraceTable();
   for (const row of rows) {
     unit ??= unitOfClock(Number(row.time));
+    if (unit === undefined) {
+      throw new OperationTraceError(
+        row.line,
+        msg`time is ${shown(row.time)}, whose unit cannot be told from its size: name it with --unit ns, 100ns, us, ms or s`,
+      );
+    }
     const at = momentOf(timed ? (row.time ?? "") : String(lines++), unit);
     if (at === undefined) {
       throw new OperationTraceError(

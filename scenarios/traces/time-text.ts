@@ -1,10 +1,10 @@
 import { dateMoment } from "../../checkers/date-text.ts";
 
 /** The unit of times in a recorded trace. */
-export type TimeUnit = "ns" | "us" | "ms" | "s";
+export type TimeUnit = "ns" | "100ns" | "us" | "ms" | "s";
 
 /** The number of decimal places at which a unit reaches whole nanoseconds. */
-const DIGITS: Readonly<Record<TimeUnit, number>> = { ns: 0, us: 3, ms: 6, s: 9 };
+const DIGITS: Readonly<Record<TimeUnit, number>> = { ns: 0, "100ns": 2, us: 3, ms: 6, s: 9 };
 
 const DECIMAL = /^(-?)(\d{1,40})(?:\.(\d{1,40}))?(?:[eE]([+-]?\d{1,2}))?$/;
 
@@ -28,11 +28,29 @@ export function nanoseconds(text: string, unit: TimeUnit): bigint | undefined {
 /** The seconds from 1970 to 2001 and to 2100. */
 const CLOCKS = [1e9, 4.1e9] as const;
 
-/** Returns the unit in which a number is a time of this century, counted since 1970, or else milliseconds. */
-export function unitOfClock(time: number): TimeUnit {
+/** Clocks: their unit, how many of it make a second, and the seconds from their beginning to 1970. */
+const EPOCHS: readonly (readonly [unit: TimeUnit, perSecond: number, before: number])[] = [
+  ["s", 1, 0],
+  ["ms", 1e3, 0],
+  ["us", 1e6, 0],
+  ["ns", 1e9, 0],
+  // The FILETIME of Windows counts from 1601, and the ticks of .NET from the year 1.
+  ["100ns", 1e7, 11_644_473_600],
+  ["100ns", 1e7, 62_135_596_800],
+];
+
+/**
+ * Returns the unit in which a number is a time of this century on a known clock. Smaller numbers count from the start of
+ * the recording, in milliseconds.
+ *
+ * @returns undefined for any other number, such as the nanoseconds since a machine was started
+ */
+export function unitOfClock(time: number): TimeUnit | undefined {
   const [from, until] = CLOCKS;
-  const is = (perSecond: number): boolean => time >= from * perSecond && time < until * perSecond;
-  return is(1) ? "s" : is(1e6) ? "us" : is(1e9) ? "ns" : "ms";
+  if (!(time >= from)) return "ms";
+  return EPOCHS.find(
+    ([, perSecond, before]) => time / perSecond - before >= from && time / perSecond - before < until,
+  )?.[0];
 }
 
 /** A time in two parts, because clock times in nanoseconds exceed the exact range of a double. */

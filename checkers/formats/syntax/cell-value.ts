@@ -1,7 +1,9 @@
 import { withExactIntegers } from "../../exact-json.ts";
+import { MAX_DEPTH, TOO_DEEP } from "../../nesting.ts";
 import { msg } from "../../translatable.ts";
 import { parseEdn } from "./edn.ts";
 import { HistoryFormatError } from "../format-error.ts";
+import { requireShallow } from "./plain-value.ts";
 import { pythonLiteral } from "./python-literal.ts";
 
 /** What programs write for a missing value. */
@@ -29,14 +31,17 @@ const SHORTENED = /^-?\d(?:[.,](\d+))?E\+(\d+)$/;
  * @returns undefined for blank text
  * @throws HistoryFormatError for a number that may stand for several values
  */
-export function cellValue(text: string, line: number): unknown {
+export function cellValue(text: string, line: number, depth = 0): unknown {
   const plain = text.trim();
   if (plain === "") return undefined;
   if (NOTHING.test(plain)) return null;
   if (TRUE.test(plain)) return true;
   if (FALSE.test(plain)) return false;
   const [optional, ...contents] = OPTIONAL.exec(plain) ?? [];
-  if (optional !== undefined) return cellValue(contents.find(Boolean) ?? "", line) ?? null;
+  if (optional !== undefined) {
+    if (depth === MAX_DEPTH) throw new HistoryFormatError(line, TOO_DEEP);
+    return cellValue(contents.find(Boolean) ?? "", line, depth + 1) ?? null;
+  }
   const constant = CONSTANT.exec(plain)?.[1];
   if (constant !== undefined) return constant;
   const [, decimals = "", exponent] = SHORTENED.exec(plain) ?? [];
@@ -53,6 +58,7 @@ export function cellValue(text: string, line: number): unknown {
 /** Returns undefined if a text is no list, no map and not in quotes. */
 function structured(text: string, line: number): unknown {
   if (!/^(?:[[{("']|#\{)/.test(text)) return undefined;
+  requireShallow(text, line);
   const value = pythonLiteral(withExactIntegers(text));
   if (value !== undefined) return value;
   try {

@@ -1,7 +1,7 @@
 import type { HistoryValue } from "../../history.ts";
 import { beginsStep, EdnSet, type EdnNames, type Spelling } from "./edn-names.ts";
 import { excerpt, HistoryFormatError } from "../format-error.ts";
-import { MAX_DEPTH } from "./plain-value.ts";
+import { MAX_DEPTH, TOO_DEEP } from "../../nesting.ts";
 import { msg, type Translatable } from "../../translatable.ts";
 
 // Why there is a parser of our own: edn-data silently reads "{:a 1" as nil and "{:a}" as an empty map, and a checker
@@ -135,7 +135,7 @@ class EdnReader {
         this.at = end === -1 ? this.text.length : end + 1;
       } else if (code === HASH && this.text.charCodeAt(this.at + 1) === UNDERSCORE) {
         this.at += 2;
-        this.required("#_");
+        this.following("#_");
       } else return;
     }
   }
@@ -230,7 +230,7 @@ class EdnReader {
   private enter(): void {
     this.at++;
     this.depth++;
-    if (this.depth > MAX_DEPTH) throw this.error(msg`nested more than ${MAX_DEPTH} levels deep`);
+    if (this.depth > MAX_DEPTH) throw this.error(TOO_DEEP);
   }
 
   /** Consumes the closing bracket if it is next, and returns whether it was. */
@@ -254,16 +254,20 @@ class EdnReader {
     if (next === QUOTE) return this.pattern();
     const tag = this.token();
     if (tag.length === 1) throw this.error(msg`# must be followed by a tag`);
-    this.depth++;
-    if (this.depth > MAX_DEPTH) throw this.error(msg`nested more than ${MAX_DEPTH} levels deep`);
-    const value = this.required(tag);
+    return this.following(tag);
+  }
+
+  /** Returns the value after a tag or #_. Each is a level of nesting, because another one may follow. */
+  private following(mark: string): HistoryValue {
+    if (++this.depth > MAX_DEPTH) throw this.error(TOO_DEEP);
+    const value = this.required(mark);
     this.depth--;
     return value;
   }
 
   /** Parses a regular expression, as Clojure prints it. Its backslashes do not escape characters of the text. */
   private pattern(): string {
-    const [whole = ""] = /^#"(?:[^"\\]|\\[^])*"/.exec(this.text.slice(this.at)) ?? [];
+    const [whole = ""] = /^#"[^"\\]*(?:\\[^][^"\\]*)*"/.exec(this.text.slice(this.at)) ?? [];
     if (whole === "") throw this.error(msg`" is missing at the end`);
     this.at += whole.length;
     return detached(whole.slice(2, -1));

@@ -17,7 +17,11 @@ const CLOSE_SQUARE = 0x5d;
 const OPEN_CURLY = 0x7b;
 const CLOSE_CURLY = 0x7d;
 
-/** Takes a line if it is a whole part. @returns false if it is not */
+/**
+ * Fast path: consumes a line that holds exactly one record.
+ *
+ * @returns false if it holds anything else
+ */
 type TakeLine = (line: string, number: number) => boolean;
 
 /**

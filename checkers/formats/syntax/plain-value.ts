@@ -1,9 +1,13 @@
 import type { HistoryValue } from "../../history.ts";
 import { HistoryFormatError } from "../format-error.ts";
+import { lineTooDeep, MAX_DEPTH, TOO_DEEP } from "../../nesting.ts";
 import { msg } from "../../translatable.ts";
 
-/** The maximum nesting depth of a value. Functions that traverse values are recursive and would overflow the stack. */
-export const MAX_DEPTH = 100;
+/** @throws HistoryFormatError if JSON, or data as a program prints it, is nested too deeply to be parsed */
+export function requireShallow(text: string, line: number): void {
+  const within = lineTooDeep(text, { singleQuotes: true });
+  if (within !== undefined) throw new HistoryFormatError(line + within - 1, TOO_DEEP);
+}
 
 /** Thrown if a number has lost digits. The reader of JSON then reads the text again, and keeps all of them. */
 export class InexactNumberError extends HistoryFormatError {
@@ -21,9 +25,7 @@ export class InexactNumberError extends HistoryFormatError {
 export function plainValue(value: unknown, line: number, depth = 0): HistoryValue {
   requireExact(value, line);
   if (value === null || typeof value !== "object") return value as HistoryValue;
-  if (depth >= MAX_DEPTH) {
-    throw new HistoryFormatError(line, msg`the value is nested more than ${MAX_DEPTH} levels deep`);
-  }
+  if (depth >= MAX_DEPTH) throw new HistoryFormatError(line, TOO_DEEP);
   for (const part of (Array.isArray(value) ? value : Object.values(value)) as unknown[]) {
     // Long lists consist mostly of small integers.
     if (typeof part !== "number" || (part | 0) !== part) plainValue(part, line, depth + 1);

@@ -1,5 +1,6 @@
 /** Matches the parts of a Python literal that JSON writes otherwise. Texts must come first, since they may contain the others. */
-const TOKEN = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\b(?:None|True|False|NaN|nan)\b|set\(\)|[()]|,(?=\s*[\])}])/g;
+const TOKEN =
+  /'[^'\\]*(?:\\.[^'\\]*)*'|"[^"\\]*(?:\\.[^"\\]*)*"|\b(?:None|True|False|NaN|nan)\b|set\(\)|[()]|,(?=\s*[\])}])/g;
 
 const WORDS: ReadonlyMap<string, string> = new Map([
   ["None", "null"],

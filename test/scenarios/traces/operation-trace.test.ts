@@ -28,6 +28,27 @@ const OPERATIONS: TracedOperation[] = [
   { time: 2_000_000, op: "scan", key: "user", size: 5, client: undefined },
 ];
 
+describe("the unit of large times", () => {
+  const span = (first: bigint, step: bigint, options: OperationTraceOptions = {}): number | undefined =>
+    parseOperationTrace(`time,op,key\n${first},get,a\n${first + step},get,a\n`, options).at(-1)?.time;
+
+  test.each([
+    ["FILETIME", 128_166_372_000_000_000n],
+    [".NET's ticks", 638_400_000_000_000_000n],
+  ])("is 100 ns for %s", (_, first) => {
+    expect(span(first, 30_000_001n)).toBe(3_000_000_100);
+  });
+
+  test.each([
+    ["microseconds since a machine was started", 86_400_000_000n],
+    ["nanoseconds since then", 604_800_000_000_000n],
+    ["100 ns since 1970, or microseconds since 1601", 13_350_000_000_000_000n],
+  ])("is asked for with %s", (_, first) => {
+    expect(() => span(first, 50n)).toThrow("name it with --unit");
+    expect(span(first, 50n, { unit: "100ns" })).toBe(5_000);
+  });
+});
+
 describe("recorded traces", () => {
   test("can be CSV with any line endings and a byte order mark", () => {
     expect(parseOperationTrace(CSV)).toEqual(OPERATIONS);
