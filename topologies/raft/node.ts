@@ -1,25 +1,22 @@
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { isNetworkError } from "../../host/network-error.ts";
-import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { isBlind, type KeyedOperation } from "../effect.ts";
 import { isReadOnly, keysText, type ClientOperation } from "../operation.ts";
 import { CLIENT_PORT, ClientProtocol, type ClientReply, type RequestTerms } from "../protocol.ts";
 import { failed, refusalOf, refusedRead } from "../refusal.ts";
-import { awaitRoom } from "../replication/await-room.ts";
-import { isFullDisk } from "../replication/disk-error.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import { serveClients } from "../serve.ts";
 import type { ClusterConfig, NodeState, TopologyNode } from "../topology.ts";
 import { type Command, encodeCommand } from "./group/command.ts";
 import { type ControlledNode, serveControl } from "./group/control-service.ts";
-import { initialConfiguration, NO_CONFIGURATION } from "./core/configuration.ts";
 import type { CoreInspection } from "./core/inspection.ts";
-import { isDamage, isDiskError } from "./group/disk-error.ts";
-import { type DriverContext, RaftDriver } from "./group/driver.ts";
+import { isDamage } from "./group/disk-error.ts";
+import type { DriverContext, RaftDriver } from "./group/driver.ts";
 import { MembershipAgent } from "./group/membership-agent.ts";
-import { Identity } from "./group/identity.ts";
-import { coreIncarnation, foundersOf } from "./group/members.ts";
+import { Lifecycle, type NodePhase } from "./group/lifecycle.ts";
+import { LocalMember } from "./group/local-member.ts";
+import { foundersOf } from "./group/members.ts";
 import { defaultRaftParts, type RaftParts } from "./group/parts.ts";
 import type { Proposed } from "./group/pending-requests.ts";
 import type { Reads } from "./group/reads.ts";
@@ -27,9 +24,6 @@ import { settingsOf, type ModeSettings } from "./group/settings.ts";
 import { acceptSnapshots, type SnapshotOwner } from "./group/snapshot-listener.ts";
 import type { StateFile } from "./group/state-file.ts";
 import { DATA, type Storage } from "./group/storage.ts";
-
-/** The time between two checks of a full disk. */
-const RETRY: Duration = 100 * MILLISECOND;
 
 /** A node's state, including the core that the invariants examine. */
 export interface RaftNodeState extends NodeState {
@@ -43,50 +37,48 @@ export interface RaftNodeState extends NodeState {
   readonly storage?: Pick<Storage, "damagedBefore" | "keepsDamaged" | "kept" | "log" | "machine" | "store">;
 }
 
-/** The phase of a node's life. */
-export type NodePhase = "starting" | "running" | "full" | "renewing" | "failed" | "stopping";
-
-/** A Raft node: its identity, and the driver of its core while it takes part in the cluster. */
+/** A Raft node: one member of one group, which serves clients. */
 export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
   readonly isTimeless = true;
-  private readonly host: Host;
   readonly context: DriverContext;
-  readonly state: StateFile;
+  private readonly host: Host;
   private readonly protocol = new ClientProtocol();
-  private phase: NodePhase = "starting";
-  private storage: Storage | undefined;
-  private driver_: RaftDriver | undefined;
+  private readonly member: LocalMember;
+  private readonly lifecycle: Lifecycle;
   private reads: Reads | undefined;
-  private membershipAgent: MembershipAgent | undefined;
-  /** Why the node must give up its identity and data; undefined if it keeps them. */
-  private renewalReason: "let-go" | "damaged" | undefined;
-  private generation = 0;
-  private starts = 0;
 
   constructor(host: Host, config: ClusterConfig, mode: ModeSettings, parts: RaftParts = defaultRaftParts) {
     this.host = host;
     this.context = { host, config, settings: settingsOf(config, mode), parts, codec: new Codec() };
-    this.state = new parts.StateFile(host.fs("local"), DATA.path);
+    this.member = new LocalMember(this.context, (error) => this.fail(error));
+    this.lifecycle = new Lifecycle(host, { open: () => this.open(), close: (code) => this.close(code) });
+  }
+
+  get state(): StateFile {
+    return this.member.state;
   }
 
   get driver(): RaftDriver | undefined {
-    return this.phase === "running" ? this.driver_ : undefined;
+    return this.phase === "running" ? this.member.driver : undefined;
   }
 
   get spare(): boolean {
-    return this.driver !== undefined && this.membershipAgent?.spare === true;
+    return this.phase === "running" && this.member.spare;
+  }
+
+  private get phase(): NodePhase {
+    return this.lifecycle.phase;
   }
 
   async run(): Promise<void> {
     const { host } = this;
     const control = serveControl(this);
     const snapshots = acceptSnapshots(host, this);
-    host.spawn("begin", () => this.begin());
+    host.spawn("begin", () => this.lifecycle.start());
     await serveClients(host, (operation, terms) => this.answer(operation, terms));
     control.close();
     snapshots.close();
-    this.phase = "stopping";
-    await this.close("stopped");
+    await this.lifecycle.stop();
   }
 
   inspect(): RaftNodeState {
@@ -114,34 +106,11 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
   }
 
   nextGeneration(): number {
-    this.generation = Math.max(this.generation, this.state.current?.generation ?? 0) + 1;
-    return this.generation;
+    return this.member.nextGeneration();
   }
 
-  /**
-   * Handles a failure. After a full disk the node continues once there is room, and after damage it rejoins as a new
-   * member. Other disk errors stop it until an operator steps in. Any other error is a bug and ends the process.
-   */
   fail(error: unknown): void {
-    if (this.phase !== "running" && this.phase !== "starting") return;
-    if (!isDiskError(error)) {
-      this.host.fatal(error);
-      return;
-    }
-    const full = isFullDisk(error);
-    const damaged = !full && isDamage(error);
-    this.phase = full ? "full" : damaged ? "renewing" : "failed";
-    const kind = full ? "disk-full" : damaged ? "data-damaged" : "node-failed";
-    this.host.trace({ kind, reason: (error as Error).message });
-    this.host.spawn("give up", async () => {
-      await this.close("disk-failed");
-      if (full && this.phase === "full") {
-        // Later errors must not be mistaken for a full disk.
-        this.phase = "starting";
-        await this.begin();
-      }
-      if (damaged) await this.renew("damaged");
-    });
+    this.lifecycle.fail(error);
   }
 
   protected async answer(operation: ClientOperation, terms: RequestTerms): Promise<ClientReply> {
@@ -222,93 +191,25 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
     }
   }
 
-  /** Opens the storage and starts the driver, and waits for room if the disk is full. */
-  private async begin(): Promise<void> {
-    for (;;) {
-      try {
-        await this.open();
-        return;
-      } catch (error) {
-        if (!isDiskError(error)) throw error;
-        if (!isFullDisk(error)) {
-          this.fail(error);
-          return;
-        }
-        this.phase = "full";
-      }
-      await awaitRoom(this.host, RETRY);
-      this.phase = "starting";
-    }
-  }
-
   private async open(): Promise<void> {
-    const { host, context, state } = this;
-    const fs = host.fs("local");
-    const stops = (): boolean => host.stop.requested;
-    if (stops()) return;
-    await DATA.make(fs);
-    const identity = new Identity(context, state);
-    if (this.renewalReason !== undefined) await this.giveUp(identity);
-    const own = await identity.find();
-    if (own === undefined || stops()) return;
-    await DATA.removeUnused(fs, own.generation, own.damaged);
-    const storage = await context.parts.Storage.open({ ...context, state });
-    this.storage = storage;
-    // Without this sync, a power loss could remove the log's directory with acknowledged entries.
-    await fs.syncDirectory(DATA.path);
-    const initial =
-      own.phase === "joining" ? NO_CONFIGURATION : initialConfiguration(foundersOf(context.config, context.settings));
-    const stored = await storage.stored(initial);
-    if (stops()) return;
-    const member = { id: own.member, incarnation: coreIncarnation(host, this.starts++) };
-    const driver = new RaftDriver(context, storage, member, stored, (error) => this.fail(error));
-    this.driver_ = driver;
+    const { host, context, member, lifecycle } = this;
+    await DATA.make(host.fs("local"));
+    await lifecycle.renewIfDue((reason) => member.giveUp(reason));
+    const own = await member.identity.find();
+    if (own === undefined || host.stop.requested) return;
+    const driver = await member.open(own, foundersOf(context.config, context.settings));
+    if (!lifecycle.enterService()) return;
     this.reads = new context.parts.Reads(driver);
-    this.phase = "running";
     host.trace({ kind: "node-ready", member: own.member, term: driver.core.term, applied: driver.core.applied });
-    driver.start();
-    const membershipAgent = new MembershipAgent(driver);
-    this.membershipAgent = membershipAgent;
-    host.spawn("enrol", () => this.enrol(driver, membershipAgent));
+    member.start(new MembershipAgent(driver), async () => {
+      if (this.phase !== "running") return;
+      host.trace({ kind: "node-removed", member: own.member });
+      await lifecycle.restartAfterRemoval();
+    });
   }
 
-  /**
-   * Turns this node into a new member that has promised nothing. The state file changes in one atomic step: after an
-   * earlier crash the node still has its old identity and detects the problem again. Damaged data is kept until the
-   * node is a voter again, in case the others turn out to lack part of it.
-   */
-  private async giveUp(identity: Identity): Promise<void> {
-    const latest = await DATA.latestGeneration(this.host.fs("local"));
-    const { generation = latest, damaged: kept = 0 } = this.state.current ?? {};
-    const damaged = this.renewalReason === "damaged" ? kept || generation : 0;
-    await identity.beginAnew(Math.max(this.nextGeneration(), latest + 1), damaged);
-    this.renewalReason = undefined;
-  }
-
-  /** Keeps the node a voter. Once it is removed, the node gives up its data and waits to be added as a new member. */
-  private async enrol(driver: RaftDriver, membershipAgent: MembershipAgent): Promise<void> {
-    if (!(await membershipAgent.run()) || this.phase !== "running") return;
-    this.phase = "renewing";
-    this.host.trace({ kind: "node-removed", member: driver.core.id });
-    await this.close("removed");
-    await this.renew("let-go");
-  }
-
-  /** Restarts the node as a new member. */
-  private async renew(why: "let-go" | "damaged"): Promise<void> {
-    if (this.phase !== "renewing") return;
-    this.phase = "starting";
-    this.renewalReason = why;
-    await this.begin();
-  }
-
-  private async close(code: string): Promise<void> {
-    const { driver_: driver, storage } = this;
-    this.driver_ = undefined;
+  private close(code: string): Promise<void> {
     this.reads = undefined;
-    this.storage = undefined;
-    await driver?.end(code);
-    const failure = await storage?.close();
-    if (isDiskError(failure)) this.host.trace({ kind: "database-close-failed", reason: (failure as Error).message });
+    return this.member.close(code);
   }
 }

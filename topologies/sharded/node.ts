@@ -1,18 +1,15 @@
 import { isOfEngine } from "../../engine/base/events.ts";
-import { Mutex } from "../../engine/index.ts";
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { type ControlledNode, serveControl } from "../raft/group/control-service.ts";
-import { isDamage, isDiskError } from "../raft/group/disk-error.ts";
 import type { DriverContext, RaftDriver } from "../raft/group/driver.ts";
 import { Identity } from "../raft/group/identity.ts";
+import { Lifecycle, type NodePhase } from "../raft/group/lifecycle.ts";
 import type { RaftParts } from "../raft/group/parts.ts";
 import type { NodeFile, StateFile } from "../raft/group/state-file.ts";
 import { DATA } from "../raft/group/storage.ts";
-import { awaitRoom } from "../replication/await-room.ts";
-import { isFullDisk } from "../replication/disk-error.ts";
 import { ScopedHost } from "../scoped-host.ts";
 import type { ClusterConfig, TopologyNode } from "../topology.ts";
 import { ChangeCleaner } from "./client/change-cleaner.ts";
@@ -30,7 +27,7 @@ import type { ShardedSettings } from "./settings.ts";
 import type { ShardReads } from "./shard/shard-reads.ts";
 import { machineOf, type ServedNode, type ServedReplica, ShardService } from "./shard-service.ts";
 
-/** How often to check whether a full disk has space again. */
+/** The time between two attempts to ask a group for its members. */
 const RETRY: Duration = 100 * MILLISECOND;
 
 /** Events that one incarnation of a node traces at most. */
@@ -46,8 +43,6 @@ export class GroupHost extends ScopedHost {
   }
 }
 
-type NodePhase = "starting" | "running" | "full" | "renewing" | "failed" | "stopping";
-
 /** One node: hosts a replica of several groups, which share its disk and network and fail together. */
 export class ShardedNode implements TopologyNode, ServedNode {
   readonly isTimeless = true;
@@ -62,20 +57,18 @@ export class ShardedNode implements TopologyNode, ServedNode {
   private readonly reads = new Map<number, ShardReads>();
   private readonly parts: ShardedParts;
   private readonly inspection = new Inspection(this.replicas, this.hosts);
-  private phase_: NodePhase = "starting";
-  private damaged = false;
+  private readonly lifecycle: Lifecycle;
   /** It stays when the coordinator's replica leaves, and idles. */
   private procedureRunner: ProcedureRunner | undefined;
   /** Whether the node knows in which groups it has a replica. */
   private knowsGroups = false;
-  /** Serialises everything that opens or closes replicas. */
-  private readonly steps = new Mutex();
 
   constructor(host: Host, config: ClusterConfig, settings: ShardedSettings, parts: ShardedParts) {
     this.host = host;
     this.config = config;
     this.settings = settings;
     this.parts = parts;
+    this.lifecycle = new Lifecycle(host, { open: () => this.open(), close: (code) => this.close(code) });
     const own = new ScopedHost(host, { directory: "node", number: 0, label: {} });
     this.context = { host: own, config, settings: settings.raft, parts: parts.raft, codec: new Codec() };
     this.state = new parts.raft.StateFile(own.fs("local"), DATA.path);
@@ -86,7 +79,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
   }
 
   get phase(): NodePhase {
-    return this.phase_;
+    return this.lifecycle.phase;
   }
 
   get served(): ReadonlyMap<number, ServedReplica> {
@@ -104,14 +97,13 @@ export class ShardedNode implements TopologyNode, ServedNode {
     const clients = new ShardService(this).serve();
     this.transport.start();
     host.spawn("tick", () => this.watchTime());
-    host.spawn("begin", () => this.begin());
+    host.spawn("begin", () => this.lifecycle.start());
     const cleaner = new ChangeCleaner(this, new Router(host, this.config, this.settings));
     host.spawn("clean up changes", () => cleaner.run());
     await host.stop.whenRequested;
     clients.close();
     control.close();
-    this.phase_ = "stopping";
-    await this.steps.run(() => this.close("stopped"));
+    await this.lifecycle.stop();
     this.transport.end();
   }
 
@@ -129,28 +121,8 @@ export class ShardedNode implements TopologyNode, ServedNode {
     return this.inspection.sample(this.knowsGroups, this.state.current?.member ?? "", this.procedureRunner?.advised);
   }
 
-  /**
-   * Handles an error. A full disk: restarts once there is space. Damaged data: rejoins with a new identity. Another disk error:
-   * stays down until an operator acts. Anything else is a bug, and fatal.
-   */
   fail(error: unknown): void {
-    if (this.phase !== "running" && this.phase !== "starting") return;
-    if (!isDiskError(error)) {
-      this.host.fatal(error);
-      return;
-    }
-    const full = isFullDisk(error);
-    const damaged = !full && isDamage(error);
-    this.phase_ = full ? "full" : damaged ? "renewing" : "failed";
-    const kind = full ? "disk-full" : damaged ? "data-damaged" : "node-failed";
-    this.host.trace({ kind, reason: (error as Error).message });
-    this.damaged ||= damaged;
-    this.host.spawn("give up", async () => {
-      await this.steps.run(() => this.close("disk-failed"));
-      if (this.phase !== "full" && this.phase !== "renewing") return;
-      this.phase_ = "starting";
-      await this.begin();
-    });
+    this.lifecycle.fail(error);
   }
 
   /** Reports the time to all replicas: one timer for each of them would cost more than the work of an idle group. */
@@ -164,28 +136,6 @@ export class ShardedNode implements TopologyNode, ServedNode {
   }
 
   /** Opens the node's identity and replicas, and begins to serve. */
-  private async begin(): Promise<void> {
-    const { host } = this;
-    while (!host.stop.requested) {
-      try {
-        await this.steps.run(() => this.open());
-        return;
-      } catch (error) {
-        if (!isDiskError(error)) throw error;
-        // A replica that was already open may have failed first. Then fail() is dealing with it.
-        if (this.phase !== "starting") return;
-        if (!isFullDisk(error)) {
-          this.fail(error);
-          return;
-        }
-        this.phase_ = "full";
-        await this.steps.run(() => this.close("disk-full"));
-      }
-      await awaitRoom(host, RETRY);
-      this.phase_ = "starting";
-    }
-  }
-
   private async open(): Promise<void> {
     const { host, context, state, replicas } = this;
     for (const group of await makeDirectories(host, [...replicas.keys()])) {
@@ -193,18 +143,16 @@ export class ShardedNode implements TopologyNode, ServedNode {
     }
     await DATA.make(context.host.fs("local"));
     const identity = new Identity(context, state);
-    if (this.damaged) await this.giveUp(identity);
+    await this.lifecycle.renewIfDue(() => this.giveUp(identity));
     const own = await identity.find();
     if (own === undefined || host.stop.requested) return;
     if (own.damaged !== 0) await this.giveUp(identity);
     const founds = (state.current as NodeFile).member === host.name;
     for (const [group, replica] of replicas) {
-      if (await replica.open(founds, false)) this.serve(group, replica);
+      if (await replica.takePart(founds, false)) this.serve(group, replica);
       else replicas.delete(group);
     }
-    // A replica may have failed in the meantime.
-    if (this.phase !== "starting") return;
-    this.phase_ = "running";
+    if (!this.lifecycle.enterService()) return;
     this.knowsGroups = founds;
     if (!founds) host.spawn("find groups", () => this.findGroups());
     host.trace({ kind: "node-ready" });
@@ -250,13 +198,13 @@ export class ShardedNode implements TopologyNode, ServedNode {
 
   /** Opens an empty replica of a group. The replica gets its vote when the coordinator asks the group to add it. */
   join(group: number): Promise<void> {
-    return this.steps.run(async () => {
+    return this.lifecycle.exclusively(async () => {
       const { host, replicas } = this;
       if (this.phase !== "running" || replicas.has(group)) return;
       await makeDirectories(host, [group]);
       const replica = this.replicaOf(group);
       replicas.set(group, replica);
-      await replica.open(false, true);
+      await replica.takePart(false, true);
       this.serve(group, replica);
       host.trace({ kind: "replica-began", group });
     });
@@ -264,7 +212,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
 
   /** Closes and deletes a replica after its group has removed it. */
   private leave(group: number, replica: Replica): Promise<void> {
-    return this.steps.run(async () => {
+    return this.lifecycle.exclusively(async () => {
       const { host, replicas, reads } = this;
       if (this.phase !== "running" || replicas.get(group) !== replica) return;
       replicas.delete(group);
@@ -282,9 +230,8 @@ export class ShardedNode implements TopologyNode, ServedNode {
   private async giveUp(identity: Identity): Promise<void> {
     const { state } = this;
     if (state.current !== undefined) await state.replace({ ...state.current, damaged: 1 });
-    for (const replica of this.replicas.values()) await replica.giveUp();
+    for (const replica of this.replicas.values()) await replica.giveUp("damaged");
     await identity.beginAnew(1, 0);
-    this.damaged = false;
   }
 
   private async close(code: string): Promise<void> {
@@ -304,9 +251,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
       shared: { connect: (endpoint) => this.transport.connect(group, endpoint) },
       founders: foundersOf(config, settings, group),
       onFailure: (error) => this.fail(error),
-      onRemoval: () => {
-        this.leave(group, replica).catch((error: unknown) => this.fail(error));
-      },
+      onRemoval: () => this.leave(group, replica).catch((error: unknown) => this.fail(error)),
     });
     return replica;
   }

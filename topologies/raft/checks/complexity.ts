@@ -3,7 +3,7 @@ import type { ControlRequest } from "../group/control-protocol.ts";
 import type { ProgressState } from "../core/progress.ts";
 import type { MessageKind } from "../core/messages.ts";
 import type { RaftRole } from "../core/ready.ts";
-import type { NodePhase } from "../node.ts";
+import type { NodePhase } from "../group/lifecycle.ts";
 import type { RaftStep } from "../operator.ts";
 import type { RaftSettings } from "../group/settings.ts";
 import type { SnapshotPart } from "../group/snapshot-protocol.ts";

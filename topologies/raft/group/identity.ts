@@ -53,7 +53,7 @@ export class Identity {
         if (founds) host.trace({ kind: "disk-was-lost", member: state.current?.member });
         return state.current;
       }
-      await state.replace({ ...FRESH, cluster, member: host.name, phase: "founding", generation: 1 });
+      await this.found("founding");
     }
     // No founder votes before all of them have stored this phase. A node whose disk is lost later can then tell from
     // the others that it may have voted.
@@ -80,6 +80,12 @@ export class Identity {
     const member = furtherMember(host.name, `${host.incarnation}-${host.random("member").below(2 ** 32)}`);
     const cluster = clusterOf(context.config);
     await state.replace({ ...FRESH, cluster, member, phase: "joining", generation, damaged });
+  }
+
+  /** Stores the identity of a founder. @param phase "founding" if it must still wait for the other founders */
+  async found(phase: "founding" | "formed"): Promise<void> {
+    const { host, state, context } = this;
+    await state.replace({ ...FRESH, cluster: clusterOf(context.config), member: host.name, phase, generation: 1 });
   }
 
   /** Repeats a question until it is answered or the node is stopped. */
