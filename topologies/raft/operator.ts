@@ -2,7 +2,7 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type MemberChange, type OperatorAction } from "../topology.ts";
-import { ControlCaller, type ControlRequest, type NodeStatus } from "./group/control-protocol.ts";
+import { RaftCaller, type ControlRequest, type NodeStatus } from "./group/control-protocol.ts";
 import { handOverShows, membersChange } from "./checks/step-effects.ts";
 
 /** The operations that an operator can perform. */
@@ -31,12 +31,12 @@ const RETRYABLE: ReadonlySet<string> = new Set(["change-pending", "already-membe
 /** Carries out an operator's steps on a cluster. */
 class Operator {
   private readonly host: Host;
-  private readonly caller: ControlCaller;
+  private readonly caller: RaftCaller;
   private readonly nodes: readonly string[];
 
   constructor(host: Host, config: ClusterConfig) {
     this.host = host;
-    this.caller = new ControlCaller(host, config);
+    this.caller = new RaftCaller(host, config);
     this.nodes = nodeNames(config);
   }
 
@@ -122,7 +122,7 @@ class Operator {
   }
 
   private statuses(): Promise<ReadonlyMap<string, NodeStatus>> {
-    return this.caller.statuses(this.nodes);
+    return this.caller.statusByNode(this.nodes);
   }
 
   /** @throws OperationError if there is no leader */

@@ -5,7 +5,7 @@ import { isReadOnly, type ClientOperation } from "../operation.ts";
 import type { RequestTerms } from "../protocol.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../topology.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import { ControlCaller } from "./group/control-protocol.ts";
+import { RaftCaller } from "./group/control-protocol.ts";
 import { KnownLeader } from "./group/known-leader.ts";
 import { settingsOf, type ModeSettings } from "./group/settings.ts";
 import type { ClusterConfig } from "../topology.ts";
@@ -40,7 +40,7 @@ export class RaftClient implements ClusterClient {
     this.host = host;
     this.nodes = nodeNames(config);
     this.caller = new NodeCaller(host);
-    const control = new ControlCaller(host, config);
+    const control = new RaftCaller(host, config);
     this.leader = new KnownLeader(host, this.nodes, async () => (await control.leader(this.nodes))?.[0]);
     this.timeout = timeout;
     this.readsAnywhere = settingsOf(config, mode).reads === "local";

@@ -6,7 +6,7 @@ import { holding } from "../roles.ts";
 import { SERVICE, type ModePromise } from "../promises.ts";
 import type { ClusterConfig, ReplicaReport, Topology } from "../topology.ts";
 import { complexityOf } from "./checks/complexity.ts";
-import { ControlCaller } from "./group/control-protocol.ts";
+import { RaftCaller } from "./group/control-protocol.ts";
 import { raftInvariants } from "./checks/invariants.ts";
 import { raftLeftovers } from "./checks/leftovers.ts";
 import { electorates, majorities } from "./checks/majorities.ts";
@@ -90,7 +90,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
 
 /** Reports the content of every node. */
 function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
-  const caller = new ControlCaller(host, config);
+  const caller = new RaftCaller(host, config);
   return surveyed(nodeNames(config), (node) => caller.survey(node, SURVEY_DEADLINE));
 }
 

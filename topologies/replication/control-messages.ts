@@ -1,37 +1,102 @@
+/**
+ * Control requests: what nodes and operators ask a node about itself or tell it to do. Each design describes its
+ * messages with schemas in its `control-protocol.ts`, and sends them with a {@link ControlCaller}.
+ */
+import * as v from "valibot";
 import { Codec, CodecError } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
-import { isNetworkError } from "../../host/network-error.ts";
-import type { Duration } from "../../host/time.ts";
+import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { isNatural } from "../protocol.ts";
+import { sendRequest } from "../send-request.ts";
 import type { SurveyAnswer } from "./local-disks.ts";
 
-/** The fields of a control message before they are validated. */
-export type ControlFields = Readonly<Record<string, unknown>>;
+/** How long a caller waits for an answer that a node can give at once. */
+export const STATUS_TIMEOUT: Duration = 300 * MILLISECOND;
+
+/** Checks a decoded message, and drops the fields that it does not know. */
+export type MessageSchema<Message> = v.GenericSchema<unknown, Message>;
+
+export const natural: MessageSchema<number> = v.custom<number>(isNatural);
+
+export const surveySchema: MessageSchema<SurveyAnswer> = v.object({
+  busy: v.boolean(),
+  position: natural,
+  digest: v.string(),
+  outside: v.optional(v.boolean(), false),
+});
+
+/** @returns undefined if the bytes are not a message that fits the schema */
+export function decodeMessage<Message>(
+  codec: Codec,
+  schema: MessageSchema<Message>,
+  bytes: Uint8Array,
+): Message | undefined {
+  try {
+    const result = v.safeParse(schema, codec.decode(bytes));
+    return result.success ? result.output : undefined;
+  } catch (error) {
+    if (error instanceof CodecError) return undefined;
+    throw error;
+  }
+}
+
+/** What a caller must know about the control protocol of a design. */
+export interface ControlProtocol<Status, Answer> {
+  readonly port: number;
+  readonly status: MessageSchema<Status>;
+  readonly answer: MessageSchema<Answer>;
+  /** Fields that are added to every request. */
+  readonly envelope?: object;
+}
 
 /**
- * Encodes and decodes the messages between nodes and operators. Each host uses one instance, because the codec reuses
- * its buffers.
+ * Sends control requests. The result is undefined if no valid answer arrives: the request may still have been carried
+ * out.
  */
-export class ControlMessages {
-  protected readonly codec = new Codec();
+export class ControlCaller<Request extends object, Status, Answer> {
+  private readonly host: Host;
+  private readonly protocol: ControlProtocol<Status, Answer>;
+  private readonly codec = new Codec();
 
-  /** @returns undefined if the bytes are not a survey answer */
-  decodeSurvey(bytes: Uint8Array): SurveyAnswer | undefined {
-    const { busy, position, digest, outside = false } = this.fields(bytes);
-    const healthy =
-      typeof busy === "boolean" && isNatural(position) && typeof digest === "string" && typeof outside === "boolean";
-    return healthy ? { busy, position, digest, outside } : undefined;
+  constructor(host: Host, protocol: ControlProtocol<Status, Answer>) {
+    this.host = host;
+    this.protocol = protocol;
   }
 
-  /** Returns the fields of a message; none if the bytes are not a message. */
-  protected fields(bytes: Uint8Array): ControlFields {
-    try {
-      const message = this.codec.decode(bytes);
-      return typeof message === "object" && message !== null ? (message as ControlFields) : {};
-    } catch (error) {
-      if (error instanceof CodecError) return {};
-      throw error;
-    }
+  status(node: string): Promise<Status | undefined> {
+    return this.ask(node, { ask: "status" }, this.protocol.status, STATUS_TIMEOUT);
+  }
+
+  /** Returns the status of every node that answers, in the order of `nodes`. */
+  async statuses(nodes: readonly string[]): Promise<Status[]> {
+    return [...(await this.statusByNode(nodes)).values()];
+  }
+
+  async statusByNode(nodes: readonly string[]): Promise<ReadonlyMap<string, Status>> {
+    const answers = await Promise.all(nodes.map((node) => this.status(node)));
+    const found = new Map<string, Status>();
+    for (const [at, answer] of answers.entries()) if (answer !== undefined) found.set(nodes[at] as string, answer);
+    return found;
+  }
+
+  command(node: string, request: Request, timeout = STATUS_TIMEOUT): Promise<Answer | undefined> {
+    return this.ask(node, request, this.protocol.answer, timeout);
+  }
+
+  /** Has a node read all its data, to report the digest. */
+  survey(node: string, timeout: Duration): Promise<SurveyAnswer | undefined> {
+    return this.ask(node, { ask: "survey" }, surveySchema, timeout);
+  }
+
+  protected async ask<Reply>(
+    node: string,
+    request: object,
+    schema: MessageSchema<Reply>,
+    timeout: Duration,
+  ): Promise<Reply | undefined> {
+    const { host, codec, protocol } = this;
+    const bytes = await askNode(host, node, protocol.port, codec.encode({ ...request, ...protocol.envelope }), timeout);
+    return bytes === undefined ? undefined : decodeMessage(codec, schema, bytes);
   }
 }
 
@@ -41,12 +106,8 @@ export async function askNode(
   node: string,
   port: number,
   request: Uint8Array,
-  deadline: Duration,
+  timeout: Duration,
 ): Promise<Uint8Array | undefined> {
-  try {
-    return await host.net.request({ host: node, port }, request, { deadline });
-  } catch (error) {
-    if (isNetworkError(error)) return undefined;
-    throw error;
-  }
+  const reply = await sendRequest(host, { host: node, port }, request, timeout);
+  return reply instanceof Uint8Array ? reply : undefined;
 }

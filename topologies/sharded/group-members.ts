@@ -1,5 +1,5 @@
 import type { Host } from "../../host/host.ts";
-import { ControlCaller } from "../raft/group/control-protocol.ts";
+import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import type { ClusterConfig } from "../topology.ts";
 import { ScopedHost } from "../scoped-host.ts";
@@ -7,11 +7,11 @@ import { groupScope } from "./group-scope.ts";
 
 /** Reads and changes the members of a group through its nodes. */
 export class GroupMembers {
-  private readonly caller: ControlCaller;
+  private readonly caller: RaftCaller;
   private readonly nodes: readonly string[];
 
   constructor(host: Host, config: ClusterConfig, group: number) {
-    this.caller = new ControlCaller(new ScopedHost(host, groupScope(group)), config);
+    this.caller = new RaftCaller(new ScopedHost(host, groupScope(group)), config);
     this.nodes = nodeNames(config);
   }
 
@@ -47,7 +47,7 @@ export class GroupMembers {
     return answer?.done === true ? undefined : (answer?.code ?? "no-answer");
   }
 
-  private leader(): ReturnType<ControlCaller["leader"]> {
+  private leader(): ReturnType<RaftCaller["leader"]> {
     return this.caller.leader(this.nodes);
   }
 }

@@ -1,6 +1,6 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { ControlCaller } from "../raft/group/control-protocol.ts";
+import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { handOverShows } from "../raft/checks/step-effects.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type OperatorAction } from "../topology.ts";
@@ -100,7 +100,7 @@ class Operator {
   private async rearrange(node: string, plan: typeof drained): Promise<void> {
     const hosts = new Map<number, readonly string[]>();
     for (const group of groupsOf(this.settings)) hosts.set(group, await this.membersOf(group));
-    const answering = await new ControlCaller(this.host, this.config).statuses(nodeNames(this.config));
+    const answering = await new RaftCaller(this.host, this.config).statusByNode(nodeNames(this.config));
     const planned = plan(hosts, [...new Set([...answering.keys(), node])], node);
     if ("code" in planned) throw new OperationError("failed", planned.code, planned.message, node);
     for (const relocation of planned) await this.change({ change: "relocate", ...relocation });
@@ -210,8 +210,8 @@ class Operator {
     return groupsOf(this.settings).filter((group) => group !== COORDINATOR);
   }
 
-  private callerOf(group: number): ControlCaller {
-    return new ControlCaller(new ScopedHost(this.host, groupScope(group)), this.config);
+  private callerOf(group: number): RaftCaller {
+    return new RaftCaller(new ScopedHost(this.host, groupScope(group)), this.config);
   }
 
   private pick<T>(items: readonly T[]): T {

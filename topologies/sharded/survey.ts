@@ -1,6 +1,6 @@
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
-import { ControlCaller } from "../raft/group/control-protocol.ts";
+import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { nodeNames, type SurveyAnswer } from "../replication/local-disks.ts";
 import type { ClusterConfig, ReplicaReport } from "../topology.ts";
 import { GroupMembers } from "./group-members.ts";
@@ -64,6 +64,6 @@ export function reportsOf(config: ClusterConfig, parts: readonly ReplicaSurvey[]
 async function partsOf(host: Host, config: ClusterConfig, group: number): Promise<ReplicaSurvey[] | undefined> {
   const hosts = await new GroupMembers(host, config, group).hosts();
   if (hosts === undefined) return undefined;
-  const caller = new ControlCaller(new ScopedHost(host, groupScope(group)), config);
+  const caller = new RaftCaller(new ScopedHost(host, groupScope(group)), config);
   return Promise.all(hosts.map(async (node) => ({ group, node, answer: await caller.survey(node, DEADLINE) })));
 }

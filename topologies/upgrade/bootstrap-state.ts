@@ -1,4 +1,5 @@
-import { isNatural } from "../protocol.ts";
+import * as v from "valibot";
+import { type MessageSchema, natural } from "../replication/control-messages.ts";
 import { type Position, samePosition } from "../replication/position.ts";
 import { EpochHistory, type EpochStart, follows } from "../wal-stream/epoch-history.ts";
 import { LAST_EPOCH } from "../position.ts";
@@ -40,35 +41,17 @@ export function historyBehind({ epochs, last }: BootstrapState): EpochHistory {
   return new EpochHistory([...epochs, { epoch: LAST_EPOCH, after: last.lsn }]);
 }
 
-/** @returns undefined if the value is not a foundation */
-export function bootstrapStateOf(value: unknown): BootstrapState | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const { last, digest, copies, epochs } = value as Readonly<Record<keyof BootstrapState, unknown>>;
-  const [position, starts] = [positionOf(last), epochsOf(epochs)];
-  const areCopies = Array.isArray(copies) && copies.every(isNatural);
-  if (position === undefined || starts === undefined || typeof digest !== "string" || !areCopies) return undefined;
-  const bootstrap = { last: position, digest, copies, epochs: starts };
-  return isHistory(bootstrap) ? bootstrap : undefined;
-}
+export const epochsSchema: MessageSchema<EpochStart[]> = v.array(v.object({ epoch: natural, after: natural }));
 
-/** @returns undefined if the value is not a list of epochs */
-export function epochsOf(value: unknown): EpochStart[] | undefined {
-  if (!Array.isArray(value)) return undefined;
-  const starts = value.map(startOf);
-  return starts.every((start) => start !== undefined) ? starts : undefined;
-}
-
-function positionOf(value: unknown): Position | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const { epoch, lsn } = value as Readonly<Record<keyof Position, unknown>>;
-  return isNatural(epoch) && isNatural(lsn) ? { epoch, lsn } : undefined;
-}
-
-function startOf(value: unknown): EpochStart | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const { epoch, after } = value as Readonly<Record<keyof EpochStart, unknown>>;
-  return isNatural(epoch) && isNatural(after) ? { epoch, after } : undefined;
-}
+export const bootstrapStateSchema: MessageSchema<BootstrapState> = v.pipe(
+  v.object({
+    last: v.object({ epoch: natural, lsn: natural }),
+    digest: v.string(),
+    copies: v.array(natural),
+    epochs: epochsSchema,
+  }),
+  v.check((bootstrap) => isHistory(bootstrap)),
+);
 
 /** Reports whether the epochs are ordered and start no later than the last entry. */
 function isHistory({ epochs, last }: BootstrapState): boolean {

@@ -1,14 +1,11 @@
+import * as v from "valibot";
 import type { Host } from "../../host/host.ts";
-import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { isNatural } from "../protocol.ts";
-import { askNode, type ControlFields, ControlMessages } from "../replication/control-messages.ts";
+import { ControlCaller, type MessageSchema, natural } from "../replication/control-messages.ts";
 import type { EpochStart } from "../wal-stream/epoch-history.ts";
-import { epochsOf, type BootstrapState, bootstrapStateOf } from "./bootstrap-state.ts";
+import { type BootstrapState, bootstrapStateSchema, epochsSchema } from "./bootstrap-state.ts";
 
 /** The port on which nodes report their protocol and are told to switch to another one. */
 export const CONTROL_PORT = 7301;
-/** How long a caller waits for an answer that a node can give at once. */
-const STATUS_DEADLINE: Duration = 300 * MILLISECOND;
 
 /** A node's report about its data while it runs WAL streaming. */
 export interface StreamStatus {
@@ -38,11 +35,11 @@ export interface UpgradeStatus {
   readonly protocol: "undecided" | "wal-stream" | "raft";
   readonly frozen: boolean;
   /** The foundation with which it will start Raft, or has started it. */
-  readonly foundation: BootstrapState | undefined;
+  readonly foundation?: BootstrapState | undefined;
   /** Whether it is a primary or leader that serves clients. It may refuse changes because it is frozen. */
   readonly leads: boolean;
   /** Undefined unless the node runs WAL streaming. */
-  readonly stream: StreamStatus | undefined;
+  readonly stream?: StreamStatus | undefined;
 }
 
 export type ControlRequest =
@@ -65,108 +62,43 @@ export interface ControlAnswer {
   readonly standing: UpgradeStatus;
 }
 
-/** Encodes and decodes control messages. Each host uses one instance. */
-export class ControlProtocol extends ControlMessages {
-  encode(message: ControlRequest | ControlAnswer | UpgradeStatus): Uint8Array {
-    return this.codec.encode(message);
-  }
+export const requestSchema: MessageSchema<ControlRequest> = v.variant("ask", [
+  v.object({ ask: v.picklist(["status", "freeze"]) }),
+  v.object({ ask: v.literal("seal"), foundation: bootstrapStateSchema }),
+  v.object({ ask: v.literal("convert"), foundation: bootstrapStateSchema, decided: v.boolean() }),
+]);
 
-  /** @returns undefined if the bytes are not a request */
-  decodeRequest(bytes: Uint8Array): ControlRequest | undefined {
-    const { ask, foundation: bootstrap, decided } = this.fields(bytes);
-    const wanted = bootstrapStateOf(bootstrap);
-    switch (ask) {
-      case "status":
-      case "freeze":
-        return { ask };
-      case "seal":
-        return wanted === undefined ? undefined : { ask, foundation: wanted };
-      case "convert":
-        return wanted === undefined || typeof decided !== "boolean" ? undefined : { ask, foundation: wanted, decided };
-      default:
-        return undefined;
-    }
-  }
+const streamSchema: MessageSchema<StreamStatus> = v.object({
+  cluster: natural,
+  copy: natural,
+  epoch: natural,
+  promised: natural,
+  lastEpoch: natural,
+  lastLsn: natural,
+  applied: natural,
+  digest: v.string(),
+  whole: v.boolean(),
+  epochs: epochsSchema,
+});
 
-  /** @returns undefined if the bytes are not a node's report */
-  decodeStatus(bytes: Uint8Array): UpgradeStatus | undefined {
-    return upgradeStatusOf(this.fields(bytes));
-  }
+export const statusSchema: MessageSchema<UpgradeStatus> = v.object({
+  node: v.string(),
+  protocol: v.picklist(["undecided", "wal-stream", "raft"]),
+  frozen: v.boolean(),
+  foundation: v.optional(bootstrapStateSchema),
+  leads: v.boolean(),
+  stream: v.optional(streamSchema),
+});
 
-  /** @returns undefined if the bytes are not an answer */
-  decodeAnswer(bytes: Uint8Array): ControlAnswer | undefined {
-    const { done, code, standing: status } = this.fields(bytes);
-    const decoded = typeof status === "object" && status !== null ? upgradeStatusOf(status) : undefined;
-    return typeof done === "boolean" && typeof code === "string" && decoded !== undefined
-      ? { done, code, standing: decoded }
-      : undefined;
-  }
-}
+export const answerSchema: MessageSchema<ControlAnswer> = v.object({
+  done: v.boolean(),
+  code: v.string(),
+  standing: statusSchema,
+});
 
-/**
- * Sends control requests. The result is undefined if no valid answer arrives: the request may still have been carried
- * out.
- */
-export class ControlCaller {
-  private readonly host: Host;
-  private readonly protocol = new ControlProtocol();
-
+/** Sends control requests to the nodes of a cluster that can change from WAL streaming to Raft. */
+export class UpgradeCaller extends ControlCaller<ControlRequest, UpgradeStatus, ControlAnswer> {
   constructor(host: Host) {
-    this.host = host;
+    super(host, { port: CONTROL_PORT, status: statusSchema, answer: answerSchema });
   }
-
-  /** Returns the reports of all nodes that answer, in the order of `nodes`. */
-  async statuses(nodes: readonly string[]): Promise<UpgradeStatus[]> {
-    const answers = await Promise.all(
-      nodes.map(async (node) => {
-        const bytes = await this.ask(node, { ask: "status" }, STATUS_DEADLINE);
-        return bytes === undefined ? undefined : this.protocol.decodeStatus(bytes);
-      }),
-    );
-    return answers.filter((answer) => answer !== undefined);
-  }
-
-  async command(node: string, request: ControlRequest, deadline: Duration): Promise<ControlAnswer | undefined> {
-    const bytes = await this.ask(node, request, deadline);
-    return bytes === undefined ? undefined : this.protocol.decodeAnswer(bytes);
-  }
-
-  private ask(node: string, request: ControlRequest, deadline: Duration): Promise<Uint8Array | undefined> {
-    return askNode(this.host, node, CONTROL_PORT, this.protocol.encode(request), deadline);
-  }
-}
-
-function upgradeStatusOf(fields: object): UpgradeStatus | undefined {
-  const { node, protocol, frozen, foundation: bootstrap, leads, stream } = fields as ControlFields;
-  const [decodedBootstrapState, decodedStream] = [bootstrapStateOf(bootstrap), streamOf(stream)];
-  const healthy =
-    typeof node === "string" &&
-    (protocol === "undecided" || protocol === "wal-stream" || protocol === "raft") &&
-    typeof frozen === "boolean" &&
-    typeof leads === "boolean" &&
-    (decodedBootstrapState !== undefined || bootstrap === undefined) &&
-    (decodedStream !== undefined || stream === undefined);
-  return healthy
-    ? { node, protocol, frozen, foundation: decodedBootstrapState, leads, stream: decodedStream }
-    : undefined;
-}
-
-function streamOf(value: unknown): StreamStatus | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const { cluster, copy, epoch, promised, lastEpoch, lastLsn, applied, digest, whole, epochs } = value as ControlFields;
-  const starts = epochsOf(epochs);
-  const healthy =
-    isNatural(cluster) &&
-    isNatural(copy) &&
-    isNatural(epoch) &&
-    isNatural(promised) &&
-    isNatural(lastEpoch) &&
-    isNatural(lastLsn) &&
-    isNatural(applied) &&
-    typeof digest === "string" &&
-    typeof whole === "boolean" &&
-    starts !== undefined;
-  return healthy
-    ? { cluster, copy, epoch, promised, lastEpoch, lastLsn, applied, digest, whole, epochs: starts }
-    : undefined;
 }

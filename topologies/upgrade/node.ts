@@ -1,3 +1,4 @@
+import { Codec } from "../../host/codec.ts";
 import { Mutex } from "../../engine/index.ts";
 import { removeDirectory } from "../../engine/base/file-io.ts";
 import type { Host } from "../../host/host.ts";
@@ -15,9 +16,9 @@ import { DATA as STREAM } from "../wal-stream/local-copy.ts";
 import type { ModeSettings as StreamModeSettings } from "../wal-stream/settings.ts";
 import {
   type ControlAnswer,
-  ControlCaller,
+  UpgradeCaller,
   CONTROL_PORT,
-  ControlProtocol,
+  requestSchema,
   type ControlRequest,
   type UpgradeStatus,
 } from "./control-protocol.ts";
@@ -28,6 +29,7 @@ import { ProgramHost } from "./program-host.ts";
 import { UPGRADE_DIRECTORY, type NodeProtocol, type ProtocolFile } from "./protocol-file.ts";
 import { type UpgradeFence, RestrainedNode } from "./upgrade-fence.ts";
 import { decided, DescribedBootstrapState, streamStatus } from "./upgrade-statuses.ts";
+import { decodeMessage } from "../replication/control-messages.ts";
 
 /** The time between two questions to other nodes, or two checks of a full disk. */
 const RETRY: Duration = 100 * MILLISECOND;
@@ -66,7 +68,7 @@ export class UpgradableNode implements TopologyNode {
   private readonly file: ProtocolFile;
   private readonly conversion: Conversion;
   private readonly nodes: readonly string[];
-  private readonly caller: ControlCaller;
+  private readonly caller: UpgradeCaller;
   private readonly fence: UpgradeFence = { frozen: false, sealedBy: undefined };
   private readonly steps = new Mutex();
   private streaming: Streaming | undefined;
@@ -85,7 +87,7 @@ export class UpgradableNode implements TopologyNode {
     const settings = raftSettingsOf(config, modes.raft);
     this.conversion = new parts.Conversion({ host, config, settings, parts: parts.raft });
     this.nodes = nodeNames(config);
-    this.caller = new ControlCaller(host);
+    this.caller = new UpgradeCaller(host);
   }
 
   async run(): Promise<void> {
@@ -196,13 +198,13 @@ export class UpgradableNode implements TopologyNode {
   }
 
   private serveControl(): Service {
-    const protocol = new ControlProtocol();
+    const codec = new Codec();
     return this.host.net.serve(CONTROL_PORT, async (bytes) => {
-      const request = protocol.decodeRequest(bytes);
-      if (request?.ask === "status") return protocol.encode(this.status());
+      const request = decodeMessage(codec, requestSchema, bytes);
+      if (request?.ask === "status") return codec.encode(this.status());
       if (request === undefined) this.host.trace({ kind: "control-refused", reason: "not a request of this protocol" });
       const outcome = request === undefined ? refused("bad-request") : await this.carryOut(request);
-      return protocol.encode({ ...outcome, standing: this.status() });
+      return codec.encode({ ...outcome, standing: this.status() });
     });
   }
 

@@ -13,7 +13,7 @@ import {
   type ReplicaReport,
   type Topology,
 } from "../topology.ts";
-import { ControlCaller } from "../wal-stream/control-protocol.ts";
+import { StreamCaller } from "../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { alsoRefused } from "./also-refused.ts";
@@ -28,7 +28,7 @@ const FIRST = "node-1";
 /** Tells the first node to replicate, and waits until all others have its data. */
 async function startReplication(host: Host, config: ClusterConfig): Promise<void> {
   const nodes = nodeNames(config);
-  const caller = new ControlCaller(host);
+  const caller = new StreamCaller(host);
   host.trace({ kind: "operator-step", step: "freeze", subject: FIRST });
   const since = host.clock.monotonic();
   while (host.clock.monotonic() - since < FINISHING) {

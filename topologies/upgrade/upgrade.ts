@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type SyncMode } from "../topology.ts";
 import { Failover } from "../wal-stream/failover.ts";
-import { ControlCaller, type ControlAnswer, type ControlRequest, type UpgradeStatus } from "./control-protocol.ts";
+import { UpgradeCaller, type ControlAnswer, type ControlRequest, type UpgradeStatus } from "./control-protocol.ts";
 import { type BootstrapState, sameBootstrapState } from "./bootstrap-state.ts";
 import { commonFrozenState } from "./common-frozen-state.ts";
 import { decided } from "./upgrade-statuses.ts";
@@ -43,13 +43,13 @@ class FailoverStep extends Failover {
 export class Upgrade {
   protected readonly host: Host;
   private readonly nodes: readonly string[];
-  private readonly caller: ControlCaller;
+  private readonly caller: UpgradeCaller;
   private readonly failover: FailoverStep;
 
   constructor(host: Host, config: ClusterConfig, sync: SyncMode) {
     this.host = host;
     this.nodes = nodeNames(config);
-    this.caller = new ControlCaller(host);
+    this.caller = new UpgradeCaller(host);
     this.failover = new FailoverStep(host, config, sync);
   }
 

@@ -2,7 +2,7 @@ import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { LAST_EPOCH, positionOf } from "../position.ts";
-import { ControlCaller as RaftCaller } from "../raft/group/control-protocol.ts";
+import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { raftInvariants } from "../raft/checks/invariants.ts";
 import { raftLeftovers } from "../raft/checks/leftovers.ts";
 import { raftReadIndex } from "../raft/raft.ts";
@@ -18,7 +18,7 @@ import type {
   SyncMode,
   Topology,
 } from "../topology.ts";
-import { ControlCaller as StreamCaller } from "../wal-stream/control-protocol.ts";
+import { StreamCaller } from "../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { DATA as STREAM } from "../wal-stream/local-copy.ts";
 import { walStreamAsync, walStreamSemi } from "../wal-stream/wal-stream.ts";

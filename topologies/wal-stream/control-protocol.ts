@@ -1,13 +1,10 @@
+import * as v from "valibot";
 import type { Host } from "../../host/host.ts";
-import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { askNode, type ControlFields, ControlMessages } from "../replication/control-messages.ts";
-import type { SurveyAnswer } from "../replication/local-disks.ts";
-import { isNatural } from "../protocol.ts";
+import type { Duration } from "../../host/time.ts";
+import { ControlCaller, type MessageSchema, natural } from "../replication/control-messages.ts";
 
 /** The port on which a node answers control requests from other nodes and from operators. */
 export const CONTROL_PORT = 7101;
-/** How long a caller waits for an answer that a node can give at once. */
-export const STATUS_DEADLINE: Duration = 300 * MILLISECOND;
 
 /** A node's report about itself. */
 export interface NodeStatus {
@@ -72,111 +69,43 @@ export interface ControlAnswer {
   readonly copy?: number;
 }
 
-/** Encodes and decodes control messages. Each host uses one instance. */
-export class ControlProtocol extends ControlMessages {
-  encode(message: ControlRequest | ControlAnswer | NodeStatus | CopyInUse | SurveyAnswer): Uint8Array {
-    return this.codec.encode(message);
-  }
+export const requestSchema: MessageSchema<ControlRequest> = v.variant("ask", [
+  v.object({ ask: v.picklist(["status", "copy", "resync", "survey"]) }),
+  v.object({ ask: v.literal("promise"), epoch: natural, by: v.string() }),
+  v.object({ ask: v.literal("promote"), promised: natural, by: v.string() }),
+]);
 
-  /** @returns undefined if the bytes are not a request */
-  decodeRequest(bytes: Uint8Array): ControlRequest | undefined {
-    const { ask, epoch, promised, by } = this.fields(bytes);
-    switch (ask) {
-      case "status":
-      case "copy":
-      case "resync":
-      case "survey":
-        return { ask };
-      case "promise":
-        return isNatural(epoch) && typeof by === "string" ? { ask, epoch, by } : undefined;
-      case "promote":
-        return isNatural(promised) && typeof by === "string" ? { ask, promised, by } : undefined;
-      default:
-        return undefined;
-    }
-  }
+const statusSchema: MessageSchema<NodeStatus> = v.object({
+  node: v.string(),
+  cluster: natural,
+  role: v.picklist(["primary", "replica", "none"]),
+  epoch: natural,
+  promised: natural,
+  lastEpoch: natural,
+  lastLsn: natural,
+  whole: v.boolean(),
+  copying: v.boolean(),
+  serving: v.boolean(),
+  renewing: v.exactOptional(v.literal(true)),
+});
 
-  /** @returns undefined if the bytes are not a status */
-  decodeStatus(bytes: Uint8Array): NodeStatus | undefined {
-    return statusOf(this.fields(bytes));
-  }
+const copySchema: MessageSchema<CopyInUse> = v.object({ copy: natural, whole: v.boolean() });
 
-  /** @returns undefined if the bytes do not describe a copy */
-  decodeCopy(bytes: Uint8Array): CopyInUse | undefined {
-    const { copy, whole } = this.fields(bytes);
-    return isNatural(copy) && typeof whole === "boolean" ? { copy, whole } : undefined;
-  }
+const answerSchema: MessageSchema<ControlAnswer> = v.object({
+  done: v.boolean(),
+  code: v.string(),
+  reason: v.string(),
+  status: statusSchema,
+  copy: v.exactOptional(natural),
+});
 
-  /** @returns undefined if the bytes are not an answer */
-  decodeAnswer(bytes: Uint8Array): ControlAnswer | undefined {
-    const { done, code, reason, status, copy } = this.fields(bytes);
-    const decoded = typeof status === "object" && status !== null ? statusOf(status) : undefined;
-    if (typeof done !== "boolean" || typeof code !== "string" || typeof reason !== "string" || decoded === undefined) {
-      return undefined;
-    }
-    return { done, code, reason, status: decoded, ...(isNatural(copy) ? { copy } : {}) };
-  }
-}
-
-/**
- * Sends control requests. The result is undefined if no valid answer arrives: the request may still have been carried
- * out.
- */
-export class ControlCaller {
-  private readonly host: Host;
-  private readonly protocol = new ControlProtocol();
-
+/** Sends control requests to nodes of WAL streaming. */
+export class StreamCaller extends ControlCaller<ControlRequest, NodeStatus, ControlAnswer> {
   constructor(host: Host) {
-    this.host = host;
+    super(host, { port: CONTROL_PORT, status: statusSchema, answer: answerSchema });
   }
 
-  async status(node: string): Promise<NodeStatus | undefined> {
-    const bytes = await this.ask(node, { ask: "status" }, STATUS_DEADLINE);
-    return bytes === undefined ? undefined : this.protocol.decodeStatus(bytes);
+  copy(node: string, timeout: Duration): Promise<CopyInUse | undefined> {
+    return this.ask(node, { ask: "copy" }, copySchema, timeout);
   }
-
-  /** Returns the status of every node that answers. */
-  async statuses(nodes: readonly string[]): Promise<NodeStatus[]> {
-    const answers = await Promise.all(nodes.map((node) => this.status(node)));
-    return answers.filter((answer) => answer !== undefined);
-  }
-
-  /** @param deadline the time for the answer */
-  async copy(node: string, deadline: Duration): Promise<CopyInUse | undefined> {
-    const bytes = await this.ask(node, { ask: "copy" }, deadline);
-    return bytes === undefined ? undefined : this.protocol.decodeCopy(bytes);
-  }
-
-  async command(node: string, request: ControlRequest, deadline: Duration): Promise<ControlAnswer | undefined> {
-    const bytes = await this.ask(node, request, deadline);
-    return bytes === undefined ? undefined : this.protocol.decodeAnswer(bytes);
-  }
-
-  async survey(node: string, deadline: Duration): Promise<SurveyAnswer | undefined> {
-    const bytes = await this.ask(node, { ask: "survey" }, deadline);
-    return bytes === undefined ? undefined : this.protocol.decodeSurvey(bytes);
-  }
-
-  private ask(node: string, request: ControlRequest, deadline: Duration): Promise<Uint8Array | undefined> {
-    return askNode(this.host, node, CONTROL_PORT, this.protocol.encode(request), deadline);
-  }
-}
-
-function statusOf(fields: object): NodeStatus | undefined {
-  const { node, cluster, role, epoch, promised, lastEpoch, lastLsn, whole, copying, serving, renewing } =
-    fields as ControlFields;
-  const healthy =
-    typeof node === "string" &&
-    isNatural(cluster) &&
-    (role === "primary" || role === "replica" || role === "none") &&
-    isNatural(epoch) &&
-    isNatural(promised) &&
-    isNatural(lastEpoch) &&
-    isNatural(lastLsn) &&
-    typeof whole === "boolean" &&
-    typeof copying === "boolean" &&
-    typeof serving === "boolean";
-  if (!healthy) return undefined;
-  const status: NodeStatus = { node, cluster, role, epoch, promised, lastEpoch, lastLsn, whole, copying, serving };
-  return renewing === true ? { ...status, renewing } : status;
 }

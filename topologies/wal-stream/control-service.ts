@@ -1,13 +1,15 @@
+import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import type { Service } from "../../host/network.ts";
 import { positionOf } from "../position.ts";
+import { decodeMessage } from "../replication/control-messages.ts";
 import type { SurveyAnswer } from "../replication/local-disks.ts";
 import {
   CONTROL_PORT,
-  ControlProtocol,
   type ControlAnswer,
   type CopyInUse,
   type NodeStatus,
+  requestSchema,
 } from "./control-protocol.ts";
 import { isDiskError } from "./disk-error.ts";
 import type { EpochHistory } from "./epoch-history.ts";
@@ -37,20 +39,20 @@ export interface ControlledNode {
 
 /** Answers control requests from other nodes and operators. */
 export function serveControl(host: Host, node: ControlledNode): Service {
-  const protocol = new ControlProtocol();
+  const codec = new Codec();
   return host.net.serve(CONTROL_PORT, async (bytes) => {
-    const request = protocol.decodeRequest(bytes);
+    const request = decodeMessage(codec, requestSchema, bytes);
     const answer = (outcome: Omit<ControlAnswer, "status">): Uint8Array =>
-      protocol.encode({ ...outcome, status: node.status() });
+      codec.encode({ ...outcome, status: node.status() });
     switch (request?.ask) {
       case undefined:
         host.trace({ kind: "control-refused", reason: "not a request of this protocol" });
         return answer({ done: false, code: "bad-request", reason: "not a request of this protocol" });
       case "status":
         // If the node said that it had no data, the first node could found a new cluster after it has lost its disk.
-        return node.knowsItself ? protocol.encode(node.status()) : answer(STARTING);
+        return node.knowsItself ? codec.encode(node.status()) : answer(STARTING);
       case "copy":
-        return node.knowsItself ? protocol.encode(node.copyInUse) : answer(STARTING);
+        return node.knowsItself ? codec.encode(node.copyInUse) : answer(STARTING);
       case "promise":
         return answer(await node.promise(request.epoch, request.by));
       case "promote":
@@ -58,7 +60,7 @@ export function serveControl(host: Host, node: ControlledNode): Service {
       case "resync":
         return answer({ ...(await node.resync()), copy: node.copyInUse.copy });
       case "survey":
-        return protocol.encode(await survey(node));
+        return codec.encode(await survey(node));
     }
   });
 }

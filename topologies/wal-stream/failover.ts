@@ -2,13 +2,8 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type SyncMode } from "../topology.ts";
-import {
-  ControlCaller,
-  DISK_FAILED,
-  type ControlAnswer,
-  type NodeStatus,
-  STATUS_DEADLINE,
-} from "./control-protocol.ts";
+import { STATUS_TIMEOUT } from "../replication/control-messages.ts";
+import { StreamCaller, DISK_FAILED, type ControlAnswer, type NodeStatus } from "./control-protocol.ts";
 import { comparePositions, nextRound } from "./epoch-history.ts";
 
 /** How long a node may take to stop its role and make that durable. */
@@ -39,7 +34,7 @@ export class Failover {
   protected readonly host: Host;
   private readonly nodes: readonly string[];
   private readonly sync: SyncMode;
-  private readonly caller: ControlCaller;
+  private readonly caller: StreamCaller;
   /**
    * The latest round that this operator has started. Nodes remember it as well, but they may lose their disks. If its
    * epochs were reused, changes that a lost primary acknowledged would share their positions with other changes.
@@ -50,7 +45,7 @@ export class Failover {
     this.host = host;
     this.nodes = nodes;
     this.sync = sync;
-    this.caller = new ControlCaller(host);
+    this.caller = new StreamCaller(host);
   }
 
   /** Returns the status of all reachable nodes. */
@@ -103,7 +98,7 @@ export class Failover {
     const since = clock.monotonic();
     while (clock.monotonic() - since < COPY_TIMEOUT) {
       await clock.sleep(CHECK_PERIOD);
-      const now = await this.caller.copy(subject, STATUS_DEADLINE);
+      const now = await this.caller.copy(subject, STATUS_TIMEOUT);
       // Compare with the copy that it had when it agreed: an earlier one may have arrived just before.
       if (now?.whole === true && now.copy !== answer.copy) return;
     }

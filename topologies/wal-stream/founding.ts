@@ -1,5 +1,5 @@
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { ControlCaller, type NodeStatus } from "./control-protocol.ts";
+import { StreamCaller, type NodeStatus } from "./control-protocol.ts";
 import { WAL_STREAM_MARKS } from "./marks.ts";
 import type { Metadata } from "./metadata.ts";
 import { peersOf, type NodeContext } from "./node-context.ts";
@@ -10,12 +10,12 @@ const RETRY: Duration = 50 * MILLISECOND;
 /** What a node asks the other nodes before it takes on a role. */
 export class Founding {
   protected readonly context: NodeContext;
-  private readonly caller: ControlCaller;
+  private readonly caller: StreamCaller;
   private heard_ = 0;
 
   constructor(context: NodeContext) {
     this.context = context;
-    this.caller = new ControlCaller(context.host);
+    this.caller = new StreamCaller(context.host);
   }
 
   /** The latest epoch of its cluster of which another node has told this one when it was, or could be, the primary. */

@@ -2,7 +2,8 @@ import { Condition } from "../../engine/index.ts";
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import type { Connection } from "../../host/network.ts";
 import { isNetworkError } from "../../host/network-error.ts";
-import { ControlCaller, type NodeStatus, STATUS_DEADLINE } from "./control-protocol.ts";
+import { STATUS_TIMEOUT } from "../replication/control-messages.ts";
+import { StreamCaller, type NodeStatus } from "./control-protocol.ts";
 import { peersOf } from "./node-context.ts";
 import type { Receiver, ReplicaOwner } from "./receiver.ts";
 import { STREAM_PORT } from "./stream-protocol.ts";
@@ -12,12 +13,12 @@ const FIRST_PAUSE: Duration = 20 * MILLISECOND;
 const LONGEST_PAUSE: Duration = 320 * MILLISECOND;
 const CONNECT_DEADLINE: Duration = 500 * MILLISECOND;
 /** The longest time between the beginnings of two searches, unless the node has followed a primary in between. */
-export const LONGEST_SEARCH: Duration = STATUS_DEADLINE + CONNECT_DEADLINE + LONGEST_PAUSE;
+export const LONGEST_SEARCH: Duration = STATUS_TIMEOUT + CONNECT_DEADLINE + LONGEST_PAUSE;
 
 /** A node's time as a replica: it repeatedly looks for the primary and follows it. */
 export class Replica {
   protected readonly owner: ReplicaOwner;
-  private readonly caller: ControlCaller;
+  private readonly caller: StreamCaller;
   private readonly awake = new Condition();
   private over = false;
   private receiver_: Receiver | undefined;
@@ -27,7 +28,7 @@ export class Replica {
 
   constructor(owner: ReplicaOwner, primary: string | undefined) {
     this.owner = owner;
-    this.caller = new ControlCaller(owner.context.host);
+    this.caller = new StreamCaller(owner.context.host);
     this.primary_ = primary;
   }
 

@@ -11,7 +11,7 @@ import { SERVICE, type ModePromise } from "../promises.ts";
 import type { ClusterConfig, OnCall, OperatorAction, ReplicaReport, Topology } from "../topology.ts";
 import { complexityOf } from "./checks/complexity.ts";
 import { acknowledgementsAreTrue } from "./checks/acknowledgement-invariant.ts";
-import { ControlCaller } from "./control-protocol.ts";
+import { StreamCaller } from "./control-protocol.ts";
 import { AnyReplica } from "./any-replica.ts";
 import type { Failover, FailoverRequest } from "./failover.ts";
 import { epochsAreRemembered, restartedGoOn, restartsAreWhole, roundsAreNew } from "./checks/history-invariants.ts";
@@ -186,7 +186,7 @@ export function walStream({
 
 /** Reports the content of every node. */
 function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
-  const caller = new ControlCaller(host);
+  const caller = new StreamCaller(host);
   return surveyed(nodeNames(config), (node) => caller.survey(node, SURVEY_DEADLINE));
 }
 

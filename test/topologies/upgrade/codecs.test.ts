@@ -1,8 +1,20 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import * as v from "valibot";
+import { Codec } from "../../../host/codec.ts";
+import { decodeMessage } from "../../../topologies/replication/control-messages.ts";
 import { MalformedBytesError } from "../../../engine/index.ts";
-import { ControlProtocol, type UpgradeStatus } from "../../../topologies/upgrade/control-protocol.ts";
-import { type BootstrapState, bootstrapStateOf, historyBehind } from "../../../topologies/upgrade/bootstrap-state.ts";
+import {
+  answerSchema,
+  requestSchema,
+  statusSchema,
+  type UpgradeStatus,
+} from "../../../topologies/upgrade/control-protocol.ts";
+import {
+  type BootstrapState,
+  bootstrapStateSchema,
+  historyBehind,
+} from "../../../topologies/upgrade/bootstrap-state.ts";
 import { commonFrozenState } from "../../../topologies/upgrade/common-frozen-state.ts";
 import { decodeProtocol, encodeProtocol, type NodeProtocol } from "../../../topologies/upgrade/protocol-file.ts";
 
@@ -59,34 +71,34 @@ test("the protocol file is unchanged after encoding and decoding, and damage is 
 });
 
 test("reports and requests are unchanged after encoding and decoding", () => {
-  const protocol = new ControlProtocol();
+  const codec = new Codec();
   fc.assert(
     fc.property(status, bootstrap, fc.boolean(), (outcome, wanted, decided) => {
-      expect(protocol.decodeStatus(protocol.encode(outcome))).toEqual(outcome);
+      expect(decodeMessage(codec, statusSchema, codec.encode(outcome))).toEqual(outcome);
       const answer = { done: decided, code: "not-level", standing: outcome };
-      expect(protocol.decodeAnswer(protocol.encode(answer))).toEqual(answer);
+      expect(decodeMessage(codec, answerSchema, codec.encode(answer))).toEqual(answer);
       const seal = { ask: "seal", foundation: wanted } as const;
-      expect(protocol.decodeRequest(protocol.encode(seal))).toEqual(seal);
+      expect(decodeMessage(codec, requestSchema, codec.encode(seal))).toEqual(seal);
       const convert = { ask: "convert", foundation: wanted, decided } as const;
-      expect(protocol.decodeRequest(protocol.encode(convert))).toEqual(convert);
+      expect(decodeMessage(codec, requestSchema, codec.encode(convert))).toEqual(convert);
     }),
   );
 });
 
 test("arbitrary bytes are refused without an error", () => {
-  const protocol = new ControlProtocol();
+  const codec = new Codec();
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
-      expect(protocol.decodeRequest(bytes)).toBeUndefined();
-      expect(protocol.decodeStatus(bytes)).toBeUndefined();
-      expect(protocol.decodeAnswer(bytes)).toBeUndefined();
+      expect(decodeMessage(codec, requestSchema, bytes)).toBeUndefined();
+      expect(decodeMessage(codec, statusSchema, bytes)).toBeUndefined();
+      expect(decodeMessage(codec, answerSchema, bytes)).toBeUndefined();
     }),
   );
 });
 
 test("a foundation with an invalid history is refused", () => {
   const healthy = { last: { epoch: 4, lsn: 9 }, digest: "", copies: [1], epochs: [{ epoch: 4, after: 7 }] };
-  expect(bootstrapStateOf(healthy)).toEqual(healthy);
+  expect(v.parse(bootstrapStateSchema, healthy)).toEqual(healthy);
   expect(historyBehind(healthy).contains(4, 9)).toBe(true);
   expect(historyBehind(healthy).contains(4, 10)).toBe(false);
   for (const wrong of [
@@ -101,7 +113,7 @@ test("a foundation with an invalid history is refused", () => {
       { epoch: 5, after: 6 },
     ],
   ])
-    expect(bootstrapStateOf({ ...healthy, epochs: wrong })).toBeUndefined();
+    expect(v.is(bootstrapStateSchema, { ...healthy, epochs: wrong })).toBe(false);
 });
 
 const NODES = ["node-1", "node-2"] as const;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import { walStreamAsync, walStreamFull, walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
-import { ControlCaller } from "../../../topologies/wal-stream/control-protocol.ts";
+import { StreamCaller } from "../../../topologies/wal-stream/control-protocol.ts";
 import { Failover } from "../../../topologies/wal-stream/failover.ts";
 import { Story } from "./support/story.ts";
 
@@ -581,8 +581,8 @@ test("two concurrent failovers exclude each other: a node that promised the late
   const outcome = await new Story(walStreamSemi, { settings: { waitTimeout: 1_000_000_000 } }).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
-    const person = new ControlCaller(story.host);
-    const ask = async (node: string, request: Parameters<ControlCaller["command"]>[1]): Promise<void> => {
+    const person = new StreamCaller(story.host);
+    const ask = async (node: string, request: Parameters<StreamCaller["command"]>[1]): Promise<void> => {
       const answer = await person.command(node, request, 1_000_000_000);
       story.say(`  -> ${answer?.done === true ? "done" : (answer?.code ?? "no answer")}`);
     };
@@ -685,7 +685,7 @@ test("an operator never reuses a round, even if all nodes that knew of it have l
 
 test("a node makes promises only for whole rounds", async () => {
   const outcome = await new Story(walStreamSemi).tell(async (story) => {
-    const answer = await new ControlCaller(story.host).command(
+    const answer = await new StreamCaller(story.host).command(
       "node-2",
       { ask: "promise", epoch: 5, by: "one" },
       1_000_000_000,

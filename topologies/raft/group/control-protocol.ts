@@ -1,7 +1,7 @@
+import * as v from "valibot";
+import type { Codec } from "../../../host/codec.ts";
 import type { Host } from "../../../host/host.ts";
-import { MILLISECOND, type Duration } from "../../../host/time.ts";
-import { askNode, ControlMessages } from "../../replication/control-messages.ts";
-import type { SurveyAnswer } from "../../replication/local-disks.ts";
+import { ControlCaller, decodeMessage, type MessageSchema } from "../../replication/control-messages.ts";
 import type { ClusterConfig } from "../../topology.ts";
 import { clusterOf } from "./members.ts";
 
@@ -9,8 +9,6 @@ import { clusterOf } from "./members.ts";
 export const CONTROL_PORT = 7202;
 /** Increase when the meaning of a message changes. */
 const VERSION = 1;
-/** How long a caller waits for an answer that a node can give at once. */
-const STATUS_DEADLINE: Duration = 300 * MILLISECOND;
 
 /** A node's report about itself. */
 export interface NodeStatus {
@@ -37,7 +35,7 @@ export type ControlRequest =
   | { readonly ask: "join"; readonly member: string }
   /** Adds a member on a host that has none. */
   | { readonly ask: "add"; readonly member: string }
-  /** Removes all members on a host, unless fewer than `min` hosts would have one then. */
+  /** Removes all members on a host, unless fewer than `least` hosts would have one then. */
   | { readonly ask: "remove"; readonly host: string; readonly least?: number }
   /** Transfers the leadership to the member on a host. */
   | { readonly ask: "transfer"; readonly to: string }
@@ -57,109 +55,56 @@ export interface ControlAnswer {
 /** Why bytes are not a valid request for this cluster. */
 export type RequestProblem = "malformed" | "newer-version" | "other-cluster" | "unknown-kind";
 
-/** Encodes and decodes control messages. Each host uses one instance. */
-export class ControlProtocol extends ControlMessages {
-  private readonly cluster: string;
+const requestSchema: MessageSchema<ControlRequest> = v.variant("ask", [
+  v.object({ ask: v.picklist(["status", "survey"]) }),
+  v.object({ ask: v.picklist(["join", "add"]), member: v.string() }),
+  v.object({ ask: v.literal("remove"), host: v.string(), least: v.exactOptional(v.number()) }),
+  v.object({ ask: v.literal("transfer"), to: v.string() }),
+]);
 
-  /** @param cluster distinguishes this cluster's messages from those of other clusters */
-  constructor(cluster: string) {
-    super();
-    this.cluster = cluster;
-  }
+const KINDS: readonly unknown[] = ["status", "survey", "join", "add", "remove", "transfer"];
 
-  encode(message: ControlRequest | ControlAnswer | NodeStatus | SurveyAnswer): Uint8Array {
-    return this.codec.encode({ ...message, version: VERSION, of: this.cluster });
-  }
+const statusSchema: MessageSchema<NodeStatus> = v.object({
+  cluster: v.string(),
+  phase: v.picklist(["empty", "founding", "formed"]),
+  member: v.string(),
+  leads: v.boolean(),
+  leader: v.string(),
+  spare: v.boolean(),
+  members: v.array(v.string()),
+});
 
-  decodeRequest(bytes: Uint8Array): ControlRequest | RequestProblem {
-    const { version, of, ask, member, host, least: min, to } = this.fields(bytes);
-    if (typeof version !== "number" || typeof of !== "string") return "malformed";
-    if (version !== VERSION) return "newer-version";
-    // A node of another cluster may have the same name.
-    if (of !== this.cluster) return "other-cluster";
-    switch (ask) {
-      case "status":
-      case "survey":
-        return { ask };
-      case "join":
-      case "add":
-        return typeof member === "string" ? { ask, member } : "malformed";
-      case "remove":
-        if (typeof host !== "string") return "malformed";
-        if (min === undefined) return { ask, host };
-        return typeof min === "number" ? { ask, host, least: min } : "malformed";
-      case "transfer":
-        return typeof to === "string" ? { ask, to } : "malformed";
-      default:
-        return "unknown-kind";
-    }
-  }
+const answerSchema: MessageSchema<ControlAnswer> = v.object({ done: v.boolean(), code: v.string() });
 
-  /** @returns undefined if the bytes are not a status */
-  decodeStatus(bytes: Uint8Array): NodeStatus | undefined {
-    const { cluster, phase, member, leads, leader, spare, members } = this.fields(bytes);
-    const healthy =
-      typeof cluster === "string" &&
-      (phase === "empty" || phase === "founding" || phase === "formed") &&
-      typeof member === "string" &&
-      typeof leads === "boolean" &&
-      typeof leader === "string" &&
-      typeof spare === "boolean" &&
-      Array.isArray(members) &&
-      members.every((each) => typeof each === "string");
-    return healthy ? { cluster, phase, member, leads, leader, spare, members } : undefined;
-  }
+const envelopeSchema = v.looseObject({ version: v.number(), of: v.string() });
 
-  /** @returns undefined if the bytes are not an answer */
-  decodeAnswer(bytes: Uint8Array): ControlAnswer | undefined {
-    const { done, code } = this.fields(bytes);
-    return typeof done === "boolean" && typeof code === "string" ? { done, code } : undefined;
-  }
+/** Returns the fields that every message carries. A node of another cluster may have the same name. */
+export function envelopeOf(config: ClusterConfig): { readonly version: number; readonly of: string } {
+  return { version: VERSION, of: clusterOf(config) };
 }
 
-/**
- * Sends control requests. The result is undefined if no valid answer arrives: the request may still have been carried
- * out.
- */
-export class ControlCaller {
-  private readonly host: Host;
-  private readonly protocol: ControlProtocol;
+export function decodeRequest(codec: Codec, cluster: string, bytes: Uint8Array): ControlRequest | RequestProblem {
+  const message = decodeMessage(codec, envelopeSchema, bytes);
+  if (message === undefined) return "malformed";
+  if (message.version !== VERSION) return "newer-version";
+  if (message.of !== cluster) return "other-cluster";
+  const request = v.safeParse(requestSchema, message);
+  if (request.success) return request.output;
+  return KINDS.includes(message["ask"]) ? "malformed" : "unknown-kind";
+}
 
+/** Sends control requests to the nodes of a Raft group. */
+export class RaftCaller extends ControlCaller<ControlRequest, NodeStatus, ControlAnswer> {
   constructor(host: Host, config: ClusterConfig) {
-    this.host = host;
-    this.protocol = new ControlProtocol(clusterOf(config));
+    super(host, { port: CONTROL_PORT, status: statusSchema, answer: answerSchema, envelope: envelopeOf(config) });
   }
 
-  async status(node: string): Promise<NodeStatus | undefined> {
-    const bytes = await this.ask(node, { ask: "status" }, STATUS_DEADLINE);
-    return bytes === undefined ? undefined : this.protocol.decodeStatus(bytes);
-  }
-
-  /** Returns the status of every node that answers, by node. */
-  async statuses(nodes: readonly string[]): Promise<ReadonlyMap<string, NodeStatus>> {
-    const answers = await Promise.all(nodes.map((node) => this.status(node)));
-    const found = new Map<string, NodeStatus>();
-    for (const [at, answer] of answers.entries()) if (answer !== undefined) found.set(nodes[at] as string, answer);
-    return found;
-  }
-
-  /** Returns the only node that claims to lead. If two do, one does not know yet that it was replaced: then returns undefined. */
+  /**
+   * Returns the only node that claims to lead. If two do, one does not know yet that it was replaced: then returns
+   * undefined.
+   */
   async leader(nodes: readonly string[]): Promise<readonly [node: string, status: NodeStatus] | undefined> {
-    const leaders = [...(await this.statuses(nodes))].filter(([, { leads }]) => leads);
+    const leaders = [...(await this.statusByNode(nodes))].filter(([, { leads }]) => leads);
     return leaders.length === 1 ? leaders[0] : undefined;
-  }
-
-  async command(node: string, request: ControlRequest, deadline = STATUS_DEADLINE): Promise<ControlAnswer | undefined> {
-    const bytes = await this.ask(node, request, deadline);
-    return bytes === undefined ? undefined : this.protocol.decodeAnswer(bytes);
-  }
-
-  async survey(node: string, deadline: Duration): Promise<SurveyAnswer | undefined> {
-    const bytes = await this.ask(node, { ask: "survey" }, deadline);
-    return bytes === undefined ? undefined : this.protocol.decodeSurvey(bytes);
-  }
-
-  private ask(node: string, request: ControlRequest, deadline: Duration): Promise<Uint8Array | undefined> {
-    return askNode(this.host, node, CONTROL_PORT, this.protocol.encode(request), deadline);
   }
 }

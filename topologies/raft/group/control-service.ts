@@ -1,6 +1,7 @@
+import { Codec } from "../../../host/codec.ts";
 import type { Service } from "../../../host/network.ts";
 import type { SurveyAnswer } from "../../replication/local-disks.ts";
-import { type ControlAnswer, CONTROL_PORT, ControlProtocol, type NodeStatus } from "./control-protocol.ts";
+import { type ControlAnswer, CONTROL_PORT, decodeRequest, envelopeOf, type NodeStatus } from "./control-protocol.ts";
 import { isDamage, isDiskError } from "./disk-error.ts";
 import type { DriverContext, RaftDriver } from "./driver.ts";
 import { clusterOf, hostsOf } from "./members.ts";
@@ -22,27 +23,30 @@ export interface ControlledNode {
 /** Answers control requests from other nodes and operators until it is closed. */
 export function serveControl(node: ControlledNode): Service {
   const { host, config } = node.context;
-  const protocol = new ControlProtocol(clusterOf(config));
+  const codec = new Codec();
+  const envelope = envelopeOf(config);
+  const encode = (reply: ControlAnswer | NodeStatus | SurveyAnswer): Uint8Array =>
+    codec.encode({ ...reply, ...envelope });
   return host.net.serve(CONTROL_PORT, async (bytes) => {
-    const request = protocol.decodeRequest(bytes);
+    const request = decodeRequest(codec, envelope.of, bytes);
     if (typeof request === "string") {
       host.trace({ kind: "control-refused", reason: request });
-      return protocol.encode({ done: false, code: "bad-request" });
+      return encode({ done: false, code: "bad-request" });
     }
     const { driver } = node;
     switch (request.ask) {
       case "status":
-        return protocol.encode(statusOf(node));
+        return encode(statusOf(node));
       case "survey":
-        return protocol.encode(await survey(node));
+        return encode(await survey(node));
       case "join":
-        return protocol.encode(driver === undefined ? NOT_READY : admit(driver, request.member));
+        return encode(driver === undefined ? NOT_READY : admit(driver, request.member));
       case "add":
-        return protocol.encode(driver === undefined ? NOT_READY : add(driver, request.member));
+        return encode(driver === undefined ? NOT_READY : add(driver, request.member));
       case "remove":
-        return protocol.encode(driver === undefined ? NOT_READY : remove(driver, request.host, request.least));
+        return encode(driver === undefined ? NOT_READY : remove(driver, request.host, request.least));
       case "transfer":
-        return protocol.encode(driver === undefined ? NOT_READY : handOver(driver, request.to));
+        return encode(driver === undefined ? NOT_READY : handOver(driver, request.to));
     }
   });
 }

@@ -1,7 +1,7 @@
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
-import { ControlCaller } from "./control-protocol.ts";
+import { RaftCaller } from "./control-protocol.ts";
 import type { DriverContext } from "./driver.ts";
 import { clusterOf, foundersOf, furtherMember } from "./members.ts";
 import type { NodeFile, StateFile } from "./state-file.ts";
@@ -14,7 +14,7 @@ export class Identity {
   private readonly host: Host;
   private readonly context: DriverContext;
   private readonly state: StateFile;
-  private readonly caller: ControlCaller;
+  private readonly caller: RaftCaller;
   private readonly peers: readonly string[];
 
   constructor(context: DriverContext, state: StateFile) {
@@ -22,7 +22,7 @@ export class Identity {
     this.host = host;
     this.context = context;
     this.state = state;
-    this.caller = new ControlCaller(host, config);
+    this.caller = new RaftCaller(host, config);
     this.peers = nodeNames(config).filter((name) => name !== host.name);
   }
 
@@ -43,7 +43,7 @@ export class Identity {
     if (known?.phase === "formed" || known?.phase === "joining") return known;
     if (known === undefined) {
       const isNew = await this.until(async () => {
-        const others = [...(await this.caller.statuses(peers)).values()];
+        const others = await this.caller.statuses(peers);
         if (others.some(({ phase }) => phase === "formed")) return false;
         return founds && others.length === peers.length ? true : undefined;
       });
@@ -58,7 +58,7 @@ export class Identity {
     // No founder votes before all of them have stored this phase. A node whose disk is lost later can then tell from
     // the others that it may have voted.
     const haveBegun = await this.until(async () => {
-      const others = await this.caller.statuses(peers);
+      const others = await this.caller.statusByNode(peers);
       const stands = founders.map((name) => (name === host.name ? "founding" : others.get(name)?.phase));
       if ([...others.values()].some(({ phase }) => phase === "formed")) return true;
       return stands.every((phase) => phase === "founding") ? true : undefined;

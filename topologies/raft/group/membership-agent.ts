@@ -1,6 +1,6 @@
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
-import { ControlCaller } from "./control-protocol.ts";
+import { RaftCaller } from "./control-protocol.ts";
 import { isMember, isVoter } from "../core/configuration.ts";
 import type { RaftDriver } from "./driver.ts";
 
@@ -15,7 +15,7 @@ const CHECKS_PER_QUESTION = 5;
  */
 export class MembershipAgent {
   private readonly driver: RaftDriver;
-  private readonly caller: ControlCaller;
+  private readonly caller: RaftCaller;
   private readonly peers: readonly string[];
   private readonly settledPeriod: Duration;
   private readonly spareTimeout: Duration;
@@ -32,7 +32,7 @@ export class MembershipAgent {
     this.driver = driver;
     this.settledPeriod = settledPeriod;
     this.spareTimeout = spareTimeout;
-    this.caller = new ControlCaller(host, config);
+    this.caller = new RaftCaller(host, config);
     this.peers = nodeNames(config).filter((name) => name !== host.name);
   }
 

@@ -7,7 +7,7 @@ import { inEachGroup } from "../checks/invariants.ts";
 import { reportsOf, type ReplicaSurvey } from "../survey.ts";
 import { supervisedComplexity, walStreamSupervised } from "../../wal-stream/supervised/supervised.ts";
 import type { ClusterConfig, Complexity, ReplicaReport, Topology } from "../../topology.ts";
-import { ControlCaller } from "../../wal-stream/control-protocol.ts";
+import { StreamCaller } from "../../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../../wal-stream/checks/leftovers.ts";
 import { ShardedStreamClient } from "./client.ts";
 import { ShardedStreamNode } from "./node.ts";
@@ -48,7 +48,7 @@ async function survey(host: Host, config: ClusterConfig): Promise<readonly Repli
 
 /** Returns nothing while the group has no primary: its replicas may hold the same data, but nobody serves it. */
 async function surveyOf(host: Host, { number, hosts, scope }: StreamGroup): Promise<ReplicaSurvey[] | undefined> {
-  const caller = new ControlCaller(new ScopedHost(host, scope));
+  const caller = new StreamCaller(new ScopedHost(host, scope));
   const statuses = await caller.statuses(hosts);
   if (!statuses.some(({ role, serving }) => role === "primary" && serving)) return undefined;
   return Promise.all(

@@ -1,5 +1,6 @@
+import { Codec } from "../../../host/codec.ts";
 import { SECOND } from "../../../host/time.ts";
-import { askNode, ControlMessages } from "../../replication/control-messages.ts";
+import { askNode, decodeMessage, surveySchema } from "../../replication/control-messages.ts";
 import { nodeNames, onLocalDisks, surveyed } from "../../replication/local-disks.ts";
 import { holding } from "../../roles.ts";
 import { RoutedClient } from "../../routed-client.ts";
@@ -40,10 +41,10 @@ export const walStreamAsWritten: Topology = {
   startNode: (host, config) => new DrawnNode(host, config),
   connect: (host, config, timeout) => new RoutedClient(host, nodeNames(config), timeout),
   survey: (host, config) => {
-    const messages = new ControlMessages();
+    const codec = new Codec();
     return surveyed(nodeNames(config), async (node) => {
       const bytes = await askNode(host, node, SURVEY_PORT, new Uint8Array(0), SURVEY_DEADLINE);
-      return bytes === undefined ? undefined : messages.decodeSurvey(bytes);
+      return bytes === undefined ? undefined : decodeMessage(codec, surveySchema, bytes);
     });
   },
 };

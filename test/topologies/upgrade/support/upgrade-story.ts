@@ -3,7 +3,7 @@ import type { ClientOperation } from "../../../../topologies/operation.ts";
 import { CLIENT_PORT, ClientProtocol, type ClientReply, type RequestTerms } from "../../../../topologies/protocol.ts";
 import type { Topology } from "../../../../topologies/topology.ts";
 import {
-  ControlCaller,
+  UpgradeCaller,
   type ControlRequest,
   type UpgradeStatus,
 } from "../../../../topologies/upgrade/control-protocol.ts";
@@ -37,7 +37,7 @@ export class UpgradeStory extends Story {
 
   /** Returns the reports of the nodes. */
   statuses(): Promise<UpgradeStatus[]> {
-    return new ControlCaller(this.host).statuses(NODES);
+    return new UpgradeCaller(this.host).statuses(NODES);
   }
 
   /** Returns the common data of the frozen nodes. @throws Error if they do not become level */
@@ -52,7 +52,7 @@ export class UpgradeStory extends Story {
 
   /** Asks nodes to perform one step, like an operator's tool. */
   async ask(request: Exclude<ControlRequest, { ask: "status" }>, ...nodes: readonly string[]): Promise<void> {
-    const caller = new ControlCaller(this.host);
+    const caller = new UpgradeCaller(this.host);
     for (const node of nodes) {
       this.say(`${request.ask} ${node}`);
       const answer = await caller.command(node, request, 5 * SECOND);
