@@ -1,8 +1,8 @@
 import type { Host } from "../host/host.ts";
-import { isNetworkError } from "../host/network-error.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import type { ClientOperation } from "./operation.ts";
-import { CLIENT_PORT, ClientProtocol, type RequestTerms } from "./protocol.ts";
+import { CLIENT_PORT, ClientProtocol, type ClientReply, type RequestTerms } from "./protocol.ts";
+import { type NoReply, sendRequest } from "./send-request.ts";
 import { OperationError, type Answer } from "./topology.ts";
 
 /** How long a client waits for an answer before it reports the result as unknown, unless its timeout is given. */
@@ -17,37 +17,42 @@ export class NodeCaller {
   private readonly timeout: Duration;
   private readonly protocol = new ClientProtocol();
 
-  /** @param timeout how long to wait for an answer if a request has no deadline of its own */
+  /** @param timeout how long to wait for an answer if a request has no timeout of its own */
   constructor(host: Host, timeout: Duration = REQUEST_DEADLINE) {
     this.host = host;
     this.timeout = timeout;
   }
 
   /**
-   * @param deadline how long to wait for the answer
+   * @param timeout how long to wait for the answer
    * @throws OperationError "failed" if the node refused or was unreachable, "unknown" if no answer arrived
    */
   async execute(
     node: string,
     operation: ClientOperation,
     terms: RequestTerms = {},
-    deadline: Duration = this.timeout,
+    timeout: Duration = this.timeout,
   ): Promise<Answer> {
-    const { host, protocol } = this;
-    let bytes: Uint8Array;
-    try {
-      const endpoint = { host: node, port: CLIENT_PORT };
-      bytes = await host.net.request(endpoint, protocol.encodeRequest(operation, terms), { deadline });
-    } catch (error) {
-      if (isNetworkError(error, "ECONNREFUSED") || isNetworkError(error, "EHOSTUNREACH")) {
-        throw new OperationError("failed", "unreachable", error.message);
-      }
-      if (isNetworkError(error, "ETIMEDOUT")) throw new OperationError("unknown", "timeout", error.message);
-      if (isNetworkError(error)) throw new OperationError("unknown", "connection-lost", error.message);
-      throw error;
-    }
-    const reply = protocol.decodeReply(bytes);
+    const result = await this.send(node, operation, terms, timeout);
+    if (!(result instanceof Uint8Array)) throw new OperationError(result.outcome, result.code, result.message);
+    const reply = this.protocol.decodeReply(result);
     if (!reply.ok) throw new OperationError(reply.outcome, reply.code, reply.message, node, reply.primary);
     return { value: reply.value, node, position: reply.position ?? undefined };
+  }
+
+  /** Forwards a request for a client that cannot reach the node. Returns the reply for that client. */
+  async relay(node: string, operation: ClientOperation, terms: RequestTerms): Promise<ClientReply> {
+    const result = await this.send(node, operation, { ...terms, relay: false }, this.timeout);
+    return result instanceof Uint8Array ? this.protocol.decodeReply(result) : result;
+  }
+
+  private send(
+    node: string,
+    operation: ClientOperation,
+    terms: RequestTerms,
+    timeout: Duration,
+  ): Promise<Uint8Array | NoReply> {
+    const request = this.protocol.encodeRequest(operation, terms);
+    return sendRequest(this.host, { host: node, port: CLIENT_PORT }, request, timeout);
   }
 }

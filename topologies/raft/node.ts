@@ -1,9 +1,9 @@
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
-import { isNetworkError } from "../../host/network-error.ts";
+import { NodeCaller } from "../cluster-client.ts";
 import { isBlind, type KeyedOperation } from "../effect.ts";
 import { isReadOnly, keysText, type ClientOperation } from "../operation.ts";
-import { CLIENT_PORT, ClientProtocol, type ClientReply, type RequestTerms } from "../protocol.ts";
+import type { ClientReply, RequestTerms } from "../protocol.ts";
 import { failed, refusalOf, refusedRead } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import { serveClients } from "../serve.ts";
@@ -42,7 +42,7 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
   readonly isTimeless = true;
   readonly context: DriverContext;
   private readonly host: Host;
-  private readonly protocol = new ClientProtocol();
+  private readonly caller: NodeCaller;
   private readonly member: LocalMember;
   private readonly lifecycle: Lifecycle;
   private reads: Reads | undefined;
@@ -50,6 +50,7 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
   constructor(host: Host, config: ClusterConfig, mode: ModeSettings, parts: RaftParts = defaultRaftParts) {
     this.host = host;
     this.context = { host, config, settings: settingsOf(config, mode), parts, codec: new Codec() };
+    this.caller = new NodeCaller(host, this.context.settings.patience);
     this.member = new LocalMember(this.context, (error) => this.fail(error));
     this.lifecycle = new Lifecycle(host, { open: () => this.open(), close: (code) => this.close(code) });
   }
@@ -123,7 +124,7 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
       const isRead = isReadOnly(operation) && terms.session !== 0;
       const reply = isRead ? await reads.answer(operation) : await this.change(driver, operation, terms);
       const isElsewhere = !reply.ok && reply.code === NOT_PRIMARY && reply.primary !== undefined;
-      return isElsewhere && terms.relay === true ? await this.relay(reply.primary, operation, terms) : reply;
+      return isElsewhere && terms.relay === true ? await this.caller.relay(reply.primary, operation, terms) : reply;
     } catch (error) {
       if (isDamage(error)) this.fail(error);
       const refusal = refusalOf(error, DATA.path);
@@ -170,24 +171,6 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
         const message = "it was not agreed on in time; it may have happened, or may yet";
         return { ok: false, outcome: "unknown", code: proposed.code, message };
       }
-    }
-  }
-
-  /** Forwards a request to the leader for a client that cannot reach it. */
-  private async relay(leader: string, operation: ClientOperation, terms: RequestTerms): Promise<ClientReply> {
-    const { host, protocol } = this;
-    const request = protocol.encodeRequest(operation, { ...terms, relay: false });
-    try {
-      const endpoint = { host: leader, port: CLIENT_PORT };
-      return protocol.decodeReply(
-        await host.net.request(endpoint, request, { deadline: this.context.settings.patience }),
-      );
-    } catch (error) {
-      if (isNetworkError(error, "ECONNREFUSED") || isNetworkError(error, "EHOSTUNREACH")) {
-        return failed("unreachable", error.message);
-      }
-      if (!isNetworkError(error)) throw error;
-      return { ok: false, outcome: "unknown", code: "timeout", message: error.message };
     }
   }
 

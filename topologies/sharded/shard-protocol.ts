@@ -1,7 +1,10 @@
 import { Codec, CodecError } from "../../host/codec.ts";
+import type { Host } from "../../host/host.ts";
+import type { Duration } from "../../host/time.ts";
 import { decodeOperation } from "../decode-operation.ts";
 import { keysOf } from "../operation.ts";
-import { isNatural } from "../protocol.ts";
+import { CLIENT_PORT, isNatural } from "../protocol.ts";
+import { sendRequest } from "../send-request.ts";
 import { type ChangeId, decodeShardCommand, mapOf, ownKeys, type ShardCommand } from "./command.ts";
 import type { ShardOutcome } from "./outcome.ts";
 import { decodeRoutes, encodeRoutes, type Route } from "./route-table.ts";
@@ -97,6 +100,21 @@ export class ShardProtocol {
     if (fields["ok"] !== false) return undefined;
     const routes = decodeRoutes(fields["routes"]);
     return { ...(fields as unknown as Refusal), routes };
+  }
+
+  /** Sends a request to one node, once. A missing or malformed reply becomes a refusal. */
+  async send(host: Host, node: string, request: ShardRequest, timeout: Duration): Promise<ShardReply> {
+    const result = await sendRequest(host, { host: node, port: CLIENT_PORT }, this.encodeRequest(request), timeout);
+    if (!(result instanceof Uint8Array)) return { ...result, agreed: false };
+    const reply = this.decodeReply(result);
+    if (reply !== undefined) return reply;
+    return {
+      ok: false,
+      outcome: "unknown",
+      code: "bad-reply",
+      message: `${node} did not answer as a node does`,
+      agreed: false,
+    };
   }
 
   private fields(bytes: Uint8Array): Readonly<Record<string, unknown>> {

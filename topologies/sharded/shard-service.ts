@@ -1,8 +1,6 @@
 import type { Host } from "../../host/host.ts";
-import { isNetworkError } from "../../host/network-error.ts";
 import type { Service } from "../../host/network.ts";
 import { keysOf, keysText } from "../operation.ts";
-import { CLIENT_PORT } from "../protocol.ts";
 import { isDamage } from "../raft/group/disk-error.ts";
 import type { RaftDriver } from "../raft/group/driver.ts";
 import type { Proposed } from "../raft/group/pending-requests.ts";
@@ -166,24 +164,9 @@ export class ShardService {
   }
 
   /** Forwards a request to the leader, which the client could not reach. */
-  private async relay(primary: string, request: ShardRequest): Promise<ShardReply> {
-    const { protocol, node } = this;
-    const { host, settings } = node;
-    try {
-      const bytes = protocol.encodeRequest({ ...request, relay: false });
-      const deadline = settings.raft.patience;
-      const reply = protocol.decodeReply(
-        await host.net.request({ host: primary, port: CLIENT_PORT }, bytes, { deadline }),
-      );
-      const message = `${primary} did not answer as a node does`;
-      return reply ?? { ok: false, outcome: "unknown", code: "bad-reply", message, agreed: false };
-    } catch (error) {
-      if (isNetworkError(error, "ECONNREFUSED") || isNetworkError(error, "EHOSTUNREACH")) {
-        return refusal("unreachable", error.message);
-      }
-      if (!isNetworkError(error)) throw error;
-      return { ok: false, outcome: "unknown", code: "timeout", message: error.message, agreed: false };
-    }
+  private relay(primary: string, request: ShardRequest): Promise<ShardReply> {
+    const { host, settings } = this.node;
+    return this.protocol.send(host, primary, { ...request, relay: false }, settings.raft.patience);
   }
 }
 
