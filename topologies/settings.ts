@@ -1,3 +1,4 @@
+import type { Duration } from "../host/time.ts";
 import type { ClusterConfig } from "./topology.ts";
 
 /** A setting has an invalid value. */
@@ -29,4 +30,15 @@ export function resolveSettings<Settings extends Readonly<Record<string, boolean
     resolved[name] = value;
   }
   return resolved as Settings;
+}
+
+/**
+ * Returns a timeout that is long enough for the cluster's network. Setting `roundTrip` is the longest usual round trip
+ * between two machines, clients included. It is 0 by default, because the usual timeouts suffice up to about 75 ms.
+ *
+ * @param roundTrips how many round trips must fit into the timeout
+ * @throws SettingError
+ */
+export function timeoutFor(config: ClusterConfig, usual: Duration, roundTrips: number): Duration {
+  return Math.max(usual, roundTrips * resolveSettings(config, { roundTrip: 0 }).roundTrip);
 }

@@ -8,10 +8,17 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { isNatural } from "../protocol.ts";
 import { sendRequest } from "../send-request.ts";
+import { timeoutFor } from "../settings.ts";
+import type { ClusterConfig } from "../topology.ts";
 import type { SurveyAnswer } from "./local-disks.ts";
 
-/** How long a caller waits for an answer that a node can give at once. */
-export const STATUS_TIMEOUT: Duration = 300 * MILLISECOND;
+/**
+ * Returns how long a caller waits for an answer that a node can give at once. A first request takes two round trips,
+ * with the handshake. If they did not fit, no request would ever succeed, because a timeout discards the connection.
+ */
+export function statusTimeoutOf(config: ClusterConfig): Duration {
+  return timeoutFor(config, 300 * MILLISECOND, 4);
+}
 
 /** Checks a decoded message, and drops the fields that it does not know. */
 export type MessageSchema<Message> = v.GenericSchema<unknown, Message>;
@@ -54,17 +61,19 @@ export interface ControlProtocol<Status, Answer> {
  * out.
  */
 export class ControlCaller<Request extends object, Status, Answer> {
+  protected readonly statusTimeout: Duration;
   private readonly host: Host;
   private readonly protocol: ControlProtocol<Status, Answer>;
   private readonly codec = new Codec();
 
-  constructor(host: Host, protocol: ControlProtocol<Status, Answer>) {
+  constructor(host: Host, config: ClusterConfig, protocol: ControlProtocol<Status, Answer>) {
+    this.statusTimeout = statusTimeoutOf(config);
     this.host = host;
     this.protocol = protocol;
   }
 
   status(node: string): Promise<Status | undefined> {
-    return this.ask(node, { ask: "status" }, this.protocol.status, STATUS_TIMEOUT);
+    return this.ask(node, { ask: "status" }, this.protocol.status, this.statusTimeout);
   }
 
   /** Returns the status of every node that answers, in the order of `nodes`. */
@@ -79,7 +88,7 @@ export class ControlCaller<Request extends object, Status, Answer> {
     return found;
   }
 
-  command(node: string, request: Request, timeout = STATUS_TIMEOUT): Promise<Answer | undefined> {
+  command(node: string, request: Request, timeout = this.statusTimeout): Promise<Answer | undefined> {
     return this.ask(node, request, this.protocol.answer, timeout);
   }
 

@@ -1,4 +1,5 @@
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
+import { timeoutFor } from "../settings.ts";
 import { JoinedRuns } from "./joined-runs.ts";
 import { SHARED_DISK_MARKS } from "./marks.ts";
 import type { NodeContext } from "./node-context.ts";
@@ -94,7 +95,11 @@ export class LeaseHolder {
     if (this.epoch === view.epoch) this.leased = new Set(tables.filter((table) => this.leased.has(table)));
     const since = host.clock.monotonic();
     const statement = { holder: `${host.name}#${host.incarnation}`, number: ++this.number, tables };
-    const reply = await context.ask(keeper, { kind: "pin", epoch: view.epoch, statement }, TIMEOUT);
+    const reply = await context.ask(
+      keeper,
+      { kind: "pin", epoch: view.epoch, statement },
+      timeoutFor(this.context.config, TIMEOUT, 4),
+    );
     if (reply?.kind !== "pinned") {
       if (reply?.kind === "refused") host.trace({ kind: "lease-refused", epoch: view.epoch, code: reply.code });
       this.last = "unanswered";

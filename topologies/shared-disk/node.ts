@@ -16,6 +16,7 @@ import { Notices } from "./notices.ts";
 import { PEER_PORT, type NodeStatus, type PeerReply, type PeerRequest } from "./peer-protocol.ts";
 import { Primary } from "./primary.ts";
 import { beginEpoch, OvertakenError } from "./succession.ts";
+import { promotionTimeoutOf } from "./promotion.ts";
 
 /** What a node says about the epochs that it has begun. */
 export interface ClaimantState extends NodeState {
@@ -29,8 +30,6 @@ export interface ClaimantState extends NodeState {
 const PAUSE: Duration = 200 * MILLISECOND;
 /** How long a node waits for the disk before a promotion. */
 const DISK_TIMEOUT: Duration = 2 * SECOND;
-/** How long the promotion may then take. */
-const PROMOTION_TIMEOUT: Duration = 20 * SECOND;
 
 /** An operator's request to make this node the primary. */
 interface Promotion {
@@ -262,7 +261,7 @@ export class SharedDiskNode implements TopologyNode {
         this.promotion = { claim, resolve };
       });
       this.onPromotion();
-      const reply = await Promise.race([replied, host.clock.sleep(PROMOTION_TIMEOUT)]);
+      const reply = await Promise.race([replied, host.clock.sleep(promotionTimeoutOf(context.config))]);
       return reply ?? refused("not-in-time", `${host.name} is not the primary yet; check again later`);
     } catch (error) {
       const reason = explain(error);

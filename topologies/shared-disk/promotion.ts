@@ -1,16 +1,26 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { NodeCaller } from "../cluster-client.ts";
+import { timeoutFor } from "../settings.ts";
 import { OperationError, type ClusterConfig, type OnCall, type OperatorAction } from "../topology.ts";
 import { askPeer } from "./node-context.ts";
 import { PeerProtocol } from "./peer-protocol.ts";
 
-/** How long an operator waits for a promotion. */
-const TIMEOUT: Duration = 30 * SECOND;
 /** The time between two checks by the operator on call. */
 const CHECK_PERIOD: Duration = SECOND;
-/** How long a node has to answer such a check. */
-const CHECK_DEADLINE: Duration = 800 * MILLISECOND;
+
+/** Returns how long a node has to answer such a check, for which it asks the disk. */
+function checkTimeoutOf(config: ClusterConfig): Duration {
+  return timeoutFor(config, 800 * MILLISECOND, 10);
+}
+
+/**
+ * Returns how long a promotion may take. Opening a database takes about 250 round trips to the disk. If they did not
+ * fit, the operator would promote the next node, which deposes the first, and no promotion would ever end.
+ */
+export function promotionTimeoutOf(config: ClusterConfig): Duration {
+  return timeoutFor(config, 20 * SECOND, 600);
+}
 
 /**
  * Returns the action that makes a replica the primary. Only an operator can decide this, because no node can tell a
@@ -31,14 +41,15 @@ export function promoteAction(
       if (!nodesOf(config).includes(subject)) {
         throw new OperationError("failed", "no-node", `${subject} is not a node that can be the primary`);
       }
-      await promote(host, subject);
+      await promote(host, config, subject);
     },
   };
 }
 
 /** @throws OperationError with the reason of the node that refuses */
-async function promote(host: Host, subject: string): Promise<void> {
-  const reply = await askPeer(host, new PeerProtocol(), subject, { kind: "promote" }, TIMEOUT);
+async function promote(host: Host, config: ClusterConfig, subject: string): Promise<void> {
+  const timeout = 1.5 * promotionTimeoutOf(config);
+  const reply = await askPeer(host, new PeerProtocol(), subject, { kind: "promote" }, timeout);
   if (reply === undefined) {
     throw new OperationError("unknown", "no-answer", `${subject} does not answer; check whether it is the primary now`);
   }
@@ -50,8 +61,13 @@ async function promote(host: Host, subject: string): Promise<void> {
  * node answers as the primary, the operator takes some time to react, checks again, and promotes the first replica that
  * accepts.
  */
-export async function watchOverPrimary(host: Host, nodes: readonly string[], { reaction }: OnCall): Promise<void> {
-  const caller = new NodeCaller(host);
+export async function watchOverPrimary(
+  host: Host,
+  config: ClusterConfig,
+  nodes: readonly string[],
+  { reaction }: OnCall,
+): Promise<void> {
+  const caller = new NodeCaller(host, checkTimeoutOf(config));
   const served = async (): Promise<boolean> => {
     const answers = await Promise.all(nodes.map((node) => answersAsPrimary(caller, node)));
     return answers.includes(true);
@@ -61,13 +77,13 @@ export async function watchOverPrimary(host: Host, nodes: readonly string[], { r
     if (await served()) continue;
     await host.clock.sleep(reaction);
     if (await served()) continue;
-    for (const node of await candidates(host, nodes)) if (await tryToPromote(host, node)) break;
+    for (const node of await candidates(host, config, nodes)) if (await tryToPromote(host, config, node)) break;
   }
 }
 
 async function answersAsPrimary(caller: NodeCaller, node: string): Promise<boolean> {
   try {
-    await caller.execute(node, { op: "read", key: "~on-call" }, { fromPrimary: true }, CHECK_DEADLINE);
+    await caller.execute(node, { op: "read", key: "~on-call" }, { fromPrimary: true });
     return true;
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
@@ -76,10 +92,10 @@ async function answersAsPrimary(caller: NodeCaller, node: string): Promise<boole
 }
 
 /** Returns the nodes that answer and are not the primary, replicas with a database first. */
-async function candidates(host: Host, nodes: readonly string[]): Promise<string[]> {
+async function candidates(host: Host, config: ClusterConfig, nodes: readonly string[]): Promise<string[]> {
   const protocol = new PeerProtocol();
   const replies = await Promise.all(
-    nodes.map((node) => askPeer(host, protocol, node, { kind: "status" }, CHECK_DEADLINE)),
+    nodes.map((node) => askPeer(host, protocol, node, { kind: "status" }, checkTimeoutOf(config))),
   );
   const withRole = (role: string): string[] =>
     nodes.filter((_, at) => {
@@ -89,12 +105,12 @@ async function candidates(host: Host, nodes: readonly string[]): Promise<string[
   return [...withRole("replica"), ...withRole("none")];
 }
 
-async function tryToPromote(host: Host, node: string): Promise<boolean> {
+async function tryToPromote(host: Host, config: ClusterConfig, node: string): Promise<boolean> {
   // The step is traced with its outcome, which may be long after it has disturbed another operator's.
   host.trace({ kind: "operator-begins", action: "promote", subject: node });
   const step = { kind: "operator-step", action: "promote", subject: node };
   try {
-    await promote(host, node);
+    await promote(host, config, node);
     host.trace({ ...step, outcome: "done" });
     return true;
   } catch (error) {

@@ -161,7 +161,7 @@ export function sharedDisk(
     ...(switches.promotion
       ? {
           onCall: async (host, config, how) => {
-            await Promise.all(groups(config).map(({ nodes }) => watchOverPrimary(host, nodes, how)));
+            await Promise.all(groups(config).map(({ nodes }) => watchOverPrimary(host, config, nodes, how)));
           },
         }
       : {}),

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type { Host } from "../../host/host.ts";
 import { ControlCaller, type MessageSchema, natural } from "../replication/control-messages.ts";
+import type { ClusterConfig } from "../topology.ts";
 import type { EpochStart } from "../wal-stream/epoch-history.ts";
 import { type BootstrapState, bootstrapStateSchema, epochsSchema } from "./bootstrap-state.ts";
 
@@ -98,7 +99,7 @@ export const answerSchema: MessageSchema<ControlAnswer> = v.object({
 
 /** Sends control requests to the nodes of a cluster that can change from WAL streaming to Raft. */
 export class UpgradeCaller extends ControlCaller<ControlRequest, UpgradeStatus, ControlAnswer> {
-  constructor(host: Host) {
-    super(host, { port: CONTROL_PORT, status: statusSchema, answer: answerSchema });
+  constructor(host: Host, config: ClusterConfig) {
+    super(host, config, { port: CONTROL_PORT, status: statusSchema, answer: answerSchema });
   }
 }

@@ -87,7 +87,7 @@ export class UpgradableNode implements TopologyNode {
     const settings = raftSettingsOf(config, modes.raft);
     this.conversion = new parts.Conversion({ host, config, settings, parts: parts.raft });
     this.nodes = nodeNames(config);
-    this.caller = new UpgradeCaller(host);
+    this.caller = new UpgradeCaller(host, config);
   }
 
   async run(): Promise<void> {

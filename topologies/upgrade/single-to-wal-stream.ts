@@ -28,7 +28,7 @@ const FIRST = "node-1";
 /** Tells the first node to replicate, and waits until all others have its data. */
 async function startReplication(host: Host, config: ClusterConfig): Promise<void> {
   const nodes = nodeNames(config);
-  const caller = new StreamCaller(host);
+  const caller = new StreamCaller(host, config);
   host.trace({ kind: "operator-step", step: "freeze", subject: FIRST });
   const since = host.clock.monotonic();
   while (host.clock.monotonic() - since < FINISHING) {

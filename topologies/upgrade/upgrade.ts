@@ -49,7 +49,7 @@ export class Upgrade {
   constructor(host: Host, config: ClusterConfig, sync: SyncMode) {
     this.host = host;
     this.nodes = nodeNames(config);
-    this.caller = new UpgradeCaller(host);
+    this.caller = new UpgradeCaller(host, config);
     this.failover = new FailoverStep(host, config, sync);
   }
 

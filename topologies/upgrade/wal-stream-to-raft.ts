@@ -130,7 +130,7 @@ function leftovers(nodes: ReadonlyMap<string, NodeState>, namesIn: NamesIn): rea
 
 /** Reports the content of every node, whichever protocol it runs. */
 function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
-  const [raft, stream] = [new RaftCaller(host, config), new StreamCaller(host)];
+  const [raft, stream] = [new RaftCaller(host, config), new StreamCaller(host, config)];
   return surveyed(nodeNames(config), async (node): Promise<SurveyAnswer | undefined> => {
     const answer = await raft.survey(node, SURVEY_DEADLINE);
     if (answer === undefined) return stream.survey(node, SURVEY_DEADLINE);

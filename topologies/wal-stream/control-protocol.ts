@@ -2,6 +2,7 @@ import * as v from "valibot";
 import type { Host } from "../../host/host.ts";
 import type { Duration } from "../../host/time.ts";
 import { ControlCaller, type MessageSchema, natural } from "../replication/control-messages.ts";
+import type { ClusterConfig } from "../topology.ts";
 
 /** The port on which a node answers control requests from other nodes and from operators. */
 export const CONTROL_PORT = 7101;
@@ -101,11 +102,11 @@ const answerSchema: MessageSchema<ControlAnswer> = v.object({
 
 /** Sends control requests to nodes of WAL streaming. */
 export class StreamCaller extends ControlCaller<ControlRequest, NodeStatus, ControlAnswer> {
-  constructor(host: Host) {
-    super(host, { port: CONTROL_PORT, status: statusSchema, answer: answerSchema });
+  constructor(host: Host, config: ClusterConfig) {
+    super(host, config, { port: CONTROL_PORT, status: statusSchema, answer: answerSchema });
   }
 
-  copy(node: string, timeout: Duration): Promise<CopyInUse | undefined> {
+  copy(node: string, timeout: Duration = this.statusTimeout): Promise<CopyInUse | undefined> {
     return this.ask(node, { ask: "copy" }, copySchema, timeout);
   }
 }

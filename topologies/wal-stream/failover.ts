@@ -2,7 +2,6 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type SyncMode } from "../topology.ts";
-import { STATUS_TIMEOUT } from "../replication/control-messages.ts";
 import { StreamCaller, DISK_FAILED, type ControlAnswer, type NodeStatus } from "./control-protocol.ts";
 import { comparePositions, nextRound } from "./epoch-history.ts";
 
@@ -45,7 +44,7 @@ export class Failover {
     this.host = host;
     this.nodes = nodes;
     this.sync = sync;
-    this.caller = new StreamCaller(host);
+    this.caller = new StreamCaller(host, config);
   }
 
   /** Returns the status of all reachable nodes. */
@@ -98,7 +97,7 @@ export class Failover {
     const since = clock.monotonic();
     while (clock.monotonic() - since < COPY_TIMEOUT) {
       await clock.sleep(CHECK_PERIOD);
-      const now = await this.caller.copy(subject, STATUS_TIMEOUT);
+      const now = await this.caller.copy(subject);
       // Compare with the copy that it had when it agreed: an earlier one may have arrived just before.
       if (now?.whole === true && now.copy !== answer.copy) return;
     }

@@ -15,7 +15,7 @@ export class Founding {
 
   constructor(context: NodeContext) {
     this.context = context;
-    this.caller = new StreamCaller(context.host);
+    this.caller = new StreamCaller(context.host, context.config);
   }
 
   /** The latest epoch of its cluster of which another node has told this one when it was, or could be, the primary. */

@@ -2,7 +2,8 @@ import { Condition } from "../../engine/index.ts";
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import type { Connection } from "../../host/network.ts";
 import { isNetworkError } from "../../host/network-error.ts";
-import { STATUS_TIMEOUT } from "../replication/control-messages.ts";
+import { statusTimeoutOf } from "../replication/control-messages.ts";
+import type { ClusterConfig } from "../topology.ts";
 import { StreamCaller, type NodeStatus } from "./control-protocol.ts";
 import { peersOf } from "./node-context.ts";
 import type { Receiver, ReplicaOwner } from "./receiver.ts";
@@ -13,7 +14,9 @@ const FIRST_PAUSE: Duration = 20 * MILLISECOND;
 const LONGEST_PAUSE: Duration = 320 * MILLISECOND;
 const CONNECT_DEADLINE: Duration = 500 * MILLISECOND;
 /** The longest time between the beginnings of two searches, unless the node has followed a primary in between. */
-export const LONGEST_SEARCH: Duration = STATUS_TIMEOUT + CONNECT_DEADLINE + LONGEST_PAUSE;
+export function longestSearch(config: ClusterConfig): Duration {
+  return statusTimeoutOf(config) + CONNECT_DEADLINE + LONGEST_PAUSE;
+}
 
 /** A node's time as a replica: it repeatedly looks for the primary and follows it. */
 export class Replica {
@@ -28,7 +31,7 @@ export class Replica {
 
   constructor(owner: ReplicaOwner, primary: string | undefined) {
     this.owner = owner;
-    this.caller = new StreamCaller(owner.context.host);
+    this.caller = new StreamCaller(owner.context.host, owner.context.config);
     this.primary_ = primary;
   }
 

@@ -186,7 +186,7 @@ export function walStream({
 
 /** Reports the content of every node. */
 function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
-  const caller = new StreamCaller(host);
+  const caller = new StreamCaller(host, config);
   return surveyed(nodeNames(config), (node) => caller.survey(node, SURVEY_DEADLINE));
 }
 

@@ -581,7 +581,7 @@ test("two concurrent failovers exclude each other: a node that promised the late
   const outcome = await new Story(walStreamSemi, { settings: { waitTimeout: 1_000_000_000 } }).tell(async (story) => {
     await story.write("k", "a");
     await story.level();
-    const person = new StreamCaller(story.host);
+    const person = new StreamCaller(story.host, story.cluster.config);
     const ask = async (node: string, request: Parameters<StreamCaller["command"]>[1]): Promise<void> => {
       const answer = await person.command(node, request, 1_000_000_000);
       story.say(`  -> ${answer?.done === true ? "done" : (answer?.code ?? "no answer")}`);
@@ -685,7 +685,7 @@ test("an operator never reuses a round, even if all nodes that knew of it have l
 
 test("a node makes promises only for whole rounds", async () => {
   const outcome = await new Story(walStreamSemi).tell(async (story) => {
-    const answer = await new StreamCaller(story.host).command(
+    const answer = await new StreamCaller(story.host, story.cluster.config).command(
       "node-2",
       { ask: "promise", epoch: 5, by: "one" },
       1_000_000_000,

@@ -96,7 +96,12 @@ export function decodeRequest(codec: Codec, cluster: string, bytes: Uint8Array):
 /** Sends control requests to the nodes of a Raft group. */
 export class RaftCaller extends ControlCaller<ControlRequest, NodeStatus, ControlAnswer> {
   constructor(host: Host, config: ClusterConfig) {
-    super(host, { port: CONTROL_PORT, status: statusSchema, answer: answerSchema, envelope: envelopeOf(config) });
+    super(host, config, {
+      port: CONTROL_PORT,
+      status: statusSchema,
+      answer: answerSchema,
+      envelope: envelopeOf(config),
+    });
   }
 
   /**

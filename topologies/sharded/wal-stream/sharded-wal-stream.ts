@@ -37,7 +37,7 @@ function complexity(): Complexity {
 }
 
 async function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
-  const surveys = await Promise.all(new Shards(config).groups.map((group) => surveyOf(host, group)));
+  const surveys = await Promise.all(new Shards(config).groups.map((group) => surveyOf(host, config, group)));
   return surveys.includes(undefined)
     ? []
     : reportsOf(
@@ -47,8 +47,12 @@ async function survey(host: Host, config: ClusterConfig): Promise<readonly Repli
 }
 
 /** Returns nothing while the group has no primary: its replicas may hold the same data, but nobody serves it. */
-async function surveyOf(host: Host, { number, hosts, scope }: StreamGroup): Promise<ReplicaSurvey[] | undefined> {
-  const caller = new StreamCaller(new ScopedHost(host, scope));
+async function surveyOf(
+  host: Host,
+  config: ClusterConfig,
+  { number, hosts, scope }: StreamGroup,
+): Promise<ReplicaSurvey[] | undefined> {
+  const caller = new StreamCaller(new ScopedHost(host, scope), config);
   const statuses = await caller.statuses(hosts);
   if (!statuses.some(({ role, serving }) => role === "primary" && serving)) return undefined;
   return Promise.all(

@@ -6,7 +6,7 @@ import { rolesOf } from "./invariants.ts";
 import { isLogTooLong } from "./leftovers.ts";
 import type { LocalCopy } from "../local-copy.ts";
 import type { NodeRoles } from "../node-roles.ts";
-import { LONGEST_SEARCH, type Replica } from "../replica.ts";
+import { longestSearch, type Replica } from "../replica.ts";
 
 /**
  * How often a node may do its periodic work and write to its log in between, before it has deleted a part that is too old. Only this
@@ -89,7 +89,7 @@ export const searchesGoOn: StepInvariant = {
           const ticks = before?.replica === replica && before.search === search ? before.ticks + 1 : 0;
           // A process that was stopped does all overdue work at once, so its periodic work, which it does twice within the time between two
           // heartbeats, measures how long it has run.
-          if ((ticks * context.settings.heartbeat) / 2 > 2 * LONGEST_SEARCH)
+          if ((ticks * context.settings.heartbeat) / 2 > 2 * longestSearch(context.config))
             return { kind: "invariant-search-stuck", host };
           searches.set(host, { replica, search, ticks });
         }

@@ -37,7 +37,7 @@ export class UpgradeStory extends Story {
 
   /** Returns the reports of the nodes. */
   statuses(): Promise<UpgradeStatus[]> {
-    return new UpgradeCaller(this.host).statuses(NODES);
+    return new UpgradeCaller(this.host, this.cluster.config).statuses(NODES);
   }
 
   /** Returns the common data of the frozen nodes. @throws Error if they do not become level */
@@ -52,7 +52,7 @@ export class UpgradeStory extends Story {
 
   /** Asks nodes to perform one step, like an operator's tool. */
   async ask(request: Exclude<ControlRequest, { ask: "status" }>, ...nodes: readonly string[]): Promise<void> {
-    const caller = new UpgradeCaller(this.host);
+    const caller = new UpgradeCaller(this.host, this.cluster.config);
     for (const node of nodes) {
       this.say(`${request.ask} ${node}`);
       const answer = await caller.command(node, request, 5 * SECOND);

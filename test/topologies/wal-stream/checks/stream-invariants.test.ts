@@ -226,7 +226,7 @@ test("a log that is too long is trimmed while its node writes on", () => {
 });
 
 test("a replica without a primary looks for one again and again", () => {
-  const context = { settings: { heartbeat: SECOND } };
+  const context = { config: {}, settings: { heartbeat: SECOND } };
   const after = (...searches: readonly (number | undefined)[]): unknown => {
     const looking = { search: 0 as number | undefined };
     const watch = searchesGoOn.watch();
