@@ -15,6 +15,7 @@ async function failOver(topology: string, roundTrip: Duration, duration: Duratio
       seed: 1,
       cluster: { replicas: 2, engine: {}, settings: { roundTrip } },
       disks: { local: "nvme", shared: "network-fast" },
+      mount: { attributeCacheMin: 0, attributeCacheMax: 0 },
       network,
       clients: [],
       load: { rate: 1, keys: 10, reads: 0, duration, retry: 8 * SECOND, network },
