@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
-import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { languages } from "../../report/messages/render.ts";
-import { carryOut } from "../../report-ui/engine-room/carry-out.ts";
-import type { Engine } from "../../report-ui/engine-room/engine.ts";
-import { figuresOf } from "../../report-ui/lesson/figures.ts";
-import { hunt, subjectOf, type Tried } from "../../report-ui/lesson/hunt.ts";
-import { parseLesson, parseLessons, type Lesson, type LessonText } from "../../report-ui/lesson/lesson.ts";
-import { tellIn } from "../../report-ui/lesson/story.ts";
-import staleLocalRead from "../../scenarios/cases/stale-local-read.json" with { type: "json" };
-import { readLessons } from "../../tooling/build-page.js";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { languages } from "../../../report/messages/render.ts";
+import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
+import type { Engine } from "../../../report-ui/engine-room/engine.ts";
+import { figuresOf } from "../../../report-ui/lesson/figures.ts";
+import { hunt, subjectOf, type Tried } from "../../../report-ui/lesson/hunt.ts";
+import { parseLesson, parseLessons, type Lesson, type LessonText } from "../../../report-ui/lesson/lesson.ts";
+import { tellIn } from "../../../report-ui/lesson/story.ts";
+import staleLocalRead from "../../../scenarios/cases/stale-local-read.json" with { type: "json" };
+import { readLessons } from "../../../tooling/build-page.js";
 
 const lessons = parseLessons(readLessons());
 

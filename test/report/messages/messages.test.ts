@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { chinese } from "../../report/messages/chinese.ts";
-import { english } from "../../report/messages/english.ts";
-import { languages, render } from "../../report/messages/render.ts";
+import { chinese } from "../../../report/messages/chinese.ts";
+import { english } from "../../../report/messages/english.ts";
+import { languages, render } from "../../../report/messages/render.ts";
 
 const parameters = (template: string): string[] => [...new Set(template.match(/\{[^}]*\}/g))].sort();
 
@@ -15,7 +15,7 @@ describe("message catalogues", () => {
   });
 
   test("define each message in one file, since a second definition would silently replace the first", async () => {
-    const folder = new URL("../../report/messages/", import.meta.url);
+    const folder = new URL("../../../report/messages/", import.meta.url);
     const modules = await Promise.all(
       readdirSync(folder).map((file) => import(new URL(file, folder).href) as Promise<Record<string, object>>),
     );

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { documentClaims, outcomeOf } from "../../report/document/document-claims.ts";
-import { ledger } from "../../scenarios/claims/ledger.ts";
-import { holding, reportOf, shared, single, violating } from "./support/suite-reports.ts";
+import { documentClaims, outcomeOf } from "../../../report/document/document-claims.ts";
+import { ledger } from "../../../scenarios/claims/ledger.ts";
+import { holding, reportOf, shared, single, violating } from "../support/suite-reports.ts";
 
 const runs = [...Array(50).keys()];
 const report = reportOf([

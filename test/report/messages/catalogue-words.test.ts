@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { models } from "../../checkers/catalogue.ts";
-import { modelSummary, scenarioSummary, suiteSummary, topologySummary } from "../../report/messages/catalogue.ts";
-import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { suites } from "../../scenarios/suites.ts";
+import { models } from "../../../checkers/catalogue.ts";
+import { modelSummary, scenarioSummary, suiteSummary, topologySummary } from "../../../report/messages/catalogue.ts";
+import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
+import { suites } from "../../../scenarios/suites.ts";
 
 const CHINESE = /\p{Script=Han}/u;
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { CauseSearch } from "../../report-ui/cause/cause-search.ts";
-import type { Engine, EngineAnswer } from "../../report-ui/engine-room/engine.ts";
-import type { RunOutcome, ToEngineRoom } from "../../report-ui/engine-room/messages.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import type { Scenario } from "../../runs/scenario.ts";
-import { scenarios } from "../../scenarios/catalogue.ts";
+import { CauseSearch } from "../../../report-ui/cause/cause-search.ts";
+import type { Engine, EngineAnswer } from "../../../report-ui/engine-room/engine.ts";
+import type { RunOutcome, ToEngineRoom } from "../../../report-ui/engine-room/messages.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import type { Scenario } from "../../../runs/scenario.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
 
 const plan = drawPlan(scenarios.get("compaction-race") as Scenario, "single", 1);
 const broken = { kind: "lost-write", claim: undefined } as const;

@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { msg } from "../../checkers/translatable.ts";
-import { contentErrorsChinese, translated } from "../../report/messages/translated.ts";
+import { msg } from "../../../checkers/translatable.ts";
+import { contentErrorsChinese, translated } from "../../../report/messages/translated.ts";
 
-const root = join(import.meta.dirname, "../..");
+const root = join(import.meta.dirname, "../../..");
 
 /** Returns the templates of all sentences that the sources can say. */
 function templates(): string[] {

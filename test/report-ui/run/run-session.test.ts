@@ -1,11 +1,11 @@
 import { signal } from "@preact/signals";
 import { describe, expect, test } from "vitest";
-import type { Engine, EngineAnswer, ShrinkAnswer } from "../../report-ui/engine-room/engine.ts";
-import type { RunOutcome, ToEngineRoom } from "../../report-ui/engine-room/messages.ts";
-import { RunSession, type OpenedRun } from "../../report-ui/run/run-session.ts";
-import { scenarios } from "../../scenarios/catalogue.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import type { Scenario } from "../../runs/scenario.ts";
+import type { Engine, EngineAnswer, ShrinkAnswer } from "../../../report-ui/engine-room/engine.ts";
+import type { RunOutcome, ToEngineRoom } from "../../../report-ui/engine-room/messages.ts";
+import { RunSession, type OpenedRun } from "../../../report-ui/run/run-session.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import type { Scenario } from "../../../runs/scenario.ts";
 
 const RUN: OpenedRun = {
   subject: { scenario: "compaction-race", topology: "single", seed: 1 },

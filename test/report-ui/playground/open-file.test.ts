@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { carryOut } from "../../report-ui/engine-room/carry-out.ts";
-import { FileRefusedError, LARGEST_FILE, openFile } from "../../report-ui/playground/open-file.ts";
-import { savedFile } from "../../report-ui/playground/saved-file.ts";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
+import { FileRefusedError, LARGEST_FILE, openFile } from "../../../report-ui/playground/open-file.ts";
+import { savedFile } from "../../../report-ui/playground/saved-file.ts";
 
-const path = join(import.meta.dirname, "../../scenarios/cases/vanishing-table.json");
+const path = join(import.meta.dirname, "../../../scenarios/cases/vanishing-table.json");
 const text = readFileSync(path, "utf8");
 
 interface Loose {
