@@ -16,6 +16,22 @@ import { text, UsageError } from "../terminal/usage-error.ts";
  * @throws UsageError if there is no such commit, or its packages cannot be installed
  */
 export function runAtCommit(commit: string, words: readonly string[], { err }: CommandContext): number {
+  const folder = folderOfCommit(commit, (params) => err.write(`${err.say("replay-preparing", params)}\n`));
+  const within = join(folder, git("rev-parse", "--show-prefix") ?? "");
+  const launcher = launcherAbove(within, folder);
+  if (launcher === undefined) throw new UsageError(text("error-commit-without-faultline", { commit }));
+  const moved = words.map((word) => (existsSync(word) && !existsSync(join(within, word)) ? resolve(word) : word));
+  const { status } = spawnSync(process.execPath, [launcher, ...moved], { cwd: within, stdio: "inherit" });
+  return status ?? ExitCode.INTERRUPTED;
+}
+
+/**
+ * Returns the folder with the files and packages of a commit.
+ *
+ * @param onPrepare called if the folder has to be made first, which takes a while
+ * @throws UsageError if there is no such commit, or its packages cannot be installed
+ */
+export function folderOfCommit(commit: string, onPrepare: (place: { commit: string; folder: string }) => void): string {
   const top = git("rev-parse", "--show-toplevel");
   const hash = git("rev-parse", "--verify", "--quiet", "--end-of-options", `${commit}^{commit}`);
   if (top === undefined || hash === undefined) {
@@ -23,15 +39,10 @@ export function runAtCommit(commit: string, words: readonly string[], { err }: C
   }
   const folder = join(cacheFolder(), "faultline", "commits", hash);
   if (!existsSync(folder)) {
-    err.write(`${err.say("replay-preparing", { commit: hash.slice(0, 10), folder })}\n`);
+    onPrepare({ commit: hash.slice(0, 10), folder });
     checkOut(top, hash, folder);
   }
-  const within = join(folder, git("rev-parse", "--show-prefix") ?? "");
-  const launcher = launcherAbove(within, folder);
-  if (launcher === undefined) throw new UsageError(text("error-commit-without-faultline", { commit }));
-  const moved = words.map((word) => (existsSync(word) && !existsSync(join(within, word)) ? resolve(word) : word));
-  const { status } = spawnSync(process.execPath, [launcher, ...moved], { cwd: within, stdio: "inherit" });
-  return status ?? ExitCode.INTERRUPTED;
+  return folder;
 }
 
 function cacheFolder(): string {
@@ -48,7 +59,8 @@ function checkOut(top: string, hash: string, folder: string): void {
     run("git", ["checkout", "--quiet", hash], fresh);
     const prefix = git("rev-parse", "--show-prefix") ?? "";
     const project = foldersUp(join(fresh, prefix), fresh).find((each) => existsSync(join(each, "package-lock.json")));
-    if (project !== undefined) run("npm", ["ci", "--no-audit", "--no-fund"], project);
+    // With NODE_ENV=production, npm would leave out the bundler, or Faultline itself in a user's project.
+    if (project !== undefined) run("npm", ["ci", "--include=dev", "--no-audit", "--no-fund"], project);
     renameSync(fresh, folder);
   } finally {
     rmSync(fresh, { recursive: true, force: true });
