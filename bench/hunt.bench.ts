@@ -1,43 +1,142 @@
+/**
+ * Measures the processor time of hunts and of catching each planted bug, in this checkout and in any other commit. It
+ * only starts each version's own command line, so it does not depend on where a commit keeps its files.
+ */
+import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import type { Pass } from "./hunt/plans.ts";
-import { buildWithBoth, call, home, RELEASED } from "./hunt/released.ts";
-import { print } from "./measure.ts";
+import { parseArgs } from "node:util";
+import { folderOfCommit } from "../cli/replay/at-commit.ts";
+import { ExitCode } from "../cli/terminal/exit-code.ts";
+import { UsageError, wordsOf } from "../cli/terminal/usage-error.ts";
+import { plantedBugs, plantedDesignBugs } from "../scenarios/bugs/catalogue.ts";
 
-/** The first pass runs code that V8 has not compiled yet, as in a short run. The others show the speed of a long hunt. */
-const PASSES = 4;
+const USAGE = `usage: npm run bench hunt -- [COMMIT] [options]
+  COMMIT           also measure this commit, and compare
+  --seeds N        seeds of each hunt (default 20)
+  --rounds N       repeat everything, and take the least time (default 1)
+  --only NAME,...  only hunts and bugs whose names begin so, such as raft-chaos,RF`;
 
-const [seeds = "2", rounds = "3"] = process.argv.slice(2);
-if (![seeds, rounds].every((given) => /^[1-9]\d*$/.test(given))) {
-  console.error("usage: npm run bench hunt [SEEDS [ROUNDS]], both at least 1");
-  process.exit(254);
+/** A scenario with random faults for each replicated design. */
+const HUNTS = [
+  ["failover", "shared-disk:careful"],
+  ["failover", "wal-stream:semi"],
+  ["raft-chaos", "raft:read-index"],
+  ["shard-chaos", "sharded:read-index"],
+] as const;
+
+/** Makes a process write the processor time of all its threads to descriptor 3 when it ends. */
+const REPORT_TIME = `data:text/javascript,${encodeURIComponent(`
+  import { writeSync } from "node:fs";
+  import { isMainThread } from "node:worker_threads";
+  if (isMainThread) process.on("exit", () => writeSync(3, JSON.stringify(process.cpuUsage())));
+`)}`;
+
+/** Seconds of processor time. "missing" if the version lacks the scenario or bug, "failed" if it did not succeed. */
+type Measured = number | "missing" | "failed";
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(ExitCode.USAGE);
 }
-const programs = await buildWithBoth("bench/hunt/plans.ts");
-const plans = join(home, "plans.json");
-call(programs.before, "draw", plans, seeds);
 
-const measured: Record<keyof typeof programs, Pass[][]> = { before: [], now: [] };
-// They take turns, so that changes of the machine's speed affect both.
-for (let round = 0; round < Number(rounds); round++) {
-  for (const which of ["before", "now"] as const) {
-    measured[which].push(JSON.parse(call(programs[which], "run", plans, String(PASSES))) as Pass[]);
+function readOptions() {
+  try {
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: {
+        seeds: { type: "string", default: "20" },
+        rounds: { type: "string", default: "1" },
+        only: { type: "string", default: "" },
+      },
+    });
+    const { seeds, rounds, only } = values;
+    if (positionals.length > 1 || ![seeds, rounds].every((given) => /^[1-9]\d*$/.test(given))) refuse(USAGE);
+    return { commit: positionals[0], seeds, rounds: Number(rounds), only: only.split(",") };
+  } catch (error) {
+    return refuse(`${(error as Error).message}\n${USAGE}`);
   }
 }
 
-/** The least processor time, because other programs on the machine can only add to it. */
-function min(which: keyof typeof programs, passes: readonly number[]): number {
-  return Math.min(...measured[which].flatMap((round) => passes.map((pass) => round[pass]?.seconds ?? Infinity)));
+function checkedOut(name: string): string {
+  try {
+    return folderOfCommit(name, ({ folder }) => console.error(`installing ${name} in ${folder}`));
+  } catch (error) {
+    if (error instanceof UsageError) refuse(wordsOf(error.said, "en"));
+    throw error;
+  }
 }
 
-function compare(passes: readonly number[]): string {
-  const [before, now] = [min("before", passes), min("now", passes)];
-  return `${(before / now).toFixed(2)} times the speed (${before.toFixed(2)} s before, ${now.toFixed(2)} s now)`;
+function start(root: string, words: readonly string[]) {
+  return spawnSync(process.execPath, ["--import", REPORT_TIME, join(root, "cli/faultline.js"), ...words], {
+    env: { ...process.env, LC_ALL: "C" },
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
+  });
 }
 
-const { events = 0 } = measured.now[0]?.[0] ?? {};
-const warm = Array.from({ length: PASSES - 1 }, (_, index) => index + 1);
-console.log(`failover and raft-chaos, ${seeds} plans for each topology, compared with ${RELEASED}`);
-print([
-  ["a new process", compare([0])],
-  ["compiled code", compare(warm)],
-  ["  processor time of an event", `${((min("now", warm) / events) * 1e6).toFixed(1)} µs`],
-]);
+function measure(root: string, words: readonly string[]): Measured {
+  const { status, stdout, output } = start(root, [...words, "--workers", "1"]);
+  // A version that lists a bug as one that cannot occur succeeds without hunting it.
+  if (status === ExitCode.USAGE || stdout.includes("· 0 bugs ·")) return "missing";
+  // A few seeds may leave a hunt undecided, but they have run.
+  if (status !== ExitCode.AS_EXPECTED && status !== ExitCode.UNKNOWN) return "failed";
+  const { user, system } = JSON.parse(output[3] ?? "") as NodeJS.CpuUsage;
+  return (user + system) / 1e6;
+}
+
+/** Measures a command in each version. They take turns, so that changes of the machine's speed affect both. */
+function measureAll(words: readonly string[]): Measured[] {
+  let least = roots.map((root) => measure(root, words));
+  for (let round = 1; round < rounds; round++) {
+    // Other programs on the machine can only add to the time.
+    least = roots.map((root, index) => {
+      const [before = "failed", now] = [least[index], measure(root, words)];
+      if (typeof before !== "number") return before;
+      return typeof now === "number" ? Math.min(before, now) : now;
+    });
+  }
+  if (least[0] === "failed" || least[0] === "missing") process.exitCode = ExitCode.VIOLATION;
+  return least;
+}
+
+function printLine(label: string, cells: readonly string[]): void {
+  console.log(`  ${label.padEnd(34)}${cells.map((cell) => cell.padStart(10)).join("")}`);
+}
+
+function printRow(label: string, row: readonly Measured[]): void {
+  const [now, other] = row;
+  const speed = typeof now === "number" && typeof other === "number" ? [`${(other / now).toFixed(2)}×`] : [];
+  printLine(label, [...row.map((each) => (typeof each === "number" ? each.toFixed(2) : each)), ...speed]);
+}
+
+function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[(values.length - 1) >> 1] ?? NaN;
+}
+
+const { commit, seeds, rounds, only } = readOptions();
+const isChosen = (name: string): boolean => only.some((beginning) => name.startsWith(beginning));
+const hunts = HUNTS.filter(([scenario]) => isChosen(scenario));
+const bugs = [...plantedBugs.keys(), ...plantedDesignBugs.keys()].filter(isChosen);
+if (hunts.length + bugs.length === 0) refuse(`no hunt or bug begins with ${only.join(" or ")}`);
+const roots = [process.cwd(), ...(commit === undefined ? [] : [checkedOut(commit)])];
+for (const root of roots) {
+  // The first start may bundle the sources, which must not be measured.
+  const { status, stderr } = start(root, ["--version"]);
+  if (status !== 0) refuse(`the command line in ${root} does not start: ${stderr.trim()}`);
+}
+
+console.log(`seconds of processor time for ${seeds} seeds or until a bug is caught, each in a new process`);
+printLine("", ["now", ...(commit === undefined ? [] : [commit.slice(0, 8), "speed"])]);
+for (const [scenario, topology] of hunts) {
+  printRow(`${scenario} ${topology}`, measureAll(["run", scenario, "--topology", topology, "--seeds", seeds]));
+}
+const caught: number[][] = [];
+for (const id of bugs) {
+  const row = measureAll(["bugs", id]);
+  printRow(id, row);
+  if (row.every((each) => typeof each === "number")) caught.push(row);
+}
+if (caught.length > 0) {
+  const medians = roots.map((_, index) => median(caught.map((row) => row[index] ?? NaN)));
+  printRow(`median of ${caught.length} caught${commit === undefined ? "" : " by both"}`, medians);
+}

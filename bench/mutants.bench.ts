@@ -3,7 +3,6 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { computeBuildHash } from "../tooling/build-hash.js";
-import { extractReleased, RELEASED } from "./hunt/released.ts";
 import { buildJudge } from "./mutants/build-judge.ts";
 import { readHarmless } from "./mutants/harmless.ts";
 import { instrument } from "./mutants/instrument.ts";
@@ -19,11 +18,9 @@ const USAGE = `usage: npm run mutants -- [options]
   --mutant N,...   only these
   --budget S       processor time for each mutant, in seconds (default 10)
   --workers N      processes (default 1)
-  --resume FILE    save results in FILE, and continue from them
-  --released       mutate the released version, ${RELEASED}, and judge with its own commands`;
+  --resume FILE    save results in FILE, and continue from them`;
 
-const HOME = "bench/mutants";
-const home = join(process.cwd(), HOME);
+const home = join(process.cwd(), "bench/mutants");
 const own = readdirSync(home).filter((name) => name.endsWith(".ts"));
 
 /** Ends the program with a line for the user. */
@@ -49,7 +46,6 @@ function readOptions() {
         file: { type: "string" },
         mutant: { type: "string" },
         resume: { type: "string" },
-        released: { type: "boolean", default: false },
         help: { type: "boolean", default: false },
       },
     });
@@ -79,7 +75,7 @@ function choose(mutants: readonly Mutant[]): Mutant[] {
 
 /** Identifies the simulated sources and this program. */
 function stateOfSources(): string {
-  const hash = createHash("sha256").update(options.released ? RELEASED : computeBuildHash(root));
+  const hash = createHash("sha256").update(computeBuildHash(root));
   for (const name of own.sort()) hash.update(readFileSync(join(home, name)));
   return hash.digest("hex").slice(0, 12);
 }
@@ -112,13 +108,11 @@ if (options.help) {
 }
 const seed = wholeNumber("seed", options.seed);
 const budget = wholeNumber("budget", options.budget);
-const root = options.released ? extractReleased(own.map((name) => `${HOME}/${name}`)) : process.cwd();
+const root = process.cwd();
 const folder = join(root, "dist/bench/mutants-kept");
 const state = stateOfSources();
 const instrumented = await instrument(root, home, folder);
-// The list describes the present code, of which the released version has only a part.
-const warn = options.released ? (): void => undefined : console.error;
-const harmless = readHarmless(join(home, "harmless.json"), instrumented.mutants, warn);
+const harmless = readHarmless(join(home, "harmless.json"), instrumented.mutants, console.error);
 const chosen = choose(instrumented.mutants);
 const circumstances = { state, seed, budget };
 const results = continued();

@@ -1,4 +1,3 @@
-// With --released, this module is also compiled in the released version; see ../hunt/released.ts.
 import { CRASH_MODELS, crashJobs, DEFAULT_BOUND } from "../../cli/crash/crash-jobs.ts";
 import type { CrashJob } from "../../cli/crash/crash-messages.ts";
 import { runCrashJob } from "../../cli/crash/run-crash-job.ts";
@@ -183,9 +182,8 @@ function isHunt({ scenario, topology, expectation }: SuiteMode): boolean {
 /** The reads of a random workload that are compared, each of which tests something like a fault does. */
 const READS = 100;
 
-/** @param problem text in the released version */
-function describeProblem(problem: Problem | string): string {
-  return typeof problem === "string" ? problem : problem.map((message) => render(message, "en")).join(": ");
+function describeProblem(problem: Problem): string {
+  return problem.map((message) => render(message, "en")).join(": ");
 }
 
 /** Carries out one job of `faultline crash`. */
@@ -216,7 +214,6 @@ class CrashCommand implements OrdinaryCommand {
       return stop();
     });
     const { calls, points, states, errors, recoveries, bits, noticed, runs, hashes, failures } = result;
-    // Other jobs count no runs; in the released version, they lack the field.
     const checks = this.job.kind === "runs" ? runs : Number(this.job.kind === "costs");
     const sum = hashes.reduce((total, hash) => total + hash, 0);
     return {
