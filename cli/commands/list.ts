@@ -106,7 +106,7 @@ function print(out: Terminal, { suites, scenarios, topologies }: Listed): void {
   if (suites.length > 0) head(out.say("list-suites"));
   for (const { name, summary, modes, cases, seeds } of suites) {
     line(name, summary);
-    remark(out.list([counted("mode", modes, out), counted("case", cases, out), counted("seed", seeds, out)]));
+    remark(out.list([counted("entry", modes, out), counted("case", cases, out), counted("seed", seeds, out)]));
   }
   if (scenarios.length > 0) head(out.say("list-scenarios"));
   for (const { name, summary, expectations } of scenarios) {

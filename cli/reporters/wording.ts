@@ -94,7 +94,7 @@ export function claimText(claim: JudgedClaim, language: Language = "en"): string
 }
 
 type Noun =
-  | ("seed" | "run" | "mode" | "case" | "worker" | "shard" | "client" | "class" | "finding")
+  | ("seed" | "run" | "mode" | "entry" | "case" | "worker" | "shard" | "client" | "class" | "finding")
   | ("try" | "workload" | "bug" | "seed-tried" | "state-tried");
 
 /** "1 seed", "2 seeds". */
@@ -102,9 +102,9 @@ export function counted(noun: Noun, count: number, { language }: { readonly lang
   return say(count === 1 ? `count-${noun}-one` : `count-${noun}`, { count }, language);
 }
 
-/** "3 cases, 12 modes". */
+/** "3 cases, 12 entries". */
 export function casesAndModes(cases: number, modes: number, out: Terminal): string {
-  const all = counted("mode", modes, out);
+  const all = counted("entry", modes, out);
   if (cases === 0) return all;
   return out.list([counted("case", cases, out), all]);
 }

@@ -31,7 +31,7 @@ export const filesEnglish = {
   "saved-run-option": "it belongs to another run: {option} was {then}, and is now {now}",
   "saved-run-scenario-changed": "the scenario's file has changed since then",
   "saved-run-fewer-seeds":
-    "it belongs to a run of {then} seeds in a mode; it can be continued with more, but not with {now}",
+    "it belongs to a run of {then} seeds in an entry; it can be continued with more, but not with {now}",
   "saved-run-unlimited": "it belongs to a run that only its time limit ended: give --time again, and no --seeds",
   "saved-run-hint": "name a new file to begin again",
 
@@ -101,7 +101,7 @@ export const filesChinese: Readonly<Record<keyof typeof filesEnglish, string>> =
   "saved-run-options": "它属于场景或拓扑不同的另一次运行",
   "saved-run-option": "它属于另一次运行：{option} 当时为 {then}，现在为 {now}",
   "saved-run-scenario-changed": "场景文件在此之后被修改过",
-  "saved-run-fewer-seeds": "它属于每种模式 {then} 个种子的运行：可以用更多种子继续，但不能只用 {now} 个",
+  "saved-run-fewer-seeds": "它属于每个条目 {then} 个种子的运行：可以用更多种子继续，但不能只用 {now} 个",
   "saved-run-unlimited": "它属于只由时间限制结束的运行：请再次指定 --time，不要指定 --seeds",
   "saved-run-hint": "若要重新开始，请指定一个新文件",
 

@@ -63,7 +63,7 @@ describe("a suite", () => {
     // With so few seeds, some expectations stay undecided.
     expect([0, 2]).toContain(code);
     const all = cases + modes;
-    const size = `${cases} cases, ${modes} modes · ${all} seeds · 1 worker`;
+    const size = `${cases} cases, ${modes} entries · ${all} seeds · 1 worker`;
     expect(out).toMatch(new RegExp(`^suite ci · ${size} · build [0-9a-f]{7}\\n`));
     expect(out).toContain(`✔ stale-manifest · ${topology} · violates SD-3`);
     expect(out).toMatch(new RegExp(`(as expected|undecided) · \\d+ of ${all} expectations met`));
@@ -75,7 +75,7 @@ describe("a suite", () => {
     const blobs = [3, 1, 2].map((index) => at(`${index}.blob`)).join(" ");
     const { code, out, err } = await answer(`merge ${blobs} --reporter list --reporter json=${at("merged.json")}`);
     expect([code, err]).toEqual([whole.code, ""]);
-    expect(out).toMatch(new RegExp(`^suite ci · ${cases} cases, ${modes} modes · 3 shards · build`));
+    expect(out).toMatch(new RegExp(`^suite ci · ${cases} cases, ${modes} entries · 3 shards · build`));
     expect(stable(read("merged.json"))).toBe(stable(read("whole.json")));
     const { entries, timings } = read("merged.json");
     expect(entries.map(({ counts }) => counts.seeds)).toEqual([
