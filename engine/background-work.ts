@@ -6,9 +6,10 @@ import { type FileSystemError, isFileSystemError } from "../host/file-system-err
 import { Condition } from "./base/condition.ts";
 import { reasonOf } from "./base/context.ts";
 import type { DatabaseContext } from "./parts.ts";
-import type { EngineState } from "./engine-state.ts";
+import type { BackgroundJob, EngineState } from "./engine-state.ts";
 import { ENGINE_MARKS } from "./marks.ts";
 import type { Memtable } from "./memtable.ts";
+import type { ReservedRoom } from "./reserved-room.ts";
 import type { ObsoleteFiles } from "./version/obsolete-files.ts";
 import { joinNumbers, type TableProperties, totalSize } from "./table/table-file.ts";
 import type { TableChanges } from "./version/version-edit.ts";
@@ -31,16 +32,20 @@ export class BackgroundWork {
   private readonly state: EngineState;
   private readonly obsolete: ObsoleteFiles;
   private readonly picker: CompactionPicker;
+  private readonly room: ReservedRoom;
   private flushing = false;
+  /** Whether a flush needs all the room that the disk has, so that no compaction may begin. */
+  private flushingAlone = false;
   private compacting = false;
   private stopping = false;
   private readonly manual: ManualCompaction[] = [];
   private readonly stopped = new Condition();
 
-  constructor(context: DatabaseContext, state: EngineState, obsolete: ObsoleteFiles) {
+  constructor(context: DatabaseContext, state: EngineState, obsolete: ObsoleteFiles, room: ReservedRoom) {
     this.context = context;
     this.state = state;
     this.obsolete = obsolete;
+    this.room = room;
     this.picker = new context.parts.CompactionPicker(context);
   }
 
@@ -57,7 +62,7 @@ export class BackgroundWork {
       this.start("flush", () => this.flush(memtable));
     }
     const wanted = this.manual.length > 0 || this.picker.needsCompaction(state.versions.current);
-    if (!this.compacting && wanted && this.mayBegin()) {
+    if (!this.compacting && wanted && !this.flushingAlone && this.mayBegin()) {
       this.compacting = true;
       this.start("compaction", () => this.compactOnce());
     }
@@ -78,6 +83,7 @@ export class BackgroundWork {
   compactRange(level: number, from: Uint8Array | undefined, to: Uint8Array | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       this.manual.push({ level, from, to, resolve, reject });
+      this.state.stuck.get("compaction")?.wake();
       this.schedule();
     });
   }
@@ -101,20 +107,22 @@ export class BackgroundWork {
   async stop(): Promise<void> {
     this.stopping = true;
     this.stopped.notify();
+    for (const job of [...this.state.stuck.values()]) job.wake();
     this.refuseManual();
     while (!this.idle) await this.state.changed.wait();
     await this.obsolete.collect();
   }
 
-  private start(name: "flush" | "compaction", run: () => Promise<void>): void {
+  private start(name: BackgroundJob, run: () => Promise<void>): void {
     if (this.flushing && this.compacting) this.context.reached(ENGINE_MARKS.flushDuringCompaction);
     this.context.host.spawn(name, async () => {
       try {
         await run();
+        if (this.context.reserve !== undefined) await this.room.adjust();
       } catch (error) {
         this.noteFailure(error);
       }
-      if (name === "flush") this.flushing = false;
+      if (name === "flush") this.flushing = this.flushingAlone = false;
       else this.compacting = false;
       this.state.changed.notify();
       this.schedule();
@@ -125,7 +133,9 @@ export class BackgroundWork {
     const { context, state } = this;
     const { versions, log } = state;
     const retired = versions.logNumber;
-    const table = await this.writeTables((newNumber) => new context.parts.FlushJob(context).run(memtable, newNumber()));
+    const table = await this.writeTables("flush", (newNumber) =>
+      new context.parts.FlushJob(context).run(memtable, newNumber()),
+    );
     if (table === undefined) return;
     await log.rotated();
     // The next memtable has its own log, so all older logs are in tables once this edit is durable.
@@ -143,12 +153,16 @@ export class BackgroundWork {
     const { state } = this;
     const request = this.manual.shift();
     const version = state.versions.current.acquire();
+    // Table by table, a compaction needs little room. Level 0 goes as a whole, since flushes keep adding to it.
+    const stepwise = this.context.standalone && request?.level !== 0;
+    let goesOn = false;
     try {
       const compaction =
         request === undefined
           ? this.picker.pick(version, (level) => state.versions.compactPointer(level))
-          : this.picker.pickRange(version, request.level, request.from, request.to);
+          : this.picker.pickRange(version, request.level, request.from, request.to, stepwise);
       if (compaction !== undefined) await this.compact(compaction, request === undefined);
+      goesOn = compaction !== undefined && stepwise;
     } catch (error) {
       request?.reject(error);
       if (request === undefined || !this.maySurvive(error)) throw error;
@@ -156,7 +170,8 @@ export class BackgroundWork {
       version.release();
     }
     await this.obsolete.collect();
-    request?.resolve();
+    if (request !== undefined && goesOn) this.manual.unshift(request);
+    else request?.resolve();
   }
 
   /**
@@ -198,25 +213,34 @@ export class BackgroundWork {
     patient: boolean,
   ): Promise<{ readonly outputs: readonly TableProperties[]; readonly dropped: number } | undefined> {
     const { context, state } = this;
-    return this.writeTables(async (newNumber) => {
-      // Later snapshots see even newer writes, so an entry that is hidden now stays hidden.
-      const oldestVisible = state.snapshots.oldest ?? state.versions.lastSequence;
-      if (state.snapshots.count > 0) context.reached(ENGINE_MARKS.compactionUnderSnapshot);
-      const job = new context.parts.CompactionJob(context, compaction, oldestVisible, newNumber);
-      return { outputs: await job.run(), dropped: job.dropped };
-    }, patient);
+    return this.writeTables(
+      "compaction",
+      async (newNumber) => {
+        // Later snapshots see even newer writes, so an entry that is hidden now stays hidden.
+        const oldestVisible = state.snapshots.oldest ?? state.versions.lastSequence;
+        if (state.snapshots.count > 0) context.reached(ENGINE_MARKS.compactionUnderSnapshot);
+        const job = new context.parts.CompactionJob(context, compaction, oldestVisible, newNumber);
+        return { outputs: await job.run(), dropped: job.dropped };
+      },
+      patient,
+    );
   }
 
   /**
    * Runs a job that writes new tables, and repeats it while the disk is full. Nothing refers to the tables of a failed
    * attempt, so they are deleted, which may free the space that is needed. Returns undefined if work was stopped in the
-   * meantime.
+   * meantime, or if a compaction shall be picked anew.
    *
    * @param patient false to try only once
    */
-  private async writeTables<T>(job: (newNumber: () => number) => Promise<T>, patient = true): Promise<T | undefined> {
+  private async writeTables<T>(
+    name: BackgroundJob,
+    job: (newNumber: () => number) => Promise<T>,
+    patient = true,
+  ): Promise<T | undefined> {
     const { context, state } = this;
-    for (;;) {
+    for (let attempt = 1; ; attempt++) {
+      if (context.standalone && attempt > 1) await this.beAlone();
       const numbers: number[] = [];
       try {
         const result = await job(() => {
@@ -231,15 +255,52 @@ export class BackgroundWork {
         for (const number of numbers) this.obsolete.tableAbandoned(number);
         await this.obsolete.collect();
         if (!patient) throw error;
+        // A compaction may have had the room, so the flush tries alone before anybody is told.
+        if (context.standalone && name === "flush" && attempt === 1) continue;
+        if (context.reserve !== undefined) await this.room.adjust();
         state.fullDisk = error;
         context.trace({ kind: "disk-full", reason: reasonOf(error) });
         state.changed.notify();
-        if (!this.stopping) {
+        if (context.standalone) {
+          await this.waitForRoom(name, error);
+          // Another compaction may need less room, above all one that was asked for to make room.
+          if (name === "compaction") return undefined;
+        } else if (!this.stopping) {
           await Promise.race([context.host.clock.sleep(context.options.fullDiskDelay), this.stopped.wait()]);
         }
         if (this.stopping || context.health.failed) return undefined;
       }
     }
+  }
+
+  /** Waits until no compaction runs, and keeps others from beginning. */
+  private async beAlone(): Promise<void> {
+    const { state } = this;
+    this.flushingAlone = true;
+    while (this.compacting) {
+      state.stuck.get("compaction")?.wake();
+      await state.changed.wait();
+    }
+  }
+
+  /** Waits until the next attempt is due, or until a caller wants it now. */
+  private async waitForRoom(name: BackgroundJob, error: FileSystemError): Promise<void> {
+    const { context, state } = this;
+    if (name === "flush") this.flushingAlone = false;
+    if (this.stopping) return;
+    await new Promise<void>((resolve) => {
+      const wake = (): void => {
+        timer.cancel();
+        state.stuck.delete(name);
+        state.fullDisk = [...state.stuck.values()][0]?.error;
+        resolve();
+      };
+      // Waiting writes need a turn to see the error, however short the delay is.
+      const timer = context.host.clock.timer(Math.max(1, context.options.fullDiskDelay), wake);
+      state.stuck.set(name, { error, wake });
+      if (name === "flush") this.schedule();
+      else if (this.manual.length > 0) wake();
+    });
   }
 
   /**

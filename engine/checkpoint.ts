@@ -3,8 +3,9 @@ import { isFileSystemError } from "../host/file-system-error.ts";
 import { EngineContext } from "./base/context.ts";
 import type { DatabaseContext } from "./parts.ts";
 import { CheckpointTargetError, CorruptionError } from "./base/errors.ts";
-import { copyFile, removeDirectory } from "./base/file-io.ts";
-import { logName, manifestName, parentPath } from "./base/file-names.ts";
+import { copyFile, exists, removeDirectory } from "./base/file-io.ts";
+import { logName, manifestName, parentPath, parseFileName } from "./base/file-names.ts";
+import { ownFiles } from "./own-files.ts";
 import { encodeVersionEdit } from "./version/version-edit.ts";
 import { snapshotEdit, type VersionState } from "./version/version-state.ts";
 
@@ -55,7 +56,8 @@ export class Checkpoint {
    */
   async run(content: CheckpointContent): Promise<void> {
     const { context, copy, target } = this;
-    await this.assertFree();
+    if (await exists(context.fs, target)) throw new CheckpointTargetError(target);
+    if (context.standalone) await this.assertOnlyLeftovers(content);
     await removeDirectory(copy.fs, copy.directory);
     await context.fs.mkdir(copy.directory);
     try {
@@ -137,14 +139,18 @@ export class Checkpoint {
     }
   }
 
-  private async assertFree(): Promise<void> {
-    try {
-      await this.context.fs.stat(this.target);
-    } catch (error) {
-      if (isFileSystemError(error, "ENOENT")) return;
-      throw error;
-    }
-    throw new CheckpointTargetError(this.target);
+  /** Makes sure that what has the temporary name is an interrupted checkpoint, and so may be removed. */
+  private async assertOnlyLeftovers({ state, manifest }: CheckpointContent): Promise<void> {
+    const { copy } = this;
+    if (!(await exists(copy.fs, copy.directory))) return;
+    const names = await copy.fs.readdir(copy.directory);
+    // A checkpoint has no LOCK until somebody opens it as a database.
+    const possible = names.filter((name) => (parseFileName(name)?.kind ?? "lock") !== "lock");
+    const known = { levels: state.levels, logNumber: 0, nextFileNumber: manifest };
+    const proven = new Set(await ownFiles(copy, possible, known));
+    // In a directory of this name, a number that the database has given out is proof enough.
+    const own = possible.filter((name) => proven.has(name) || (parseFileName(name)?.number ?? 0) <= manifest);
+    if (own.length < names.length) throw new CheckpointTargetError(copy.directory);
   }
 }
 

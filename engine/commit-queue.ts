@@ -1,8 +1,10 @@
 import type { EngineContext } from "./base/context.ts";
 import type { StallReason } from "./base/counters.ts";
+import { MAX_BUFFER_BYTES } from "./base/options.ts";
 import { Memtable } from "./memtable.ts";
 import { DatabaseClosedError, DatabaseFailedError } from "./base/errors.ts";
 import type { EngineState } from "./engine-state.ts";
+import type { ReservedRoom } from "./reserved-room.ts";
 import { BATCH_HEADER_BYTES, WriteBatch } from "./write-batch.ts";
 
 /** A queued write, or a queued section that runs between two writes. */
@@ -28,6 +30,7 @@ const SMALL_GROUP_BYTES = 1 << 17;
 export class CommitQueue {
   private readonly context: EngineContext;
   private readonly state: EngineState;
+  private readonly room: ReservedRoom;
   private readonly onMemtableFull: () => void;
   private queue: PendingCommit[] = [];
   private head = 0;
@@ -36,9 +39,10 @@ export class CommitQueue {
   private readonly merged = new WriteBatch();
 
   /** @param onMemtableFull called when a memtable has become immutable */
-  constructor(context: EngineContext, state: EngineState, onMemtableFull: () => void) {
+  constructor(context: EngineContext, state: EngineState, room: ReservedRoom, onMemtableFull: () => void) {
     this.context = context;
     this.state = state;
+    this.room = room;
     this.onMemtableFull = onMemtableFull;
   }
 
@@ -91,7 +95,8 @@ export class CommitQueue {
       try {
         this.context.health.assertHealthy();
         if (first.section !== undefined) await first.section();
-        else if (!this.hasRoom()) await this.makeRoom(false);
+        else if (!this.hasRoom()) await this.makeRoom(false, first.batch?.hasValues === false);
+        if (first.batch?.hasValues === true && !this.room.covers(first.batch)) await this.context.reserve?.fill();
       } catch (error) {
         this.advance(1);
         first.reject(error);
@@ -122,6 +127,7 @@ export class CommitQueue {
     const { state, context } = this;
     const batch = group.length === 1 ? first : this.merge(group);
     const record = batch.encoded(state.versions.lastSequence + 1);
+    this.room.beforeLogging(batch);
     await state.log.append(record);
     if (sync) await this.makeDurable();
     state.memtable.addBatch(record);
@@ -153,6 +159,8 @@ export class CommitQueue {
       if (next.batch === undefined || (next.sync && !first.sync)) break;
       bytes += next.batch.byteLength;
       if (bytes > limit) break;
+      // A value that the reserve does not cover must lead a group, where it can be refused without the others.
+      if (next.batch.hasValues && !this.room.covers(next.batch, bytes)) break;
       group.push(next);
     }
     return group;
@@ -186,16 +194,21 @@ export class CommitQueue {
   /**
    * Waits until the memtable can take a write. Begins a new memtable when it is full, or with `force` when it has
    * entries.
+   *
+   * @throws FileSystemError ENOSPC on a standalone host, instead of waiting for space on the disk
    */
-  private async makeRoom(force: boolean): Promise<void> {
+  private async makeRoom(force: boolean, onlyDeletes = false): Promise<void> {
     const { state, context } = this;
     const { options } = context;
     let mayDelay = !force;
+    let hasRetried = false;
     for (;;) {
       context.health.assertHealthy();
       // Closing waits for running writes, but not for space on the disk.
       if (context.health.isClosed && state.fullDisk !== undefined) throw new DatabaseClosedError("database");
       const level0 = state.versions.current.level(0).length;
+      const mustWait = state.immutable !== undefined || level0 >= options.level0StopTrigger;
+      const stuck = mustWait ? state.stuck.get(state.immutable === undefined ? "compaction" : "flush") : undefined;
       if (mayDelay && level0 >= options.level0SlowdownTrigger) {
         // A short delay for each write now prevents a long one for a single write later.
         mayDelay = false;
@@ -204,7 +217,17 @@ export class CommitQueue {
         return;
       } else if (state.memtable.count === 0) {
         return;
-      } else if (state.immutable !== undefined && force && state.fullDisk !== undefined) {
+      } else if (stuck !== undefined && (force || onlyDeletes) && state.immutable === undefined) {
+        // Deletions must reach the tables to make room, however many level 0 has.
+        await this.switchMemtable();
+        force = false;
+      } else if (stuck !== undefined) {
+        if (onlyDeletes && state.memtable.size < MAX_BUFFER_BYTES) return;
+        if (hasRetried) throw stuck.error;
+        // Somebody may have freed space since the last attempt.
+        hasRetried = true;
+        stuck.wake();
+      } else if (state.immutable !== undefined && force && state.fullDisk !== undefined && !context.standalone) {
         throw state.fullDisk;
       } else if (state.immutable !== undefined) {
         await this.stall("memtable", () => state.changed.wait());

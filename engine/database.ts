@@ -13,7 +13,8 @@ import type { DatabaseIterator } from "./database-iterator.ts";
 import type { EngineState } from "./engine-state.ts";
 import { DatabaseClosedError, DatabaseLockedError, type DatabaseFailedError } from "./base/errors.ts";
 import { LOCK_NAME } from "./base/file-names.ts";
-import type { IteratorOptions } from "./iterator-bounds.ts";
+import { checkOptionNames } from "./base/option-names.ts";
+import { type IteratorOptions, RANGE_OPTIONS } from "./iterator-bounds.ts";
 import type { LookupResult } from "./base/internal-key.ts";
 import type { MaybePromise } from "./base/maybe-promise.ts";
 import { bloomHash } from "./table/bloom-filter.ts";
@@ -21,6 +22,8 @@ import { TableCache } from "./table/table-cache.ts";
 import { type DatabaseMetrics, metricsOf } from "./metrics.ts";
 import { ObsoleteFiles } from "./version/obsolete-files.ts";
 import { HeldReads } from "./held-reads.ts";
+import type { RecoveryMode } from "./recovery.ts";
+import { ReservedRoom } from "./reserved-room.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { SnapshotList } from "./snapshot.ts";
 import type { VerificationReport } from "./verification.ts";
@@ -42,6 +45,10 @@ export interface ReadOptions {
   readonly snapshot?: Snapshot;
 }
 
+const WRITE_OPTIONS = { sync: false };
+const READ_OPTIONS = { snapshot: 0 };
+const ITERATOR_OPTIONS = { ...RANGE_OPTIONS, ...READ_OPTIONS };
+
 /**
  * A database that is open for reading and writing; {@link openDatabase} creates it. Keys and values are bytes. Keys are
  * ordered as unsigned bytes.
@@ -50,6 +57,7 @@ export class Database {
   private readonly context: DatabaseContext;
   private readonly state: EngineState;
   private readonly obsolete: ObsoleteFiles;
+  private readonly room: ReservedRoom;
   private readonly background: BackgroundWork;
   private readonly commits: CommitQueue;
   private readonly scans: FullScans;
@@ -69,14 +77,16 @@ export class Database {
       memtable: new Memtable(context.options.writeBufferBytes, context.host.memory),
       immutable: undefined,
       fullDisk: undefined,
+      stuck: new Map(),
       log: new parts.WriteAheadLog(context),
       versions,
       tables,
       snapshots: new SnapshotList(),
       changed: new Condition(),
     };
-    this.background = new BackgroundWork(context, this.state, this.obsolete);
-    this.commits = new CommitQueue(context, this.state, () => {
+    this.room = new ReservedRoom(context, this.state);
+    this.background = new BackgroundWork(context, this.state, this.obsolete, this.room);
+    this.commits = new CommitQueue(context, this.state, this.room, () => {
       this.background.schedule();
     });
     this.reads = new HeldReads(context, () => this.background.collectSoon());
@@ -91,14 +101,16 @@ export class Database {
    * Takes the lock and recovers the content. Call it once, before anything else. See {@link openDatabase} for the
    * errors.
    */
-  async open(): Promise<void> {
+  async open(mode?: RecoveryMode): Promise<void> {
     const { context, state } = this;
     const recovery = new context.parts.Recovery(context, state, new context.parts.CurrentFile(context), this.obsolete);
     await recovery.prepareDirectory();
     this.lock = await (context.hooks.lock?.() ?? this.takeLock());
     context.health.guardedBy(this.lock);
     try {
-      await recovery.run();
+      if (context.reserve !== undefined) await context.reserve.open();
+      await recovery.run(mode);
+      if (context.reserve !== undefined && !context.health.failed) await this.room.adjust();
     } catch (error) {
       context.health.close();
       await this.releaseAll([]);
@@ -131,6 +143,7 @@ export class Database {
     const { context, state } = this;
     context.health.assertOpen();
     assertBytes(key, "a key");
+    checkOptionNames(options, READ_OPTIONS);
     context.cpu.charge(context.options.cpuCosts.read);
     context.counters.gets++;
     const sequence = options?.snapshot?.sequence ?? state.versions.lastSequence;
@@ -172,9 +185,11 @@ export class Database {
    *
    * @returns the sequence number of its last change: its position in the order of all writes
    * @throws DatabaseFailedError a write failed, now or earlier; nobody knows whether a recovery will find this one
-   * @throws DatabaseClosedError
+   * @throws FileSystemError ENOSPC the disk of a standalone host is full; nothing was written, and deletions still work
+   * @throws DatabaseClosedError, InvalidOptionError
    */
   async write(batch: WriteBatch, options?: WriteOptions): Promise<number> {
+    checkOptionNames(options, WRITE_OPTIONS);
     this.context.health.assertWritable();
     if (batch.isSealed) throw new TypeError("a write batch can be in one write at a time; await the first");
     batch.seal(true);
@@ -196,6 +211,7 @@ export class Database {
   iterator(options: IteratorOptions = {}): DatabaseIterator {
     const { context, state } = this;
     context.health.assertOpen();
+    checkOptionNames(options, ITERATOR_OPTIONS);
     const memtables = state.immutable === undefined ? [state.memtable] : [state.memtable, state.immutable];
     const sequence = options.snapshot?.sequence ?? state.versions.lastSequence;
     return this.reads.iterator(memtables, state.versions.current, sequence, options);
@@ -211,11 +227,14 @@ export class Database {
     const { context, state } = this;
     context.health.assertWritable();
     // Behind writes that wait for space on the disk, the flush would never get its turn.
-    this.assertRoom();
+    if (!context.standalone) this.assertRoom();
+    state.stuck.get("flush")?.wake();
     await this.commits.rotate();
     while (state.immutable !== undefined) {
       context.health.assertHealthy();
-      this.assertRoom();
+      // A compaction that waits for room must not stop the flush of the deletions that make it.
+      const full = context.standalone ? state.stuck.get("flush")?.error : state.fullDisk;
+      if (full !== undefined) throw full;
       if (this.background.hasStopped) throw new DatabaseClosedError("database");
       await state.changed.wait();
     }
@@ -372,6 +391,8 @@ export class Database {
     await collect(errors, () => state.tables.close());
     await collect(errors, () => state.log.close());
     await collect(errors, () => state.versions.close());
+    const { reserve } = this.context;
+    if (reserve !== undefined) await collect(errors, () => reserve.close());
     // The lock comes last: no other instance may start before everything else is released.
     await collect(errors, async () => this.lock?.release());
   }
@@ -392,6 +413,7 @@ export class Database {
 
   private async writeOne(options: WriteOptions | undefined, fill: (batch: WriteBatch) => void): Promise<void> {
     this.context.health.assertWritable();
+    checkOptionNames(options, WRITE_OPTIONS);
     const batch = this.spare.take();
     fill(batch);
     await this.commits.commit(batch, options?.sync === true);

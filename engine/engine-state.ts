@@ -6,6 +6,15 @@ import type { TableCache } from "./table/table-cache.ts";
 import type { VersionSet } from "./version/version-set.ts";
 import type { WriteAheadLog } from "./write-ahead-log.ts";
 
+export type BackgroundJob = "flush" | "compaction";
+
+/** A job that waits for space on the disk. */
+export interface StuckJob {
+  readonly error: FileSystemError;
+  /** Ends the wait now. */
+  wake(): void;
+}
+
 /** The state that writes, flushes and compactions share. */
 export interface EngineState {
   /** The memtable that takes new writes. */
@@ -14,6 +23,8 @@ export interface EngineState {
   immutable: Memtable | undefined;
   /** Set while a flush or compaction waits for space on the disk. */
   fullDisk: FileSystemError | undefined;
+  /** The jobs that wait, one by one. Only on a standalone host. */
+  readonly stuck: Map<BackgroundJob, StuckJob>;
   readonly log: WriteAheadLog;
   readonly versions: VersionSet;
   readonly tables: TableCache;

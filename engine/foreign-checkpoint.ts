@@ -4,6 +4,7 @@ import type { CheckpointContent } from "./checkpoint.ts";
 import type { DatabaseContext } from "./parts.ts";
 import { CorruptionError, LogMissingError, ManifestUnavailableError } from "./base/errors.ts";
 import { logName, logNumbers, manifestName, parseFileName } from "./base/file-names.ts";
+import { listLogs, refuseForeignDirectory } from "./own-files.ts";
 import { ManifestReader } from "./version/manifest-reader.ts";
 import type { VersionState } from "./version/version-state.ts";
 
@@ -28,6 +29,7 @@ export class ForeignCheckpoint {
    */
   async run(target: string): Promise<void> {
     const { context } = this;
+    if (context.standalone) await refuseForeignDirectory(context);
     for (let attempt = 1; ; attempt++) {
       try {
         const checkpoint = new context.parts.Checkpoint(context, target);
@@ -57,7 +59,7 @@ export class ForeignCheckpoint {
     const state = await this.readManifest();
     // The directory is read after the manifest: if a log was flushed and deleted in between, it is missing here, and
     // the manifest is read again.
-    const names = await context.fs.readdir(context.directory);
+    const names = await listLogs(context, state);
     const logs = logNumbers(names, state.logNumber);
     if (logs.length > 0 && logs[0] !== state.logNumber) throw new LogMissingError(logName(state.logNumber));
     let manifest = state.nextFileNumber;

@@ -4,6 +4,7 @@ import type { DatabaseContext } from "./parts.ts";
 import type { EngineState } from "./engine-state.ts";
 import { logNumbers } from "./base/file-names.ts";
 import { Mutex } from "./base/mutex.ts";
+import { listLogs } from "./own-files.ts";
 import type { ObsoleteFiles } from "./version/obsolete-files.ts";
 import { Verification, type VerificationReport } from "./verification.ts";
 
@@ -77,7 +78,7 @@ export class FullScans {
     const { context } = this;
     const { versions, log } = this.state;
     const content = await this.between(async () => {
-      const names = await context.fs.readdir(context.directory);
+      const names = await listLogs(context, { logNumber: versions.logNumber, nextFileNumber: log.number });
       const state = versions.recorded;
       return {
         state,

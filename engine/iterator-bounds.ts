@@ -19,6 +19,9 @@ export interface IteratorOptions {
   readonly snapshot?: Snapshot;
 }
 
+/** The names of {@link IteratorOptions}, without the snapshot. */
+export const RANGE_OPTIONS = { gte: 0, gt: 0, lte: 0, lt: 0, prefix: 0, reverse: false };
+
 /** One end of a range of keys. */
 export interface Bound {
   readonly key: Uint8Array;

@@ -7,6 +7,8 @@ import { CorruptionError, LogMissingError } from "./base/errors.ts";
 import { logName, logNumbers } from "./base/file-names.ts";
 import type { LogReader } from "./log/log-reader.ts";
 import { Memtable } from "./memtable.ts";
+import { listLogs } from "./own-files.ts";
+import type { VersionState } from "./version/version-state.ts";
 import { applyBatch, batchCount, batchSequence } from "./write-batch.ts";
 
 /** A record that was read but may not be durable yet. */
@@ -61,16 +63,17 @@ export class LogFollower {
   /**
    * Reads what is new. Keeps the content of `known`, whose memtables may grow.
    *
-   * @param first the oldest log that the manifest needs
+   * @param state what the manifest says
    * @param known logs that may be continued
    * @throws LogMissingError a log was deleted meanwhile: read the manifest again
    * @throws CorruptionError, FileSystemError
    */
-  async catchUp(first: number, known: FollowedLogs): Promise<FollowedLogs> {
+  async catchUp(state: VersionState, known: FollowedLogs): Promise<FollowedLogs> {
     const { context } = this;
+    const first = state.logNumber;
     // The directory is listed before any log is read. A log that already has a successor is complete, so reading it to
     // its end misses nothing.
-    const numbers = logNumbers(await context.fs.readdir(context.directory), first);
+    const numbers = logNumbers(await listLogs(context, state), first);
     if (numbers.length > 0 && numbers[0] !== first) throw new LogMissingError(logName(first));
     const opened: FollowedLog[] = [];
     const logs: FollowedLog[] = [];
@@ -144,7 +147,26 @@ export class LogFollower {
     // A log gets a successor only after it has durable writes. If it looks empty, the view of it is stale.
     const whole = rotated && log.reader.tornAt === undefined && log.read > 0;
     this.apply(log, whole || this.servesUnsynced() ? Infinity : log.reader.syncedOffset);
+    if (context.standalone && log.waiting.length > 0) {
+      await this.makeDurable(log);
+      this.apply(log, Infinity);
+    }
     return whole ? "whole" : "open";
+  }
+
+  /**
+   * Syncs the records that no later one confirms. There may never be a later one, as after a close or in a checkpoint.
+   * Writer and reader share a page cache, so the reader's sync is as good as the writer's.
+   */
+  private async makeDurable(log: FollowedLog): Promise<void> {
+    const { fs, directory } = this.context;
+    try {
+      await log.handle.datasync();
+      await fs.syncDirectory(directory);
+    } catch (error) {
+      // Read-only media have no sync, and nothing to lose.
+      if (!isFileSystemError(error, "EROFS") && !isFileSystemError(error, "EINVAL")) throw error;
+    }
   }
 
   private async nextRecord(log: FollowedLog, again = false): Promise<Uint8Array | undefined> {

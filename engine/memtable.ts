@@ -78,7 +78,7 @@ export class Memtable implements BatchTarget {
   constructor(fullBytes = 0, memory?: SpareMemory, like?: Memtable) {
     this.fullBytes = fullBytes;
     this.memory = memory;
-    this.bytes = this.allocate(like === undefined ? MIN_BYTES : withSlack(like.bytesUsed));
+    this.bytes = this.allocate(like === undefined ? MIN_BYTES : withSlack(Math.min(like.bytesUsed, 2 * fullBytes)));
     this.nodes = new Int32Array(like === undefined ? MIN_NODES : withSlack(like.nodesUsed));
   }
 

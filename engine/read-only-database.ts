@@ -6,7 +6,8 @@ import type { CurrentFile } from "./version/current-file.ts";
 import type { DatabaseIterator } from "./database-iterator.ts";
 import { DatabaseExistenceError, LogMissingError, ManifestUnavailableError } from "./base/errors.ts";
 import { manifestName } from "./base/file-names.ts";
-import type { IteratorOptions } from "./iterator-bounds.ts";
+import { checkOptionNames } from "./base/option-names.ts";
+import { type IteratorOptions, RANGE_OPTIONS } from "./iterator-bounds.ts";
 import { type FollowedLogs, type LogFollower, NO_LOGS } from "./log-follower.ts";
 import { ManifestReader } from "./version/manifest-reader.ts";
 import type { MaybePromise } from "./base/maybe-promise.ts";
@@ -114,6 +115,7 @@ export class ReadOnlyDatabase {
   /** Iterates over the current version; a refresh does not affect it. Close the iterator. */
   iterator(options: Omit<IteratorOptions, "snapshot"> = {}): DatabaseIterator {
     this.context.health.assertOpen();
+    checkOptionNames(options, RANGE_OPTIONS);
     return this.reads.iterator(this.memtables(), this.version_, this.visibleSequence(), options);
   }
 
@@ -238,7 +240,7 @@ export class ReadOnlyDatabase {
     confirm?: () => Promise<void>,
   ): Promise<FollowedLogs> {
     const follows = this.context.options.followLog !== "no";
-    const logs = follows ? await this.follower.catchUp(state.logNumber, known) : NO_LOGS;
+    const logs = follows ? await this.follower.catchUp(state, known) : NO_LOGS;
     if (confirm === undefined) return logs;
     try {
       await confirm();

@@ -1,5 +1,5 @@
 import { OpenFlag } from "../host/file-system.ts";
-import { isFileSystemError } from "../host/file-system-error.ts";
+import { FileSystemError, isFileSystemError } from "../host/file-system-error.ts";
 import { MalformedBytesError } from "./base/coding.ts";
 import type { DatabaseContext } from "./parts.ts";
 import type { CurrentFile } from "./version/current-file.ts";
@@ -19,10 +19,17 @@ import type { LogTail } from "./log/log-reader.ts";
 import { ManifestReader } from "./version/manifest-reader.ts";
 import { ENGINE_MARKS } from "./marks.ts";
 import { Memtable } from "./memtable.ts";
+import { ownFiles } from "./own-files.ts";
 import type { ObsoleteFiles } from "./version/obsolete-files.ts";
 import type { NewTable } from "./version/version-edit.ts";
-import type { VersionState } from "./version/version-state.ts";
+import { EMPTY_STATE, type VersionState } from "./version/version-state.ts";
 import { batchCount, batchSequence } from "./write-batch.ts";
+
+/**
+ * How to recover. After a full disk has stopped the "usual" way, "tidy" first deletes unfinished files. "reading" does that
+ * too, but keeps the logs in memory and writes nothing.
+ */
+export type RecoveryMode = "usual" | "tidy" | "reading";
 
 /**
  * Recovers a database from its files, or creates a new one.
@@ -40,6 +47,7 @@ export class Recovery {
   private readonly flushed: NewTable[] = [];
   /** The sequence number that the next record must have; the logs' records follow each other without gaps. */
   private expectedSequence: number | undefined;
+  private writes = true;
 
   constructor(context: DatabaseContext, state: EngineState, currentFile: CurrentFile, obsolete: ObsoleteFiles) {
     this.context = context;
@@ -68,28 +76,47 @@ export class Recovery {
   }
 
   /** Recovers the database. The caller holds the lock. */
-  async run(): Promise<void> {
+  async run(mode: RecoveryMode = "usual"): Promise<void> {
     const { context, state } = this;
     const { versions } = state;
-    const names = await context.fs.readdir(context.directory);
-    // An edit that this recovery cannot see, but a later one may, can name a file that no manifest mentions now, as
-    // after a write with an unknown outcome. So no other file may get its number.
-    for (const name of names) versions.markFileNumberUsed(parseFileName(name)?.number ?? 0);
-
-    if (names.includes(CURRENT_NAME)) {
-      if (context.options.errorIfExists) throw new DatabaseExistenceError(context.directory, true);
-      const manifest = await this.readManifest();
+    const listed = await context.fs.readdir(context.directory);
+    const isThere = listed.includes(CURRENT_NAME);
+    // A later attempt finds the database that the first has created.
+    if (isThere && context.options.errorIfExists && mode === "usual")
+      throw new DatabaseExistenceError(context.directory, true);
+    const manifest = isThere ? await this.readManifest() : undefined;
+    const names = context.standalone ? await ownFiles(context, listed, manifest?.state ?? EMPTY_STATE) : listed;
+    const own = new Set(names);
+    for (const name of listed) {
+      const number = parseFileName(name)?.number ?? 0;
+      // An edit that this recovery cannot see, but a later one may, can name a file that no manifest mentions now, as
+      // after a write with an unknown outcome. So no other file may get its number.
+      if (own.has(name)) versions.markFileNumberUsed(number);
+      else versions.avoidFileNumber(number);
+    }
+    if (manifest === undefined) {
+      await this.create(names);
+    } else {
       this.checkFiles(manifest.state, names, manifest.name);
       versions.restore(manifest.state);
-    } else {
-      await this.create(names);
     }
+    if (mode !== "usual") await this.removeUnfinished(names, manifest);
+    this.writes = mode !== "reading" || manifest === undefined;
     const logs = logNumbers(names, versions.logNumber);
     for (const [index, number] of logs.entries()) {
       await this.replay(number, this.tailOf(index, logs));
     }
     const next = nextLogNumber(names, logs.at(-1) ?? versions.logNumber);
     if (next !== undefined) await this.replay(next, "torn", nextLogName(next));
+    if (!this.writes) {
+      const full = new FileSystemError("ENOSPC", "open", context.directory);
+      full.message +=
+        ": the disk is full and the database has no reserve left, so it can only be read; free some space";
+      context.health.fail(full);
+      // Nothing was written, so closing has nothing to report.
+      context.health.failedError();
+      return;
+    }
     await this.flush(state.memtable);
     state.memtable = new Memtable(context.options.writeBufferBytes, context.host.memory);
 
@@ -133,6 +160,19 @@ export class Recovery {
       }
     }
     if (this.context.directory !== "/") await this.syncParentDirectory();
+  }
+
+  /**
+   * Makes room by deleting what was begun after the manifest's last edit, such as the tables of a recovery that met a
+   * full disk. Older files wait for the usual sweep: a power loss could still bring back a version that needs them.
+   */
+  private async removeUnfinished(names: readonly string[], manifest: ManifestReader | undefined): Promise<void> {
+    const { context } = this;
+    const first = Math.max(manifest?.state.nextFileNumber ?? 1, (manifest?.number ?? 0) + 1);
+    for (const name of names) {
+      const { kind, number = 0 } = parseFileName(name) ?? {};
+      if (number >= first && kind !== "log" && kind !== "next-log") await context.fs.unlink(context.path(name));
+    }
   }
 
   private async readManifest(): Promise<ManifestReader> {
@@ -199,7 +239,7 @@ export class Recovery {
         context.cpu.charge(context.options.cpuCosts.byte * record.length);
         const payment = context.cpu.pay();
         if (payment !== undefined) await payment;
-        if (state.memtable.size >= context.options.writeBufferBytes) {
+        if (this.writes && state.memtable.size >= context.options.writeBufferBytes) {
           context.reached(ENGINE_MARKS.flushInRecovery);
           await this.flush(state.memtable);
           state.memtable = new Memtable(context.options.writeBufferBytes, context.host.memory);

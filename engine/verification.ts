@@ -3,6 +3,7 @@ import { MalformedBytesError } from "./base/coding.ts";
 import type { DatabaseContext } from "./parts.ts";
 import { CorruptionError, emptyLog } from "./base/errors.ts";
 import { logName, logNumbers, manifestName } from "./base/file-names.ts";
+import { listLogs } from "./own-files.ts";
 import { type Entry, MAX_SEQUENCE } from "./base/internal-key.ts";
 import type { InternalIterator } from "./table/internal-iterator.ts";
 import { ManifestReader } from "./version/manifest-reader.ts";
@@ -95,7 +96,7 @@ export class Verification {
   /** Checks the logs up to a position. The caller keeps them from being deleted. */
   async checkLogs(position: LogPosition): Promise<void> {
     const { context } = this;
-    const names = await context.fs.readdir(context.directory);
+    const names = await listLogs(context, { logNumber: position.first, nextFileNumber: position.active });
     const numbers = logNumbers(names, position.first, position.active);
     for (const number of [position.first, position.active]) {
       if (!numbers.includes(number)) throw new CorruptionError(logName(number), undefined, "the file is missing");

@@ -1,5 +1,6 @@
-import { OpenFlag } from "../host/file-system.ts";
+import { FileSystemError } from "../host/file-system-error.ts";
 import type { DatabaseContext } from "./parts.ts";
+import { exists } from "./base/file-io.ts";
 import { logName, nextLogName } from "./base/file-names.ts";
 import type { Pending } from "./base/maybe-promise.ts";
 import type { LogWriter } from "./log/log-writer.ts";
@@ -119,13 +120,16 @@ export class WriteAheadLog {
     } finally {
       await old.close();
     }
-    await context.fs.rename(context.path(nextLogName(number)), context.path(logName(number)));
+    const [from, to] = [context.path(nextLogName(number)), context.path(logName(number))];
+    // A rename would replace a file that somebody has put there since the database was opened.
+    if (context.standalone && (await exists(context.fs, to))) throw new FileSystemError("EEXIST", "rename", from, to);
+    await context.fs.rename(from, to);
     await this.syncNewName();
   }
 
   private async create(number: number, name = logName(number), finish = () => this.syncNewName()): Promise<void> {
     const { context } = this;
-    const handle = await context.fs.open(context.path(name), OpenFlag.WRITE | OpenFlag.CREATE | OpenFlag.EXCLUSIVE);
+    const handle = await context.create(context.path(name), "log");
     // A log gets about as long as a memtable.
     const ahead = context.fs.syncsSlowly === true ? Math.min(MAX_AHEAD_BYTES, context.options.writeBufferBytes) : 0;
     this.active = new context.parts.LogWriter(handle, logName(number), number, ahead);

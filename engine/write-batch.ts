@@ -40,6 +40,7 @@ export class WriteBatch {
   private used = BATCH_HEADER_BYTES;
   private count_ = 0;
   private sealed = false;
+  private hasValues_ = false;
 
   /** The number of changes in the batch. */
   get count(): number {
@@ -51,12 +52,18 @@ export class WriteBatch {
     return this.used;
   }
 
+  /** Whether the batch puts a value, and does not only delete. */
+  get hasValues(): boolean {
+    return this.hasValues_;
+  }
+
   /** Sets the value of `key`. Both are copied. */
   put(key: Uint8Array, value: Uint8Array): this {
     assertBytes(key, "a key");
     assertBytes(value, "a value");
     this.reserve(key.length + value.length + MAX_CHANGE_OVERHEAD);
     this.buffer[this.used++] = EntryType.VALUE;
+    this.hasValues_ = true;
     this.append(key);
     this.append(value);
     return this;
@@ -93,6 +100,7 @@ export class WriteBatch {
     if (length === 0) return this;
     this.reserve(length);
     this.count_ += other.count_ - 1;
+    this.hasValues_ ||= other.hasValues_;
     copyRange(other.buffer, BATCH_HEADER_BYTES, other.used, this.buffer, this.used);
     this.used += length;
     return this;
@@ -103,6 +111,7 @@ export class WriteBatch {
     this.assertOpen();
     this.used = BATCH_HEADER_BYTES;
     this.count_ = 0;
+    this.hasValues_ = false;
     return this;
   }
 

@@ -47,6 +47,12 @@ export interface LocalHost {
 
   readonly stop: StopSignal;
 
+  /**
+   * Whether this is somebody's own machine, on which the engine is a library, and not a node of a design. A design has
+   * its directories to itself and decides what to do about a full disk. Here the engine must look after both.
+   */
+  readonly standalone?: boolean;
+
   /** Missing where reuse saves nothing. */
   readonly memory?: SpareMemory;
 

@@ -11,7 +11,7 @@ export {
   DatabaseLockedError,
   type DatabaseMetrics,
   type DatabaseSettings,
-  DEFAULT_OPTIONS,
+  STANDALONE_OPTIONS as DEFAULT_OPTIONS,
   type EngineOptions,
   InvalidOptionError,
   type IteratorOptions,

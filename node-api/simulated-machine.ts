@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { NO_NETWORK } from "../crash/engine/no-network.ts";
+import { checkOptionNames, InvalidOptionError } from "../engine/index.ts";
 import type { LocalHost } from "../host/host.ts";
 import type { EventAction } from "../sim/event-queue.ts";
 import { VirtualDisk } from "../sim/fs/virtual-disk.ts";
@@ -7,7 +8,7 @@ import type { CrashModel } from "../sim/fs/volume.ts";
 import { Kernel } from "../sim/kernel.ts";
 import { Machine } from "../sim/machine.ts";
 import type { Task } from "../sim/task.ts";
-import { throwUncaught, type DatabasePlace } from "./on-disk.ts";
+import { checkPath, throwUncaught, type DatabasePlace } from "./on-disk.ts";
 
 export interface SimulatedMachineOptions {
   /** Decides the machine's timing and what a power loss leaves of unsynced data. Default: "1". */
@@ -22,6 +23,8 @@ export interface SimulatedMachineOptions {
  */
 const NEVER = 1e15;
 
+const CRASH_MODELS: readonly CrashModel[] = ["strict", "ordered", "lossy", "none"];
+
 /**
  * A machine with a disk in memory, for tests of programs that use the engine: they can cut its power and look at what is left.
  * Virtual time passes as fast as the program allows.
@@ -33,10 +36,16 @@ export class SimulatedMachine {
   private running = false;
   private crashes = 0;
 
-  constructor({ seed = "1", crashModel = "strict" }: SimulatedMachineOptions = {}) {
+  /** @throws InvalidOptionError */
+  constructor(options: SimulatedMachineOptions = {}) {
+    checkOptionNames(options, { seed: "", crashModel: "" });
+    const { seed = "1", crashModel = "strict" } = options;
+    if (!CRASH_MODELS.includes(crashModel))
+      throw new InvalidOptionError("crashModel", crashModel, CRASH_MODELS.join(", "));
     this.kernel = new WakingKernel(seed, () => this.wake());
     const disk = new VirtualDisk(this.kernel, "disk", { crashModel, writeBack: { least: NEVER, most: NEVER } });
-    const start = async (host: LocalHost): Promise<void> => void (this.host = host);
+    const start = async (host: LocalHost): Promise<void> =>
+      void (this.host = Object.assign(host, { standalone: true }));
     this.machine = new Machine(this.kernel, NO_NETWORK, "machine", start, { mounts: { local: disk } });
     this.boot();
   }
@@ -47,8 +56,8 @@ export class SimulatedMachine {
    * @param path relative to the root of the machine's disk; its parent must exist
    * @throws TypeError for an empty path
    */
-  onDisk(path: string): DatabasePlace {
-    if (path === "") throw new TypeError("the path of a database must not be empty");
+  onDisk(path: string, ...more: unknown[]): DatabasePlace {
+    checkPath(path, more);
     const host = this.host as LocalHost;
     return { host, fs: host.fs("local"), directory: posix.resolve("/", path) };
   }

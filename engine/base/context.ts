@@ -1,4 +1,4 @@
-import type { FileSystem } from "../../host/file-system.ts";
+import { type FileHandle, type FileSystem, OpenFlag } from "../../host/file-system.ts";
 import type { LocalHost } from "../../host/host.ts";
 import type { Mark } from "../../host/mark.ts";
 import { Slab } from "../../host/slab.ts";
@@ -10,6 +10,7 @@ import { Health } from "./health.ts";
 import type { EngineHooks } from "./hooks.ts";
 import type { Pending } from "./maybe-promise.ts";
 import type { EngineOptions } from "./options.ts";
+import { RESERVE_NAME, SpaceReserve, type SpaceUse } from "./space-reserve.ts";
 
 /** What all parts of one open database share. */
 export class EngineContext {
@@ -20,6 +21,10 @@ export class EngineContext {
   readonly hooks: EngineHooks;
   readonly cpu: CpuMeter;
   readonly health: Health;
+  /** See {@link LocalHost.standalone}. */
+  readonly standalone: boolean;
+  /** Only on a standalone host. It is empty until a writer opens it. */
+  readonly reserve: SpaceReserve | undefined;
   /** Values are copied here before callers get them. */
   readonly values = new Slab();
   readonly counters = new Counters();
@@ -32,6 +37,14 @@ export class EngineContext {
     this.hooks = hooks;
     this.cpu = new CpuMeter(host);
     this.health = new Health(directory);
+    this.standalone = host.standalone === true;
+    if (this.standalone && options.reserveSpace) this.reserve = new SpaceReserve(fs, this.path(RESERVE_NAME));
+  }
+
+  /** Creates a file of this database and opens it for writing. It never replaces another. */
+  create(path: string, use: SpaceUse): Promise<FileHandle> {
+    const flags = OpenFlag.WRITE | OpenFlag.CREATE | OpenFlag.EXCLUSIVE;
+    return this.reserve?.openFile(path, flags, use) ?? this.fs.open(path, flags);
   }
 
   /** The path of a file of this database. */

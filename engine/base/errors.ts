@@ -82,7 +82,7 @@ export class LockLostError extends DatabaseError {
   }
 }
 
-/** The files were written by a newer engine, or ordered by another comparator. */
+/** The files were written by a newer engine or a foreign one, or ordered by another comparator. */
 export class UnsupportedFormatError extends DatabaseError {
   override readonly name = "UnsupportedFormatError";
   readonly file: string;
@@ -126,7 +126,7 @@ export class CheckpointTargetError extends DatabaseError {
   }
 }
 
-/** An option has an invalid value. */
+/** An option has an invalid name or value. */
 export class InvalidOptionError extends DatabaseError {
   override readonly name = "InvalidOptionError";
   readonly option: string;
@@ -134,6 +134,11 @@ export class InvalidOptionError extends DatabaseError {
   constructor(option: string, value: unknown, wanted: string) {
     super(`option ${option} is ${String(value)}, but must be ${wanted}`);
     this.option = option;
+  }
+
+  /** Makes the error for a name that is no option. */
+  static unknown(option: string, remedy: string): InvalidOptionError {
+    return Object.assign(new this(option, undefined, ""), { message: `there is no option ${option}: ${remedy}` });
   }
 }
 

@@ -51,6 +51,16 @@ export async function readSmallFile(fs: FileSystem, path: string, limit: number)
   }
 }
 
+export async function exists(fs: FileSystem, path: string): Promise<boolean> {
+  try {
+    await fs.stat(path);
+    return true;
+  } catch (error) {
+    if (isFileSystemError(error, "ENOENT")) return false;
+    throw error;
+  }
+}
+
 /** Copies a file into a new one and syncs it. The caller syncs the directory. @param chunk bytes copied at once */
 export async function copyFile(fs: FileSystem, from: string, to: string, chunk: number): Promise<void> {
   const source = await fs.open(from, OpenFlag.READ);

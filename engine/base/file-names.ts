@@ -36,8 +36,8 @@ export function temporaryName(number: number): string {
   return `${digits(number)}.dbtmp`;
 }
 
-const MANIFEST_PATTERN = /^MANIFEST-([0-9]{6,15})$/;
-const NUMBERED_PATTERN = /^([0-9]{6,15})\.(log|nextlog|sst|dbtmp)$/;
+const MANIFEST_PATTERN = /^MANIFEST-([0-9]{6}|[1-9][0-9]{6,14})$/;
+const NUMBERED_PATTERN = /^([0-9]{6}|[1-9][0-9]{6,14})\.(log|nextlog|sst|dbtmp)$/;
 const KIND_BY_SUFFIX: Readonly<Record<string, DatabaseFileKind>> = {
   log: "log",
   nextlog: "next-log",

@@ -1,4 +1,5 @@
 import { InvalidOptionError } from "./errors.ts";
+import { checkOptionNames } from "./option-names.ts";
 
 const KIB = 1_024;
 const MIB = 1_024 * KIB;
@@ -34,10 +35,12 @@ export interface EngineOptions {
   /** Refuse to open a database that exists. */
   readonly errorIfExists: boolean;
   /**
-   * What a read-only instance reads of the writer's logs in addition to the tables: nothing ("no"); only records known
-   * to be durable ("synced"), which may lack the last writes, because a log confirms a record only with the next one;
-   * or everything ("all"), including unsynced writes that a crash of the writer may undo. On a real disk, the writes in a
-   * new log follow when the log before is durable.
+   * What a read-only instance reads of the writer's logs in addition to the tables: nothing ("no"); only durable
+   * records ("synced"); or everything ("all"), including unsynced writes that a crash of the writer may undo. On a real
+   * disk, the writes in a new log follow when the log before is durable.
+   *
+   * On a standalone host, "synced" is the default and has every synced write, since the reader syncs what it has read. In
+   * a design it may lack the last writes, because a log confirms a record only with the next one.
    */
   readonly followLog: FollowLog;
   /** Bytes of a memtable at which it is written to a table. */
@@ -79,6 +82,11 @@ export interface EngineOptions {
   readonly slowdownDelay: number;
   /** How long a flush or compaction waits before it tries a full disk again, in nanoseconds. */
   readonly fullDiskDelay: number;
+  /**
+   * Whether a database on a standalone host holds back disk space for its next flush and compaction, so that keys can be
+   * deleted on a full disk.
+   */
+  readonly reserveSpace: boolean;
   /** Bytes on level 1 that start a compaction; {@link levelSizeMultiplier} times as many on each further level. */
   readonly level1Bytes: number;
   readonly levelSizeMultiplier: number;
@@ -112,6 +120,7 @@ export const DEFAULT_OPTIONS: EngineOptions = {
   level0StopTrigger: 12,
   slowdownDelay: 1_000_000,
   fullDiskDelay: 1_000_000_000,
+  reserveSpace: true,
   level1Bytes: 10 * MIB,
   levelSizeMultiplier: 10,
   levelCount: 7,
@@ -120,6 +129,9 @@ export const DEFAULT_OPTIONS: EngineOptions = {
   transferBytes: 128 * KIB,
   cpuCosts: { write: 1_000, read: 1_000, byte: 1, tableEntry: 300 },
 };
+
+/** The defaults where the engine is a library: see `LocalHost.standalone`. */
+export const STANDALONE_OPTIONS: EngineOptions = { ...DEFAULT_OPTIONS, followLog: "synced" };
 
 type NumericOption = { [K in keyof EngineOptions]: EngineOptions[K] extends number ? K : never }[keyof EngineOptions];
 
@@ -161,14 +173,21 @@ const COMPRESSION_METHODS: readonly string[] = ["none", "deflate"] satisfies rea
  *
  * @throws InvalidOptionError
  */
-export function resolveOptions(given: Partial<EngineOptions> = {}): EngineOptions {
+export function resolveOptions(given: Partial<EngineOptions> = {}, defaults = DEFAULT_OPTIONS): EngineOptions {
+  checkOptionNames(given, { ...defaults });
+  checkOptionNames(given.cpuCosts, { ...defaults.cpuCosts }, "cpuCosts.");
   const set = Object.entries(given).filter(([, value]: [string, unknown]) => value !== undefined);
-  const options = { ...DEFAULT_OPTIONS, ...(Object.fromEntries(set) as Partial<EngineOptions>) };
+  const options = { ...defaults, ...(Object.fromEntries(set) as Partial<EngineOptions>) };
   for (const [name, min] of MINIMA) {
     const value = options[name];
     if (!Number.isSafeInteger(value) || value < min) {
       throw new InvalidOptionError(name, value, `a whole number of at least ${min}`);
     }
+  }
+  for (const name of Object.keys(defaults.cpuCosts)) {
+    const value = (options.cpuCosts as Partial<CpuCosts> | null)?.[name as keyof CpuCosts];
+    if (typeof value !== "number" || !(value >= 0))
+      throw new InvalidOptionError(`cpuCosts.${name}`, value, "at least 0");
   }
   // Options may come from a file, so the types do not protect against a wrong name.
   if (!FOLLOW_LOG.includes(options.followLog)) {

@@ -7,6 +7,8 @@ import { FragmentType, LOG_BLOCK_BYTES, LOG_HEADER_BYTES, putFragmentHeader } fr
 
 /** A larger buffer is dropped after a large record instead of being kept for the next. */
 const KEPT_BUFFER_BYTES = 1 << 17;
+/** A longer record is written in pieces of this size, so that it is not in memory twice. */
+const PIECE_BYTES = 1 << 22;
 /** Zeros are written ahead only for records that are this many times shorter. Else they would cost more than they save. */
 const RECORDS_AHEAD = 4;
 
@@ -60,7 +62,17 @@ export class LogWriter {
    * Appends one record, `bytes[start, end)`. Resolves when the file system has it; only {@link sync} makes it durable.
    */
   append(bytes: Uint8Array, start = 0, end = bytes.length): Promise<void> {
-    return this.failure === undefined ? this.write(this.encode(bytes, start, end, 0)) : this.refuse(this.failure);
+    if (this.failure !== undefined) return this.refuse(this.failure);
+    return end - start > PIECE_BYTES
+      ? this.appendInPieces(bytes, start, end)
+      : this.write(this.encode(bytes, start, end, 0));
+  }
+
+  private async appendInPieces(bytes: Uint8Array, start: number, end: number): Promise<void> {
+    for (let from = start; from < end; from += PIECE_BYTES) {
+      const to = Math.min(end, from + PIECE_BYTES);
+      await this.write(this.encode(bytes, from, to, 0, from === start, to === end));
+    }
   }
 
   /**
@@ -199,16 +211,18 @@ export class LogWriter {
   /**
    * Encodes the record into `buffer`, after the `used` bytes that are written before it.
    *
+   * @param begins whether the bytes begin their record
+   * @param ends whether they end it
    * @returns the bytes used now
    */
-  private encode(bytes: Uint8Array, start: number, end: number, used: number): number {
+  private encode(bytes: Uint8Array, start: number, end: number, used: number, begins = true, ends = true): number {
     const payload = end - start;
     const fragments = 2 + Math.ceil(payload / (LOG_BLOCK_BYTES - LOG_HEADER_BYTES));
     this.buffer = withCapacity(this.buffer, used, used + payload + (fragments + 1) * LOG_HEADER_BYTES);
     const buffer = this.buffer;
     let at = used;
     let from = start;
-    let first = true;
+    let first = begins;
     for (;;) {
       const room = LOG_BLOCK_BYTES - ((this.end + at) % LOG_BLOCK_BYTES);
       if (room < LOG_HEADER_BYTES) {
@@ -217,7 +231,7 @@ export class LogWriter {
         continue;
       }
       const length = Math.min(end - from, room - LOG_HEADER_BYTES);
-      const last = from + length === end;
+      const last = ends && from + length === end;
       const type = first
         ? last
           ? FragmentType.FULL
@@ -230,7 +244,7 @@ export class LogWriter {
       at += LOG_HEADER_BYTES + length;
       from += length;
       first = false;
-      if (last) return at;
+      if (from === end) return at;
     }
   }
 }

@@ -36,14 +36,23 @@ export class BlockBuilder {
     return this.used + (this.restarts.length + 1) * 4;
   }
 
-  /** Adds an entry; entries come in the order of their internal keys. The ranges are copied. */
+  /** Size of the entries, which begin the block. */
+  get entryBytes(): number {
+    return this.used;
+  }
+
+  /**
+   * Adds an entry; entries come in the order of their internal keys. The ranges are copied.
+   *
+   * @param valueData undefined for the last entry, if the caller inserts its value at {@link entryBytes} of the block
+   */
   add(
     keyData: Uint8Array,
     keyStart: number,
     keyEnd: number,
     sequence: number,
     type: number,
-    valueData: Uint8Array,
+    valueData: Uint8Array | undefined,
     valueStart: number,
     valueEnd: number,
   ): void {
@@ -64,15 +73,17 @@ export class BlockBuilder {
     }
 
     const valueLength = valueEnd - valueStart;
-    this.buffer = withCapacity(this.buffer, this.used, this.used + 15 + keyLength - shared + valueLength);
+    const copied = valueData === undefined ? 0 : valueLength;
+    // With room for the restart points, or finishing a block with a large value would copy it again.
+    this.buffer = withCapacity(this.buffer, this.used, this.size + 15 + keyLength - shared + copied);
     const buffer = this.buffer;
     let at = putVarint(buffer, this.used, shared);
     at = putVarint(buffer, at, keyLength - shared);
     at = putVarint(buffer, at, valueLength);
     copyRange(key, shared, keyLength, buffer, at);
     at += keyLength - shared;
-    copyRange(valueData, valueStart, valueEnd, buffer, at);
-    this.used = at + valueLength;
+    if (valueData !== undefined) copyRange(valueData, valueStart, valueEnd, buffer, at);
+    this.used = at + copied;
 
     this.scratch = this.last;
     this.last = key;

@@ -1,10 +1,11 @@
-import { type FileHandle, OpenFlag } from "../../host/file-system.ts";
+import type { FileHandle } from "../../host/file-system.ts";
 import { BlockBuilder } from "./block-builder.ts";
 import { BloomFilterBuilder } from "./bloom-filter.ts";
 import { copyRange, NO_BYTES, withCapacity } from "../base/bytes.ts";
 import { putFixed32, putVarint } from "../base/coding.ts";
 import { Compression, COMPRESSION_EFFORT, deflateBlock } from "./compression.ts";
 import type { EngineContext } from "../base/context.ts";
+import { crc32c } from "../base/crc32c.ts";
 import { writeFully } from "../base/file-io.ts";
 import { tableName } from "../base/file-names.ts";
 import type { Entry, InternalKey } from "../base/internal-key.ts";
@@ -14,6 +15,9 @@ import type { RangeTombstone } from "./range-tombstones.ts";
 import type { TableProperties } from "./table-file.ts";
 import type { BlockHandle } from "./table-format.ts";
 import { BLOCK_TRAILER_BYTES, blockChecksum, encodeFooter } from "./table-format.ts";
+
+/** From this size on, a value is not copied into its block. */
+const LARGE_VALUE_BYTES = 1 << 22;
 
 const NO_BLOCK: BlockHandle = { offset: 0, size: 0 };
 
@@ -56,8 +60,7 @@ export class TableBuilder {
 
   /** Begins a table in a new file. */
   static async create(context: EngineContext, number: number): Promise<TableBuilder> {
-    const flags = OpenFlag.WRITE | OpenFlag.CREATE | OpenFlag.EXCLUSIVE;
-    return new this(context, number, await context.fs.open(context.path(tableName(number)), flags));
+    return new this(context, number, await context.create(context.path(tableName(number)), "table"));
   }
 
   /** Entries added. */
@@ -75,7 +78,18 @@ export class TableBuilder {
     const { keyData, keyStart, keyEnd, sequence, type } = entry;
     if (this.unindexed !== undefined) this.indexBefore(keyData, keyStart, keyEnd);
     this.smallest ??= entry.copyInternalKey();
-    this.dataBlock.add(keyData, keyStart, keyEnd, sequence, type, entry.valueData, entry.valueStart, entry.valueEnd);
+    const { valueData, valueStart, valueEnd } = entry;
+    const isLarge = valueEnd - valueStart >= LARGE_VALUE_BYTES && this.context.options.compression === "none";
+    this.dataBlock.add(
+      keyData,
+      keyStart,
+      keyEnd,
+      sequence,
+      type,
+      isLarge ? undefined : valueData,
+      valueStart,
+      valueEnd,
+    );
     this.filter.add(keyData, keyStart, keyEnd);
     this.entries_++;
     if (type === EntryType.DELETION) this.deletions++;
@@ -87,6 +101,7 @@ export class TableBuilder {
     this.lastSequence = sequence;
     this.lastType = type;
     this.context.cpu.charge(this.context.options.cpuCosts.tableEntry);
+    if (isLarge) return this.endBlockWith(valueData.subarray(valueStart, valueEnd));
     if (this.dataBlock.size < this.context.options.blockBytes) return undefined;
     this.endDataBlock();
     return this.outputUsed < this.context.options.transferBytes ? undefined : this.writeOut();
@@ -185,6 +200,24 @@ export class TableBuilder {
     this.dataBlock.reset();
   }
 
+  /** Ends the data block with the value of its last entry, which goes to the file without a copy in memory. */
+  private async endBlockWith(value: Uint8Array): Promise<void> {
+    const entryBytes = this.dataBlock.entryBytes;
+    const block = this.dataBlock.finish();
+    const offset = this.written + this.outputUsed;
+    this.append(block.subarray(0, entryBytes));
+    await this.writeOut();
+    await this.write(value, value.length);
+    this.append(block.subarray(entryBytes), BLOCK_TRAILER_BYTES);
+    const end = this.outputUsed;
+    const before = crc32c(value, 0, value.length, crc32c(block, 0, entryBytes));
+    this.output[end] = Compression.NONE;
+    putFixed32(this.output, end + 1, blockChecksum(this.output, 0, end, this.number, offset, before));
+    this.outputUsed = end + BLOCK_TRAILER_BYTES;
+    this.unindexed = { offset, size: block.length + value.length };
+    this.dataBlock.reset();
+  }
+
   /** Indexes the finished block by the shortest key between its last key and the next block's first. */
   private indexBefore(keyData: Uint8Array, keyStart: number, keyEnd: number): void {
     const last = this.lastKey;
@@ -237,19 +270,21 @@ export class TableBuilder {
     this.outputUsed += bytes.length;
   }
 
-  private async writeOut(): Promise<void> {
+  private writeOut(): Promise<void> {
     const length = this.outputUsed;
-    if (length > 0) {
-      // Most outputs end a little beyond `transferBytes`. A host may treat larger transfers differently: on a real
-      // machine, each of them waits for another thread.
-      const { transferBytes } = this.context.options;
-      for (let from = 0; from < length; from += transferBytes) {
-        await writeFully(this.handle, this.output, from, Math.min(transferBytes, length - from), this.written + from);
-      }
-      this.written += length;
-      this.outputUsed = 0;
-      this.context.cpu.charge(length * this.context.options.cpuCosts.byte);
+    this.outputUsed = 0;
+    return this.write(this.output, length);
+  }
+
+  private async write(bytes: Uint8Array, length: number): Promise<void> {
+    // Most outputs end a little beyond `transferBytes`. A host may treat larger transfers differently: on a real
+    // machine, each of them waits for another thread.
+    const { transferBytes, cpuCosts } = this.context.options;
+    for (let from = 0; from < length; from += transferBytes) {
+      await writeFully(this.handle, bytes, from, Math.min(transferBytes, length - from), this.written + from);
     }
+    this.written += length;
+    this.context.cpu.charge(length * cpuCosts.byte);
     await this.context.cpu.pay();
   }
 }

@@ -36,15 +36,20 @@ export interface Footer {
   readonly tableNumber: number;
 }
 
-/** Computes the checksum to store for the block at `[start, end)` of `bytes`, which its compression byte follows. */
+/**
+ * Computes the checksum to store for the block at `[start, end)` of `bytes`, which its compression byte follows.
+ *
+ * @param before the CRC-32C of the block's beginning, if that is not in `bytes`
+ */
 export function blockChecksum(
   bytes: Uint8Array,
   start: number,
   end: number,
   tableNumber: number,
   offset: number,
+  before = 0,
 ): number {
-  const content = crc32c(bytes, start, end + 1);
+  const content = crc32c(bytes, start, end + 1, before);
   return maskCrc(crc32cNumber(offset, crc32cNumber(tableNumber, content)));
 }
 

@@ -44,16 +44,19 @@ export class CompactionPicker {
   /**
    * Picks the compaction of a level's tables that overlap [from, to]; undefined when there are none. An undefined end
    * is open.
+   *
+   * @param onlyFirst whether to take just one of them, which needs the least room
    */
   pickRange(
     version: Version,
     level: number,
     from: Uint8Array | undefined,
     to: Uint8Array | undefined,
+    onlyFirst = false,
   ): Compaction | undefined {
     const files = version.overlapping(level, from, to);
     if (files.length === 0) return undefined;
-    return this.around(version, level, files, "manual");
+    return this.around(version, level, onlyFirst ? files.slice(0, 1) : files, "manual", !onlyFirst);
   }
 
   /** How full each level is. The last level counts as empty, since nothing can move further down. */
@@ -92,12 +95,18 @@ export class CompactionPicker {
   }
 
   /** Picks the compaction whose inputs include `seeds`. */
-  private around(version: Version, level: number, seeds: readonly TableFile[], reason: CompactionReason): Compaction {
+  private around(
+    version: Version,
+    level: number,
+    seeds: readonly TableFile[],
+    reason: CompactionReason,
+    mayExpand = true,
+  ): Compaction {
     const outputLevel = level + 1;
     let upper = level === 0 ? closure(version, seeds) : seeds;
     let range = rangeOf(upper);
     let lower = version.overlapping(outputLevel, range.from, range.to);
-    if (lower.length > 0 && level > 0) {
+    if (mayExpand && lower.length > 0 && level > 0) {
       const whole = rangeOf([...upper, ...lower]);
       const wider = version.overlapping(level, whole.from, whole.to);
       const widerRange = rangeOf(wider);

@@ -1,4 +1,3 @@
-import { OpenFlag } from "../../host/file-system.ts";
 import { asciiBytes, asciiText } from "../base/coding.ts";
 import type { EngineContext } from "../base/context.ts";
 import { CorruptionError } from "../base/errors.ts";
@@ -44,7 +43,7 @@ export class CurrentFile {
   }
 
   protected async writeTemporary(path: string, content: Uint8Array): Promise<void> {
-    const handle = await this.context.fs.open(path, OpenFlag.WRITE | OpenFlag.CREATE | OpenFlag.EXCLUSIVE);
+    const handle = await this.context.create(path, "manifest");
     try {
       await writeFully(handle, content, 0, content.length, 0);
       // Without this sync, the rename can be durable before the content is, and CURRENT can come back empty or as

@@ -1,4 +1,3 @@
-import { OpenFlag } from "../../host/file-system.ts";
 import type { EngineContext } from "../base/context.ts";
 import type { CurrentFile } from "./current-file.ts";
 import { manifestName } from "../base/file-names.ts";
@@ -33,6 +32,7 @@ export class VersionSet {
   private state: VersionState = EMPTY_STATE;
   private current_: Version;
   private nextFileNumber = 1;
+  private readonly avoided = new Set<number>();
 
   /** The sequence number of the last complete write. Reads see everything up to it. */
   lastSequence = 0;
@@ -82,7 +82,16 @@ export class VersionSet {
 
   /** Returns a number that no file of this database has had. */
   newFileNumber(): number {
+    while (this.avoided.has(this.nextFileNumber)) this.nextFileNumber++;
     return this.nextFileNumber++;
+  }
+
+  /**
+   * Keeps a number from being given out, because somebody else's file has it. Continuing after it instead would lead from
+   * today's `20241226.log` straight to tomorrow's.
+   */
+  avoidFileNumber(number: number): void {
+    this.avoided.add(number);
   }
 
   /** Marks a number as used, for a file that the manifest does not mention. */
@@ -175,7 +184,7 @@ export class VersionSet {
     const { context } = this;
     const number = this.newFileNumber();
     const name = manifestName(number);
-    const handle = await context.fs.open(context.path(name), OpenFlag.WRITE | OpenFlag.CREATE | OpenFlag.EXCLUSIVE);
+    const handle = await context.create(context.path(name), "manifest");
     const manifest = new this.Writer(handle, name, number);
     const snapshot = { ...state, nextFileNumber: this.nextFileNumber };
     try {

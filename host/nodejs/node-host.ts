@@ -11,6 +11,7 @@ import { NodeClock } from "./node-clock.ts";
 import { NodeFileSystem } from "./node-file-system.ts";
 import { type NodeAddresses, NodeNetwork } from "./node-network.ts";
 import { SPARE_MEMORY } from "./spare-memory.ts";
+import { assertSupportedSystem } from "./supported-system.ts";
 
 /** Milliseconds for which a node may compute before the event loop gets control. */
 const TIME_SLICE = 4;
@@ -86,6 +87,7 @@ class LocalNodeHost implements NodeHost {
   readonly incarnation: number;
   readonly clock: Clock;
   readonly memory = SPARE_MEMORY;
+  readonly standalone: boolean = true;
   protected readonly lifetime = new Lifetime();
   private readonly stopRequest = new StopRequest();
   private readonly mounts = new Map<string, FileSystem>();
@@ -96,6 +98,7 @@ class LocalNodeHost implements NodeHost {
   private turn: Promise<void> | undefined;
 
   constructor(options: NodeHostOptions) {
+    assertSupportedSystem();
     this.name = options.name ?? "localhost";
     this.incarnation = options.incarnation ?? 1;
     this.onTrace = options.onTrace;
@@ -184,6 +187,7 @@ class LocalNodeHost implements NodeHost {
 
 class NetworkedHost extends LocalNodeHost implements NetworkedNodeHost {
   override readonly incarnation: number;
+  override readonly standalone = false;
   readonly net: Network;
 
   constructor(options: NodeHostOptions, addresses: NodeAddresses) {

@@ -4,6 +4,8 @@ import type { SpareMemory } from "../host.ts";
 const MAX_BUFFERS = 2;
 /** Smaller buffers are not kept. */
 const MIN_BYTES = 1 << 18;
+/** Nor are larger ones: one large value must not cost its memory for ever. */
+const MAX_BYTES = 1 << 27;
 /** Sizes are multiples of this, so that buffers of about the same size can replace each other. */
 const STEP_BYTES = 1 << 19;
 
@@ -19,7 +21,7 @@ export class NodeSpareMemory implements SpareMemory {
   }
 
   giveBack(buffer: Uint8Array): void {
-    if (buffer.length < MIN_BYTES) return;
+    if (buffer.length < MIN_BYTES || buffer.length > MAX_BYTES) return;
     // The oldest gives way, since a buffer of a size that nobody wants would stay for ever.
     if (this.buffers.length === MAX_BUFFERS) this.buffers.shift();
     this.buffers.push(buffer);

@@ -16,7 +16,10 @@ import {
   type Database,
   DatabaseExistenceError,
   DatabaseLockedError,
+  DEFAULT_OPTIONS,
   type EngineOptions,
+  InvalidOptionError,
+  meantBy,
   openDatabase,
   type ReadOptions,
   WriteBatch,
@@ -42,6 +45,8 @@ interface EncodedReadOptions {
 
 /** The number of keys that clear() deletes with one write if it cannot delete the whole range at once. */
 const KEYS_PER_DELETION = 1_000;
+
+const ALSO_OF_CLASSIC_LEVEL = new Set(["createIfMissing", "errorIfExists", "compression", "blockRestartInterval"]);
 
 /**
  * A database with the interface of `abstract-level`, so that it can replace `classic-level` or `level`. Like there, a write is
@@ -117,8 +122,9 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
   async _open(options: AbstractOpenOptions & FaultlineLevelOptions<K, V>): Promise<void> {
     const { createIfMissing = true, errorIfExists = false, engine } = options;
     const { location } = this;
-    if (typeof location === "string" && createIfMissing) mkdirSync(dirname(resolve(location)), { recursive: true });
     const place = typeof location === "string" ? onDisk(location) : location;
+    refuseMisplaced(options);
+    if (typeof location === "string" && createIfMissing) mkdirSync(dirname(resolve(location)), { recursive: true });
     try {
       this.opened = await openDatabase({ ...place, options: { ...engine, createIfMissing, errorIfExists } });
     } catch (error) {
@@ -151,11 +157,11 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
   }
 
   _put(key: Uint8Array, value: Uint8Array, options: WriteOptions): Promise<void> {
-    return this.database.put(key, value, options);
+    return this.database.put(key, value, writeOptions(options));
   }
 
   _del(key: Uint8Array, options: WriteOptions): Promise<void> {
-    return this.database.delete(key, options);
+    return this.database.delete(key, writeOptions(options));
   }
 
   async _batch(operations: readonly EncodedOperation[], options: WriteOptions): Promise<void> {
@@ -164,7 +170,7 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
       if (operation.type === "put") batch.put(operation.key, operation.value);
       else batch.delete(operation.key);
     }
-    await this.database.write(batch, options);
+    await this.database.write(batch, writeOptions(options));
   }
 
   async _clear(options: EncodedRange & WriteOptions): Promise<void> {
@@ -174,7 +180,7 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
       if (options.limit === -1 && options.snapshot === undefined) {
         if (!(await iterator.first())) return;
         const first = iterator.key;
-        if (await iterator.last()) await database.deleteRange(first, successor(iterator.key), options);
+        if (await iterator.last()) await database.deleteRange(first, successor(iterator.key), writeOptions(options));
         return;
       }
       for (let left = options.limit === -1 ? Infinity : options.limit; left > 0;) {
@@ -197,6 +203,30 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
 
   _snapshot(options: object): LevelSnapshot {
     return new LevelSnapshot(this.database.snapshot(), options);
+  }
+}
+
+/** Picks the engine's part of the options. abstract-level passes on its own too, and those of plugins. */
+function writeOptions(options: WriteOptions): WriteOptions | undefined {
+  const { sync } = options;
+  if (sync === undefined) refuseMisspelt(options, "sync");
+  return sync === undefined ? undefined : { sync };
+}
+
+/** Refuses options of the engine outside `engine`. Other names may be those of classic-level or of a plugin. */
+function refuseMisplaced(options: object): void {
+  const name = Object.keys(options).find(
+    (key) => Object.hasOwn(DEFAULT_OPTIONS, key) && !ALSO_OF_CLASSIC_LEVEL.has(key),
+  );
+  if (name !== undefined) throw InvalidOptionError.unknown(name, `not in this place; write { engine: { ${name}: … } }`);
+  refuseMisspelt(options, "engine");
+}
+
+function refuseMisspelt(options: object, option: string): void {
+  for (const name in options) {
+    // Most names are those of abstract-level, and far too long to be meant.
+    if (name === option || name.length > option.length + 2 || meantBy(name, { [option]: 0 }) === undefined) continue;
+    throw InvalidOptionError.unknown(name, `did you mean ${option}?`);
   }
 }
 

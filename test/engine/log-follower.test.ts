@@ -215,13 +215,13 @@ describe("a read-only instance that follows the log", () => {
     let calls = 0;
     let always = false;
     class Late extends defaultEngineParts.LogFollower {
-      override async catchUp(first: number, known: FollowedLogs): Promise<FollowedLogs> {
+      override async catchUp(...given: Parameters<LogFollower["catchUp"]>): Promise<FollowedLogs> {
         if (calls++ === 1 || always) {
           await writeNext();
           await primary.flush();
           await primary.settled();
         }
-        return super.catchUp(first, known);
+        return super.catchUp(...given);
       }
     }
     await writeNext();

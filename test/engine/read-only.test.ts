@@ -22,7 +22,8 @@ describe.each(DISKS)("read-only instance on a disk: $name", (provider) => {
   let opened: ReadOnlyDatabase[];
 
   const openReplica = async (): Promise<ReadOnlyDatabase> => {
-    const settings = { host: reader.host, fs: reader.fs, directory: DIRECTORY, options: TINY };
+    const options = { ...TINY, followLog: "no" as const };
+    const settings = { host: reader.host, fs: reader.fs, directory: DIRECTORY, options };
     const replica = await openReadOnlyDatabase(settings);
     opened.push(replica);
     return replica;
