@@ -40,7 +40,10 @@ export interface SpareMemory {
 export interface LocalHost {
   readonly name: string;
 
-  /** 1 after the first start, and one more after each restart. */
+  /**
+   * 1 after the first start, and one more after each restart. A real machine without a local disk cannot count: its
+   * number is higher after each restart, and never 1.
+   */
   readonly incarnation: number;
 
   readonly clock: Clock;

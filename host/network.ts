@@ -5,6 +5,11 @@ import type { Duration } from "./time.ts";
  * alone.
  */
 
+/** The longest message of a connection. */
+export const MAX_MESSAGE_BYTES = 1 << 30;
+/** The longest datagram. */
+export const MAX_DATAGRAM_BYTES = 1 << 16;
+
 /** The address of a socket. */
 export interface Endpoint {
   /** The host's name in a simulation; a name or address on a real network. */
@@ -39,18 +44,20 @@ export interface Connection {
    * Sends a message and copies its bytes before returning. Resolves when the send buffer has room again (back-pressure), which does not
    * mean that the message has arrived.
    *
-   * @throws NetworkError EPIPE after close, ECONNRESET if the connection failed, ETIMEDOUT if the peer stopped answering
+   * @throws NetworkError EPIPE after close, ECONNRESET if the connection failed, ETIMEDOUT if the peer stopped answering,
+   * EMSGSIZE above {@link MAX_MESSAGE_BYTES}
    */
   send(message: Uint8Array): Promise<void>;
 
   /**
-   * Returns the next message, or undefined once the peer has closed the connection and everything was received.
+   * Returns the next message, or undefined once the peer has closed the connection and everything was received, or this
+   * end has closed it.
    *
    * @throws NetworkError ECONNRESET, ETIMEDOUT
    */
   receive(): Promise<Uint8Array | undefined>;
 
-  /** Closes the connection. Messages that were sent before still arrive. */
+  /** Closes the connection. Messages that were sent before still arrive; those that were not received yet are dropped. */
   close(): void;
 
   /** Ends the connection at once. Messages under way are lost, and the peer sees ECONNRESET. */
@@ -83,10 +90,10 @@ export interface Network {
   /** The name under which other hosts reach this one. */
   readonly hostName: string;
 
-  /** @throws NetworkError EADDRINUSE */
+  /** @param port 0 for any free one @throws NetworkError EADDRINUSE */
   bind(port: number): DatagramSocket;
 
-  /** @throws NetworkError EADDRINUSE */
+  /** @param port 0 for any free one @throws NetworkError EADDRINUSE */
   listen(port: number): Listener;
 
   /** @throws NetworkError ECONNREFUSED (nobody listens), ETIMEDOUT (nobody answers), EHOSTUNREACH (no such host) */

@@ -3,7 +3,7 @@ import { InvalidOptionError } from "./errors.ts";
 type OptionNames = Readonly<Record<string, unknown>>;
 
 /** Options of other stores that the engine does not have. Whoever gives one counts on its effect. */
-const OF_OTHER_STORES = new Set([
+const OF_OTHER_STORES: ReadonlySet<string> = new Set([
   "blockSize",
   "cacheSize",
   "maxFileSize",
@@ -30,7 +30,7 @@ export function checkOptionNames(given: unknown, known: OptionNames, within = ""
   if (typeof given !== "object") {
     throw new InvalidOptionError(within.slice(0, -1) || "argument", given, `an object with ${namesOf(known)}`);
   }
-  for (const name in given) {
+  for (const name of Object.keys(given)) {
     const value = (given as OptionNames)[name];
     if (value === undefined) continue;
     if (!Object.hasOwn(known, name)) {

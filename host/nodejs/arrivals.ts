@@ -10,7 +10,8 @@ export class Arrivals<Item> {
   private readonly lifetime: Lifetime;
   private readonly items: Item[] = [];
   private readonly waiting: Waiter<Item>[] = [];
-  private failure: { readonly error: unknown } | undefined;
+  /** Answers all calls once the queue has ended and is empty. */
+  private last: (() => Promise<Item>) | undefined;
 
   constructor(lifetime: Lifetime) {
     this.lifetime = lifetime;
@@ -28,19 +29,26 @@ export class Arrivals<Item> {
     else next.resolve(item);
   }
 
-  /** Returns the next item. After {@link end}, rejects once the queue is empty. */
+  /** Returns the next item. Once the queue has ended and is empty, returns what it has ended with. */
   take(): Promise<Item> {
     if (this.lifetime.ended) return never();
     if (this.items.length > 0) return Promise.resolve(this.items.shift() as Item);
-    if (this.failure !== undefined) return Promise.reject(this.failure.error);
+    if (this.last !== undefined) return this.last();
     return new Promise((resolve, reject) => this.waiting.push({ resolve, reject }));
   }
 
   /** Ends the queue. Once it is empty, all calls get the error. */
   end(error: unknown): void {
-    this.failure ??= { error };
+    this.last ??= () => Promise.reject(error);
     if (this.lifetime.ended) return;
     for (const { reject } of this.waiting.splice(0)) reject(error);
+  }
+
+  /** Ends the queue. Once it is empty, all calls get this item. */
+  finish(item: Item): void {
+    this.last ??= () => Promise.resolve(item);
+    if (this.lifetime.ended) return;
+    for (const { resolve } of this.waiting.splice(0)) resolve(item);
   }
 
   /** Removes and returns all items. */

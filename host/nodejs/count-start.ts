@@ -31,3 +31,14 @@ export function countStart(folder: string): number {
     throw translateError(error, "count a start", "/");
   }
 }
+
+let lastByClock = 0;
+
+/**
+ * Numbers a start of a node that has no disk to count on. Designs tell incarnations apart by this number, so it must not
+ * repeat; it could only if the clock were set back to the very millisecond.
+ */
+export function numberStartByClock(): number {
+  lastByClock = Math.max(lastByClock + 1, Date.now());
+  return lastByClock;
+}

@@ -1,13 +1,19 @@
 import type { Socket } from "node:net";
 import { NetworkError, type NetworkErrorCode } from "../network-error.ts";
-import { formatEndpoint, type Connection, type Endpoint } from "../network.ts";
+import { formatEndpoint, MAX_MESSAGE_BYTES, type Connection, type Endpoint } from "../network.ts";
 import { Arrivals } from "./arrivals.ts";
 import { type Lifetime, never } from "./lifetime.ts";
 
 /** Each message starts with its length: 32 bits, little-endian. */
 const HEADER = 4;
-/** A longer message means that the peer does not speak this protocol. */
-const LONGEST_MESSAGE = 1 << 30;
+/** With this many bytes that the node has not received yet, reading stops, and TCP holds the sender back. */
+const WINDOW_BYTES = 1 << 20;
+/** About the memory of a waiting message besides its bytes, so that empty ones fill the window too. */
+const MESSAGE_OVERHEAD = 64;
+/** Milliseconds of silence after which TCP asks whether the peer's machine is still there. */
+const KEEP_ALIVE = 60_000;
+/** Milliseconds that a closed connection waits for the peer's end: Linux's tcp_fin_timeout (tcp(7)). */
+const LINGER = 60_000;
 
 /** Messages over a TCP connection. */
 export class NodeConnection implements Connection {
@@ -17,10 +23,12 @@ export class NodeConnection implements Connection {
   private readonly lifetime: Lifetime;
   /** Undefined marks the end of the stream. */
   private readonly messages: Arrivals<Uint8Array | undefined>;
+  private unreadBytes = 0;
   /** Received bytes that do not form a complete message yet. */
-  private rest: readonly Buffer[] = [];
+  private rest: Buffer[] = [];
   private restLength = 0;
-  private drained: Promise<void> | undefined;
+  /** The calls of {@link send} that wait for room. */
+  private readonly senders: { readonly resolve: () => void; readonly reject: (error: unknown) => void }[] = [];
   private failure: NetworkErrorCode | undefined;
   private closed = false;
 
@@ -31,10 +39,21 @@ export class NodeConnection implements Connection {
     this.local = local;
     this.peer = peer;
     this.messages = new Arrivals(lifetime);
-    const forget = lifetime.hold(() => void socket.resetAndDestroy());
+    // As after a kill, the system delivers what it has got, or resets the connection if something is unread.
+    const forget = lifetime.hold(() => void socket.destroy());
+    socket.setKeepAlive(true, KEEP_ALIVE);
     socket.on("data", (chunk: Buffer) => this.take(chunk));
-    socket.on("end", () => this.messages.add(undefined));
-    socket.on("error", (error: NodeJS.ErrnoException) => this.fail(codeOf(error)));
+    socket.on("end", () => {
+      // A peer that dies in the middle of a message has not closed the connection.
+      if (this.restLength > 0) this.reset();
+      else this.messages.finish(undefined);
+    });
+    socket.on("drain", () => this.wakeSenders());
+    // A socket that is ending reports no more drains.
+    socket.on("finish", () => this.wakeSenders());
+    socket.on("error", (error: NodeJS.ErrnoException) =>
+      this.fail(error.code === "ETIMEDOUT" ? error.code : "ECONNRESET"),
+    );
     socket.on("close", () => {
       forget();
       this.fail("ECONNRESET");
@@ -46,67 +65,84 @@ export class NodeConnection implements Connection {
     const { socket, lifetime } = this;
     if (lifetime.ended) return never();
     if (this.closed) return Promise.reject(this.error("EPIPE", "send"));
-    if (this.failure !== undefined) return Promise.reject(this.error(this.failure, "send"));
+    // Node ends a socket whose peer has closed. Nobody would read the message.
+    if (this.failure !== undefined || socket.writableEnded)
+      return Promise.reject(this.error(this.failure ?? "ECONNRESET", "send"));
+    if (message.length > MAX_MESSAGE_BYTES) return Promise.reject(this.error("EMSGSIZE", "send"));
     if (socket.write(frameOf(message))) return SENT;
-    this.drained ??= new Promise((resolve) => {
-      const done = (): void => {
-        socket.off("drain", done);
-        socket.off("close", done);
-        this.drained = undefined;
-        resolve();
-      };
-      socket.on("drain", done);
-      socket.on("close", done);
-    });
-    return this.drained;
+    return new Promise((resolve, reject) => this.senders.push({ resolve, reject }));
   }
 
   async receive(): Promise<Uint8Array | undefined> {
     const message = await this.messages.take();
-    // Later calls must learn of the end too.
-    if (message === undefined) this.messages.add(undefined);
+    if (message !== undefined) this.unreadBytes -= message.length + MESSAGE_OVERHEAD;
+    if (this.unreadBytes < WINDOW_BYTES && this.socket.isPaused()) this.socket.resume();
     return message;
   }
 
   close(): void {
+    const { socket } = this;
+    if (this.closed || this.lifetime.ended || socket.destroyed) return;
     this.closed = true;
-    this.socket.end();
+    this.dropUnread();
+    this.messages.finish(undefined);
+    // Go on reading until the peer has closed too. Closing a descriptor with unread bytes would reset the connection,
+    // and the last messages would be lost.
+    socket.resume();
+    socket.end(() => {
+      const linger = setTimeout(() => socket.destroy(), LINGER).unref();
+      socket.once("close", () => clearTimeout(linger));
+    });
   }
 
   reset(): void {
-    this.closed = true;
-    this.socket.resetAndDestroy();
+    const { socket } = this;
+    if (socket.destroyed) return;
+    this.dropUnread();
+    this.fail("ECONNRESET");
+    // Once Node has begun to shut the socket down, it refuses a reset and forgets the descriptor.
+    if (socket.writableEnded && socket.writableLength === 0) socket.destroy();
+    else socket.resetAndDestroy();
   }
 
   private take(chunk: Buffer): void {
-    const chunks = [...this.rest, chunk];
+    if (this.closed || this.failure !== undefined) return;
+    this.rest.push(chunk);
     this.restLength += chunk.length;
-    const [first] = chunks;
-    const length = first !== undefined && first.length >= HEADER ? first.readUInt32LE(0) : 0;
-    // Do not join the chunks of a long message before it is complete.
-    if (this.restLength < HEADER + length) {
-      this.rest = chunks;
-      return;
-    }
-    let bytes = chunks.length === 1 ? chunk : Buffer.concat(chunks);
-    while (bytes.length >= HEADER) {
-      const next = bytes.readUInt32LE(0);
-      if (next > LONGEST_MESSAGE) {
-        this.reset();
-        return;
-      }
-      if (bytes.length < HEADER + next) break;
+    while (this.restLength >= HEADER) {
+      if ((this.rest[0] as Buffer).length < HEADER) this.rest = [Buffer.concat(this.rest)];
+      const length = (this.rest[0] as Buffer).readUInt32LE(0);
+      // The peer does not speak this protocol.
+      if (length > MAX_MESSAGE_BYTES) return this.reset();
+      // Do not join the chunks of a long message before it is complete.
+      if (this.restLength < HEADER + length) break;
+      const bytes = this.rest.length === 1 ? (this.rest[0] as Buffer) : Buffer.concat(this.rest);
+      this.restLength -= HEADER + length;
+      this.rest = this.restLength === 0 ? [] : [bytes.subarray(HEADER + length)];
+      this.unreadBytes += length + MESSAGE_OVERHEAD;
       // Copy the message, because it belongs to the receiver, and the buffer may hold others.
-      this.messages.add(new Uint8Array(bytes.subarray(HEADER, HEADER + next)));
-      bytes = bytes.subarray(HEADER + next);
+      this.messages.add(new Uint8Array(bytes.subarray(HEADER, HEADER + length)));
     }
-    this.rest = bytes.length === 0 ? [] : [bytes];
-    this.restLength = bytes.length;
+    if (this.unreadBytes >= WINDOW_BYTES) this.socket.pause();
+  }
+
+  private dropUnread(): void {
+    this.messages.clear();
+    this.rest = [];
+    this.restLength = this.unreadBytes = 0;
+  }
+
+  private wakeSenders(): void {
+    // A write that failed also empties the buffer.
+    if (this.lifetime.ended || this.socket.destroyed) return;
+    for (const { resolve } of this.senders.splice(0)) resolve();
   }
 
   private fail(code: NetworkErrorCode): void {
     this.failure ??= code;
     this.messages.end(this.error(this.failure, "receive"));
+    if (this.lifetime.ended) return;
+    for (const { reject } of this.senders.splice(0)) reject(this.error(this.failure, "send"));
   }
 
   private error(code: NetworkErrorCode, operation: string): NetworkError {

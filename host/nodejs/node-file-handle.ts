@@ -1,7 +1,8 @@
 import { close, fdatasync, fstat, fsync, ftruncate, read, readSync, write, writeSync, type BigIntStats } from "node:fs";
+import { isTransfer } from "../file-arguments.ts";
 import { FileSystemError } from "../file-system-error.ts";
 import { OpenFlag, type FileHandle, type FileStat } from "../file-system.ts";
-import { DirectBuffer, SECTOR } from "./direct-buffer.ts";
+import { DirectBuffer } from "./direct-buffer.ts";
 import { never, type Lifetime } from "./lifetime.ts";
 import { translateError } from "./node-error.ts";
 
@@ -59,14 +60,14 @@ export class NodeFileHandle implements FileHandle {
   }
 
   read(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
-    if (!this.isTransfer(buffer, offset, length, position)) return this.refuse("EINVAL", "pread");
+    if (!isTransfer(buffer, offset, length, position, this.direct)) return this.refuse("EINVAL", "pread");
     if (length <= this.blockingBytes) return this.transferNow("pread", readSync, buffer, offset, length, position);
     if (this.direct) return this.readDirect(buffer, offset, length, position);
     return this.transfer("pread", read, buffer, offset, length, position);
   }
 
   write(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
-    if (!this.isTransfer(buffer, offset, length, position)) return this.refuse("EINVAL", "pwrite");
+    if (!isTransfer(buffer, offset, length, position, this.direct)) return this.refuse("EINVAL", "pwrite");
     // For files opened for appending, only Linux ignores the position. Without a position, every system appends.
     const at = this.append ? null : position;
     if (length <= this.blockingBytes) return this.transferNow("pwrite", writeSync, buffer, offset, length, at);
@@ -118,19 +119,6 @@ export class NodeFileHandle implements FileHandle {
         else resolve();
       });
     });
-  }
-
-  private isTransfer(buffer: Uint8Array, offset: number, length: number, position: number): boolean {
-    return (
-      Number.isSafeInteger(offset) &&
-      Number.isSafeInteger(length) &&
-      Number.isSafeInteger(position) &&
-      offset >= 0 &&
-      length >= 0 &&
-      position >= 0 &&
-      offset + length <= buffer.length &&
-      (!this.direct || (offset % SECTOR === 0 && length % SECTOR === 0 && position % SECTOR === 0))
-    );
   }
 
   private async readDirect(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {

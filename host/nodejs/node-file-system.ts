@@ -20,6 +20,7 @@ import {
   type FSWatcher,
   type StatsFs,
 } from "node:fs";
+import { areConsistentFlags } from "../file-arguments.ts";
 import { FileSystemError, isFileSystemError } from "../file-system-error.ts";
 import {
   OpenFlag,
@@ -38,8 +39,6 @@ import { NodeFileLock } from "./node-file-lock.ts";
 
 /** The engine's default limit for one read or write. Copying that much takes about 50 µs. */
 export const DEFAULT_BLOCKING_BYTES = 128 * 1_024;
-
-const ALL_FLAGS = Object.values(OpenFlag).reduce((all, flag) => all | flag, 0);
 
 /**
  * A real directory as a mount. Paths cannot leave it with "..", but symbolic links in it are followed. Error codes are
@@ -80,7 +79,7 @@ export class NodeFileSystem implements FileSystem {
 
   open(path: string, flags: number): Promise<FileHandle> {
     return this.lifetime.during(async () => {
-      if (!areConsistent(flags)) throw new FileSystemError("EINVAL", "open", path);
+      if (!areConsistentFlags(flags)) throw new FileSystemError("EINVAL", "open", path);
       const direct = (flags & OpenFlag.DIRECT) !== 0;
       if (direct && !("O_DIRECT" in constants)) throw new FileSystemError("ENOTSUP", "open", path);
       const real = this.resolve("open", path);
@@ -223,13 +222,6 @@ function call<T>(
       else resolve(value);
     });
   });
-}
-
-/** Whether the flags are known, include read or write access, and include the access that the others need. */
-function areConsistent(flags: number): boolean {
-  if (!Number.isInteger(flags) || (flags & ~ALL_FLAGS) !== 0 || (flags & OpenFlag.READ_WRITE) === 0) return false;
-  if ((flags & OpenFlag.EXCLUSIVE) !== 0 && (flags & OpenFlag.CREATE) === 0) return false;
-  return (flags & OpenFlag.WRITE) !== 0 || (flags & (OpenFlag.TRUNCATE | OpenFlag.APPEND)) === 0;
 }
 
 function toNodeFlags(flags: number): number {

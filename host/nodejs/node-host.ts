@@ -4,7 +4,7 @@ import { UnknownMountError, type Host, type LocalHost, type StopSignal, type Tas
 import type { Network } from "../network.ts";
 import type { RandomStream } from "../random.ts";
 import type { TraceEvent } from "../trace.ts";
-import { countStart } from "./count-start.ts";
+import { countStart, numberStartByClock } from "./count-start.ts";
 import { CryptoRandom } from "./crypto-random.ts";
 import { Lifetime, never } from "./lifetime.ts";
 import { NodeClock } from "./node-clock.ts";
@@ -30,7 +30,10 @@ export interface NodeCrash {
 export interface NodeHostOptions {
   /** Default: "localhost". */
   readonly name?: string;
-  /** Default: 1, or for a host with a network and a mount "local", one more than at the last start with that directory. */
+  /**
+   * Default: 1 for a host without a network. With one, it is one more than at the last start with the mount "local", or
+   * comes from the clock if there is no such mount.
+   */
   readonly incarnation?: number;
   readonly mounts: NodeMounts;
   /**
@@ -194,7 +197,7 @@ class NetworkedHost extends LocalNodeHost implements NetworkedNodeHost {
     super(options);
     const { incarnation, mounts } = options;
     const { local } = mounts;
-    this.incarnation = incarnation ?? (local === undefined ? 1 : countStart(local));
+    this.incarnation = incarnation ?? (local === undefined ? numberStartByClock() : countStart(local));
     this.net = new NodeNetwork(this, addresses, this.lifetime, (error) => this.fatal(error));
   }
 }

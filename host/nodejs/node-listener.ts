@@ -8,6 +8,8 @@ import type { RealAddress } from "./node-network.ts";
 
 /** The longest name of a host, in bytes. */
 const LONGEST_NAME = 255;
+/** Milliseconds for a greeting. Whoever takes longer does not speak this protocol, and must not keep a descriptor. */
+const GREETING_TIMEOUT = 30_000;
 
 /**
  * Accepts connections on a real port. Each connection starts with a greeting that names the connecting host: the length
@@ -20,6 +22,7 @@ export class NodeListener implements Listener {
   private readonly address: RealAddress;
   private readonly connections: Arrivals<Connection>;
   private readonly forget: () => void;
+  private readonly greeting = new Set<Socket>();
   private closed = false;
 
   /**
@@ -50,6 +53,7 @@ export class NodeListener implements Listener {
     this.forget();
     this.address.closing();
     this.server.close();
+    for (const socket of this.greeting) socket.resetAndDestroy();
     for (const connection of this.connections.clear()) connection.reset();
     this.connections.end(new NetworkError("ECONNABORTED", "accept", formatEndpoint(this.local)));
   }
@@ -63,12 +67,21 @@ export class NodeListener implements Listener {
       const end = 1 + (received[0] as number);
       if (received.length < end) return;
       socket.off("data", take);
+      forget();
       const peer = { host: received.toString("utf8", 1, end), port: socket.remotePort ?? 0 };
       const connection = new NodeConnection(socket, this.lifetime, this.local, peer, received.subarray(end));
       socket.off("error", ignore);
-      if (this.closed) connection.reset();
-      else this.connections.add(connection);
+      this.connections.add(connection);
     };
+    const timeout = setTimeout(() => socket.destroy(), GREETING_TIMEOUT);
+    const forget = (): void => {
+      clearTimeout(timeout);
+      this.greeting.delete(socket);
+    };
+    this.greeting.add(socket);
+    socket.on("close", forget);
+    // Node would shut the socket down, and then refuse to reset it.
+    socket.on("end", () => void (this.greeting.has(socket) && socket.destroy()));
     socket.on("data", take);
     // Ignore connections that break before the greeting.
     socket.on("error", ignore);

@@ -1,4 +1,5 @@
 import { connect, type Socket } from "node:net";
+import { setImmediate } from "node:timers/promises";
 import type { LocalHost } from "../host.ts";
 import { NetworkError } from "../network-error.ts";
 import {
@@ -17,7 +18,12 @@ import { type Lifetime, never } from "./lifetime.ts";
 import { codeOf, NodeConnection } from "./node-connection.ts";
 import { NodeDatagramSocket } from "./node-datagram-socket.ts";
 import { greetingOf, NodeListener } from "./node-listener.ts";
+import { isPortInUse, type Protocol } from "./port-probe.ts";
 import type { SystemPorts } from "./system-ports.ts";
+
+const MAX_PORT = 65_535;
+/** Where Linux begins its ports for sockets that ask for any (ip_local_port_range). */
+const FIRST_EPHEMERAL = 32_768;
 
 /** The real address of a host. */
 export interface NodeAddress {
@@ -50,6 +56,7 @@ export class NodeNetwork implements Network {
   private readonly lifetime: Lifetime;
   private readonly onFailure: (error: unknown) => void;
   private readonly requests: Requests;
+  private readonly taken = { tcp: new Set<number>(), udp: new Set<number>() };
 
   /** @param onFailure called if a port that the node needs cannot be used */
   constructor(node: LocalHost, addresses: NodeAddresses, lifetime: Lifetime, onFailure: (error: unknown) => void) {
@@ -63,21 +70,23 @@ export class NodeNetwork implements Network {
   }
 
   bind(port: number): DatagramSocket {
-    const local = { host: this.hostName, port };
-    const resolve = (to: Endpoint): Endpoint | undefined => this.resolve(to);
-    return new NodeDatagramSocket(this.lifetime, local, this.place(local), resolve, this.onFailure);
+    const resolve = (to: Endpoint): Endpoint | undefined =>
+      Object.hasOwn(this.addresses, to.host) ? this.resolve("udp", to) : undefined;
+    return new NodeDatagramSocket(this.lifetime, ...this.claim("udp", port), resolve, this.onFailure);
   }
 
   listen(port: number): Listener {
-    const local = { host: this.hostName, port };
-    return new NodeListener(this.lifetime, local, this.place(local), this.onFailure);
+    return new NodeListener(this.lifetime, ...this.claim("tcp", port), this.onFailure);
   }
 
-  connect(to: Endpoint): Promise<Connection> {
+  async connect(to: Endpoint): Promise<Connection> {
     const { lifetime } = this;
+    // A listener of this turn has its port only in the next. And a caller that tries again at once after a refusal must
+    // not starve the event loop.
+    await setImmediate();
     if (lifetime.ended) return never();
     return new Promise((resolve, reject) => {
-      const address = this.resolve(to);
+      const address = this.resolve("tcp", to);
       if (address === undefined) throw new NetworkError("ECONNREFUSED", "connect", formatEndpoint(to));
       const socket: Socket = connect({ ...address, noDelay: true });
       const forget = lifetime.hold(() => void socket.destroy());
@@ -105,22 +114,37 @@ export class NodeNetwork implements Network {
     return this.requests.request(to, request, options);
   }
 
-  /** Returns the real address of a socket on this host. */
-  private place(local: Endpoint): RealAddress {
-    const { address, portOffset = 0, ports } = this.addressOf(local);
-    if (ports === undefined) {
-      return { host: address, port: local.port + portOffset, opened: () => undefined, closing: () => undefined };
+  /**
+   * Takes a port of this host until the socket closes.
+   *
+   * @param wanted 0 for any
+   * @throws NetworkError EADDRINUSE
+   */
+  private claim(protocol: Protocol, wanted: number): [local: Endpoint, address: RealAddress] {
+    if (!Number.isInteger(wanted) || wanted < 0 || wanted > MAX_PORT)
+      throw new RangeError(`there is no port ${wanted}`);
+    const { address: host, portOffset = 0, ports } = this.addressOf({ host: this.hostName, port: wanted });
+    const taken = this.taken[protocol];
+    const isUsed = (port: number): boolean =>
+      taken.has(port) || (ports === undefined && isPortInUse(protocol, host, port + portOffset));
+    let port = wanted === 0 ? FIRST_EPHEMERAL : wanted;
+    for (; isUsed(port); port++) {
+      if (wanted === 0) continue;
+      throw new NetworkError("EADDRINUSE", protocol === "tcp" ? "listen" : "bind", `${this.hostName}:${port}`);
     }
+    taken.add(port);
+    const local = { host: this.hostName, port };
+    const published = publishedAs(protocol, local);
     let chosen = 0;
-    return {
-      host: address,
-      port: 0,
-      opened: (port) => {
-        chosen = port;
-        ports.opened(local, port);
-      },
-      closing: () => ports.closing(local, chosen),
+    const opened = (real: number): void => {
+      chosen = real;
+      ports?.opened(published, real);
     };
+    const closing = (): void => {
+      taken.delete(port);
+      ports?.closing(published, chosen);
+    };
+    return [local, { host, port: ports === undefined ? port + portOffset : 0, opened, closing }];
   }
 
   /**
@@ -128,9 +152,9 @@ export class NodeNetwork implements Network {
    *
    * @throws NetworkError EHOSTUNREACH if the host has no address
    */
-  private resolve(endpoint: Endpoint): Endpoint | undefined {
+  private resolve(protocol: Protocol, endpoint: Endpoint): Endpoint | undefined {
     const { address, portOffset = 0, ports } = this.addressOf(endpoint);
-    const port = ports === undefined ? endpoint.port + portOffset : ports.find(endpoint);
+    const port = ports === undefined ? endpoint.port + portOffset : ports.find(publishedAs(protocol, endpoint));
     return port === undefined ? undefined : { host: address, port };
   }
 
@@ -140,4 +164,9 @@ export class NodeNetwork implements Network {
     if (found === undefined) throw new NetworkError("EHOSTUNREACH", "resolve", formatEndpoint(endpoint));
     return found;
   }
+}
+
+/** Returns the endpoint under which {@link SystemPorts} knows a socket. A host may use one number for TCP and for UDP. */
+function publishedAs(protocol: Protocol, { host, port }: Endpoint): Endpoint {
+  return { host: protocol === "tcp" ? host : `${host}/udp`, port };
 }

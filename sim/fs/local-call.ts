@@ -10,7 +10,7 @@ import { BufferInFlightError, Errno, errnoNumber } from "./errno.ts";
 import { FaultEffects, affects } from "./fault-effects.ts";
 import type { FileInode } from "./inode.ts";
 import type { LocalFileSystem } from "./local-file-system.ts";
-import { DIRECT_ALIGNMENT } from "./open-flags.ts";
+import { DIRECT_ALIGNMENT } from "../../host/file-arguments.ts";
 import { sameBytes, type Slab } from "./slab.ts";
 
 const EVENT_KINDS: Readonly<Record<DiskCall, number>> = {

@@ -6,7 +6,7 @@ import { traceDisk } from "./disk-events.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";
 import { FunctionCall, ReadCall, WriteCall } from "./local-call.ts";
 import type { LocalFileSystem } from "./local-file-system.ts";
-import { isTransfer } from "./open-flags.ts";
+import { isTransfer } from "../../host/file-arguments.ts";
 import { SyncCall } from "./sync-call.ts";
 
 /** A file opened on a virtual disk. */

@@ -16,7 +16,7 @@ import { Errno, withContext } from "./errno.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";
 import { FunctionCall, PromiseResolvers } from "./local-call.ts";
 import { LocalFileHandle } from "./local-file-handle.ts";
-import { areConsistentFlags } from "./open-flags.ts";
+import { areConsistentFlags } from "../../host/file-arguments.ts";
 import { checkName, parsePath } from "./path.ts";
 import { DirectorySyncCall } from "./sync-call.ts";
 import type { VirtualDisk } from "./virtual-disk.ts";

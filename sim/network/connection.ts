@@ -1,5 +1,5 @@
 import { NetworkError, type NetworkErrorCode } from "../../host/network-error.ts";
-import { formatEndpoint, type Connection, type Endpoint } from "../../host/network.ts";
+import { formatEndpoint, MAX_MESSAGE_BYTES, type Connection, type Endpoint } from "../../host/network.ts";
 import { EventKind } from "../event-kind.ts";
 import { never, type Incarnation } from "../incarnation.ts";
 import type { HostStack } from "./host-stack.ts";
@@ -67,6 +67,8 @@ export class SimulatedConnection implements Connection {
     if (!this.incarnation.alive) return never();
     if (this.state === "failed") return Promise.reject(this.error("send"));
     if (this.state !== "open") return Promise.reject(new NetworkError("EPIPE", "send", formatEndpoint(this.peer)));
+    if (message.length > MAX_MESSAGE_BYTES)
+      return Promise.reject(new NetworkError("EMSGSIZE", "send", formatEndpoint(this.peer)));
     this.host.handleMessage();
     const { copies } = this.host;
     return this.outgoing.send(copies.copy(message, 0, message.length)) ? this.host.done : this.outgoing.whenRoom();

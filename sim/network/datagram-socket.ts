@@ -1,13 +1,16 @@
 import { NetworkError } from "../../host/network-error.ts";
-import { formatEndpoint, type Datagram, type DatagramSocket, type Endpoint } from "../../host/network.ts";
+import {
+  formatEndpoint,
+  MAX_DATAGRAM_BYTES,
+  type Datagram,
+  type DatagramSocket,
+  type Endpoint,
+} from "../../host/network.ts";
 import { EventKind } from "../event-kind.ts";
 import { never, type Incarnation } from "../incarnation.ts";
 import type { HostStack } from "./host-stack.ts";
 import { DATAGRAM_HEADER, Packet } from "./packet.ts";
 import { Waiters } from "./waiters.ts";
-
-/** The maximum payload in bytes. */
-export const LARGEST_DATAGRAM = 65_536;
 
 interface Buffered {
   readonly datagram: Datagram;
@@ -38,7 +41,7 @@ export class SimulatedDatagramSocket implements DatagramSocket {
   send(to: Endpoint, bytes: Uint8Array): void {
     if (!this.incarnation.alive) return;
     if (!this.open) throw this.closedError("send");
-    if (bytes.length > LARGEST_DATAGRAM) throw new NetworkError("EMSGSIZE", "send", formatEndpoint(to));
+    if (bytes.length > MAX_DATAGRAM_BYTES) throw new NetworkError("EMSGSIZE", "send", formatEndpoint(to));
     this.host.handleMessage();
     this.host.linkTo(to.host).transmit(new DatagramPacket(this.host, to, this.local, new Uint8Array(bytes)));
   }

@@ -19,7 +19,9 @@ describe("a read-only instance", () => {
     const parent = temporaryFolder();
     const valueIn = async (name: string): Promise<string | undefined> => {
       const reader = await openReadOnlyDatabase({ ...onDisk(join(parent, name)), options });
-      return text(await reader.get(bytes("k")).finally(() => reader.close()));
+      const value = await reader.get(bytes("k"));
+      await reader.close();
+      return text(value);
     };
     const database = await openDatabase(onDisk(join(parent, "db")));
     await database.put(bytes("k"), bytes("while open"), { sync: true });
@@ -47,7 +49,7 @@ describe("a read-only instance", () => {
 
 describe("an option that would be ignored is refused", () => {
   const place = (): ReturnType<typeof onDisk> => new SimulatedMachine().onDisk("/db");
-  const loosely = <T>(value: unknown): T => value as T;
+  const loosely = (value: unknown): never => value as never;
 
   it.each([
     ["writeBuferBytes", { options: { writeBuferBytes: 1 } }],

@@ -2,7 +2,7 @@ import { OpenFlag, type FileHandle, type FileStat } from "../../../host/file-sys
 import { never } from "../../incarnation.ts";
 import { BufferInFlightError, Errno } from "../errno.ts";
 import type { CachedInode } from "./mount-cache.ts";
-import { DIRECT_ALIGNMENT, isTransfer } from "../open-flags.ts";
+import { DIRECT_ALIGNMENT, isTransfer } from "../../../host/file-arguments.ts";
 import { callerOf } from "./remote-calls.ts";
 import type { SharedFileSystem } from "./shared-file-system.ts";
 import { sameBytes, Slab } from "../slab.ts";

@@ -17,7 +17,7 @@ import type { ClientLock } from "./client-locks.ts";
 import { traceDisk, type DiskEvent } from "../disk-events.ts";
 import { Errno, errnoNumber } from "../errno.ts";
 import type { CachedInode } from "./mount-cache.ts";
-import { areConsistentFlags } from "../open-flags.ts";
+import { areConsistentFlags } from "../../../host/file-arguments.ts";
 import { checkName, parsePath } from "../path.ts";
 import { callerOf, systemCaller, type Caller } from "./remote-calls.ts";
 import type { SharedClient } from "./shared-client.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { build } from "vite";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { createNodeHost, type NodeHost } from "../../../host/nodejs/node-host.ts";
-import { OpenFlag, type FileSystem } from "../../../host/file-system.ts";
+import type { FileSystem } from "../../../host/file-system.ts";
 
 let program: string;
 let directory: string;
@@ -57,54 +57,6 @@ async function codeOf(call: Promise<unknown>): Promise<string> {
 }
 
 describe("a lock on a real file", () => {
-  it("has one holder at a time in this process, and is free again after its release", async () => {
-    const lock = await disk.lock("/LOCK");
-    expect(lock.held).toBe(true);
-    expect(await codeOf(disk.lock("/LOCK"))).toBe("EAGAIN");
-    await disk.lock("/OTHER");
-    await lock.release();
-    expect(lock.held).toBe(false);
-    await lock.release();
-    const again = await disk.lock("/LOCK");
-    expect(again.held).toBe(true);
-    expect(lock.held).toBe(false);
-  });
-
-  it("is given to exactly one of many concurrent requests", async () => {
-    const answers = await Promise.all(Array.from({ length: 8 }, () => codeOf(disk.lock("/LOCK"))));
-    expect(answers.sort()).toEqual([...Array<string>(7).fill("EAGAIN"), "none"]);
-  });
-
-  it("keeps the file's content, and does not prevent reads and writes", async () => {
-    const file = await disk.open("/LOCK", OpenFlag.READ_WRITE | OpenFlag.CREATE);
-    await file.write(new Uint8Array([1, 2, 3]), 0, 3, 0);
-    await disk.lock("/LOCK");
-    expect(await file.write(new Uint8Array([4]), 0, 1, 3)).toBe(1);
-    expect((await disk.stat("/LOCK")).size).toBe(4);
-  });
-
-  it("belongs to the file: another name of the file is locked too, but a new file with the old name is not", async () => {
-    await disk.lock("/LOCK");
-    await disk.link("/LOCK", "/SAME");
-    expect(await codeOf(disk.lock("/SAME"))).toBe("EAGAIN");
-    await disk.unlink("/LOCK");
-    expect(await codeOf(disk.lock("/LOCK"))).toBe("none");
-  });
-
-  it("requires a file in an existing directory", async () => {
-    await disk.mkdir("/directory");
-    expect(await codeOf(disk.lock("/directory"))).toBe("EISDIR");
-    expect(await codeOf(disk.lock("/none/LOCK"))).toBe("ENOENT");
-  });
-
-  it("is released when its owner's incarnation ends", async () => {
-    const first = createNodeHost({ mounts: { local: directory } });
-    await first.fs("local").lock("/LOCK");
-    expect(await codeOf(disk.lock("/LOCK"))).toBe("EAGAIN");
-    await first.end();
-    expect(await codeOf(disk.lock("/LOCK"))).toBe("none");
-  });
-
   it("excludes other processes", async () => {
     await disk.lock("/LOCK");
     expect((await otherProcess()).answer).toBe("EAGAIN");

@@ -1,101 +1,95 @@
-import { afterEach, beforeEach, expect, test } from "vitest";
-import type { NetworkedNodeHost } from "../../../host/nodejs/node-host.ts";
-import type { NetworkError } from "../../../host/network-error.ts";
-import { SECOND } from "../../../host/time.ts";
-import { Loopback } from "./support/loopback.ts";
+/** What only a real network has: descriptors, and other programs. The rest is in ../contract/. */
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import type { Connection } from "../../../host/network.ts";
+import { createNetworkedNodeHost, type NetworkedNodeHost } from "../../../host/nodejs/node-host.ts";
+import type { NodeAddress } from "../../../host/nodejs/node-network.ts";
+import { SystemPorts } from "../../../host/nodejs/system-ports.ts";
+import { codeOf } from "../contract/hosts.ts";
 
-const PORT = 7000;
-const SERVER = { host: "server", port: PORT };
+const LOOPBACK = "127.0.0.1";
+const onLinux = test.runIf(process.platform === "linux");
 
-let loopback: Loopback;
-let server: NetworkedNodeHost;
-let client: NetworkedNodeHost;
-
-beforeEach(() => {
-  loopback = new Loopback(["server", "client"]);
-  server = loopback.host("server");
-  client = loopback.host("client");
-});
-
-afterEach(async () => {
-  await loopback.end();
-  expect(loopback.crashes).toEqual([]);
-});
-
-const bytes = (length: number, fill: number): Uint8Array => new Uint8Array(length).fill(fill);
-const code = (promise: Promise<unknown>): Promise<unknown> =>
-  promise.then(
-    () => "no error",
-    (error: unknown) => (error as NetworkError).code,
-  );
-
-/** Waits until the server's port is open. */
-async function connected() {
-  for (;;) {
-    try {
-      return await client.net.connect(SERVER);
-    } catch {
-      await client.clock.sleep(1_000_000);
-    }
-  }
+function hostAt(address: Omit<NodeAddress, "address">): NetworkedNodeHost {
+  const host = createNetworkedNodeHost({ name: "node", mounts: {} }, { node: { address: LOOPBACK, ...address } });
+  onTestFinished(() => host.end());
+  return host;
 }
 
-test("messages arrive complete and in order, whatever their size", async () => {
-  const listener = server.net.listen(PORT);
-  const connection = await connected();
-  const accepted = await listener.accept();
-  expect(accepted.peer.host).toBe("client");
-  const sizes = [0, 1, 3, 4, 5, 65_536, 5_000_000, 2];
-  const sent = Promise.all(sizes.map((size, index) => connection.send(bytes(size, index))));
-  for (const [index, size] of sizes.entries()) {
-    expect(Buffer.compare((await accepted.receive()) as Uint8Array, bytes(size, index))).toBe(0);
-  }
-  await sent;
-  await accepted.send(bytes(1, 9));
-  expect(await connection.receive()).toEqual(bytes(1, 9));
-});
-
-test("a closed connection delivers what was sent before, and then its end", async () => {
-  const listener = server.net.listen(PORT);
-  const connection = await connected();
-  await connection.send(bytes(1, 1));
-  connection.close();
-  expect(await code(connection.send(bytes(1, 2)))).toBe("EPIPE");
-  const accepted = await listener.accept();
-  expect(await accepted.receive()).toEqual(bytes(1, 1));
-  expect(await accepted.receive()).toBeUndefined();
-  expect(await accepted.receive()).toBeUndefined();
-});
-
-test("a peer that ends suddenly resets its connections", async () => {
-  const listener = server.net.listen(PORT);
-  const connection = await connected();
-  await listener.accept();
-  await server.end();
-  expect(await code(connection.receive())).toBe("ECONNRESET");
-  expect(await code(connection.send(bytes(1, 1)))).toBe("ECONNRESET");
-});
-
-test("requests get their own replies, and an error says whether they may have been carried out", async () => {
-  const service = server.net.serve(PORT, async (request) => bytes(request.length, 7));
-  (await connected()).close();
-  const ask = (length: number) => client.net.request(SERVER, bytes(length, 1), { deadline: 5 * SECOND });
-  const replies = await Promise.all([1, 2, 3].map(ask));
-  expect(replies.map((reply) => reply.length)).toEqual([1, 2, 3]);
-  service.close();
-  expect(await code(ask(1))).toBe("ECONNRESET");
-  expect(await code(ask(1))).toBe("ECONNREFUSED");
-  expect(await code(client.net.request({ host: "nobody", port: PORT }, bytes(1, 1), { deadline: SECOND }))).toBe(
-    "EHOSTUNREACH",
+/** Starts another program's server, which accepts connections and never reads or closes them. */
+async function silentServer(): Promise<number> {
+  const sockets: Socket[] = [];
+  const server = createServer({ allowHalfOpen: true, pauseOnConnect: true }, (socket) =>
+    sockets.push(socket.on("error", () => undefined)),
   );
+  onTestFinished(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  await once(server.listen(0, LOOPBACK), "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+/** Connects to a node without the help of a host, and sends a greeting and these bytes. */
+async function stranger(...sent: number[]): Promise<{ socket: Socket; accepted: Connection }> {
+  const ports = new SystemPorts();
+  const listener = hostAt({ ports }).net.listen(7000);
+  await expect.poll(() => ports.find(listener.local)).toBeDefined();
+  const socket = connect(ports.find(listener.local) as number, LOOPBACK).on("error", () => undefined);
+  onTestFinished(() => void socket.destroy());
+  socket.write(Buffer.of(1, 0x61, ...sent));
+  return { socket, accepted: await listener.accept() };
+}
+
+/** Returns the columns of /proc/net/tcp for the socket with this port of its own (proc_net(5)). */
+function rowOf(port: number): string[] | undefined {
+  const local = `0100007F:${port.toString(16).toUpperCase().padStart(4, "0")}`;
+  const rows = readFileSync("/proc/net/tcp", "utf8").split("\n");
+  return rows.map((row) => row.trim().split(/\s+/)).find((row) => row[1] === local && row[9] !== "0");
+}
+
+test("a port that another program has is refused at once, and the node goes on", async () => {
+  const port = await silentServer();
+  const host = hostAt({});
+  expect(await codeOf(() => host.net.listen(port))).toBe("EADDRINUSE");
+  expect((await host.net.connect({ host: "node", port })).peer.port).toBe(port);
 });
 
-test("datagrams arrive with the name of their sender", async () => {
-  const [there, here] = [server.net.bind(PORT), client.net.bind(PORT)];
-  const arrived = there.receive();
-  // Nothing says when the receiver's port is open, and datagrams before that are lost.
-  const sending = setInterval(() => here.send(SERVER, bytes(3, 5)), 5);
-  const { from, bytes: received } = await arrived;
-  clearInterval(sending);
-  expect([from.host, received]).toEqual(["client", bytes(3, 5)]);
+test("a header that announces more than the longest message resets the connection at once", async () => {
+  const { accepted } = await stranger(0xff, 0xff, 0xff, 0xff);
+  expect(await codeOf(accepted.receive())).toBe("ECONNRESET");
+});
+
+test("a stream that ends within a message was not closed", async () => {
+  const { socket, accepted } = await stranger(1, 0, 0, 0, 7, 2, 0, 0, 0, 8);
+  socket.end();
+  expect(await accepted.receive()).toEqual(Uint8Array.of(7));
+  expect(await codeOf(accepted.receive())).toBe("ECONNRESET");
+});
+
+onLinux("reset() frees the descriptor at any moment after close()", async () => {
+  const port = await silentServer();
+  const { net, clock } = hostAt({});
+  const moments = [
+    () => undefined,
+    () => new Promise((resolve) => process.nextTick(resolve)),
+    () => clock.sleep(5_000_000),
+  ];
+  for (const moment of moments) {
+    const connection = await net.connect({ host: "node", port });
+    await clock.sleep(2_000_000);
+    expect(rowOf(connection.local.port)).toBeDefined();
+    connection.close();
+    await moment();
+    connection.reset();
+    // A socket without a descriptor has inode 0.
+    await expect.poll(() => rowOf(connection.local.port), { timeout: 10_000 }).toBeUndefined();
+  }
+});
+
+onLinux("an idle connection has a keep-alive timer, so that it notices a machine that is gone", async () => {
+  const connection = await hostAt({}).net.connect({ host: "node", port: await silentServer() });
+  await expect.poll(() => rowOf(connection.local.port)?.[5], { timeout: 10_000 }).toMatch(/^02:/);
 });

@@ -86,43 +86,6 @@ describe("a virtual disk", () => {
     );
   });
 
-  it("refuses direct transfers that are not aligned", async () => {
-    await onDisk(async (fs) => {
-      const handle = await fs.open("/a", CREATE | OpenFlag.DIRECT);
-      const buffer = new Uint8Array(2048);
-      expect(await handle.write(buffer, 0, 1024, 512)).toBe(1024);
-      expect(await codeOf(handle.write(buffer, 0, 1000, 0))).toBe("EINVAL");
-      expect(await codeOf(handle.write(buffer, 1, 512, 0))).toBe("EINVAL");
-      expect(await codeOf(handle.read(buffer, 0, 512, 100))).toBe("EINVAL");
-      expect(await handle.read(buffer, 0, 512, 512)).toBe(512);
-    });
-  });
-
-  it("gives a lock to one owner at a time, and releases it when the owner's life ends", async () => {
-    const world = new World();
-    const disk = world.disk();
-    const seen: string[] = [];
-    const machine = world.simulation.host(
-      "node",
-      async (host) => {
-        const fs = host.fs("local");
-        const lock = await fs.lock("/LOCK");
-        seen.push(`${host.incarnation} holds ${lock.held}`);
-        seen.push(await codeOf(fs.lock("/LOCK")));
-        if (host.incarnation === 2) {
-          await lock.release();
-          seen.push(`${host.incarnation} holds ${lock.held}`);
-          seen.push(await codeOf(fs.lock("/LOCK")));
-        }
-      },
-      { mounts: { local: disk } },
-    );
-    world.simulation.at(1_000_000, () => machine.kill());
-    world.simulation.at(2_000_000, () => machine.restart());
-    await world.run();
-    expect(seen).toEqual(["1 holds true", "EAGAIN", "2 holds true", "EAGAIN", "2 holds false", "ok"]);
-  });
-
   it("notifies watchers of changes in their directory until they are closed", async () => {
     await onDisk(async (fs, host) => {
       await fs.mkdir("/d");

@@ -255,28 +255,6 @@ describe("connections", () => {
     expect(await rateOf(1_000_000_000, 1 << 20)).toBeGreaterThan(100_000_000);
   });
 
-  it("deliver everything sent before close(), then the end of the stream; later sends fail with EPIPE", async () => {
-    const world = new World();
-    const outcomes: unknown[] = [];
-    world.host(
-      "server",
-      serving(async (connection) => {
-        outcomes.push(await readAll(connection), await readAll(connection));
-        connection.close();
-        outcomes.push(await connection.receive());
-      }),
-    );
-    world.host("client", async (host) => {
-      const connection = await host.net.connect(SERVER);
-      for (let n = 0; n < 3; n++) void connection.send(numberToBytes(n));
-      const pending = connection.receive();
-      connection.close();
-      outcomes.push(await codeOf(connection.send(bytesOf(1))), await pending);
-    });
-    await world.run();
-    expect(outcomes).toEqual(["EPIPE", undefined, [0, 1, 2], [], undefined]);
-  });
-
   it("still deliver data of a closed end while the other end keeps sending", async () => {
     const world = new World();
     let read: number[] = [];
@@ -306,28 +284,6 @@ describe("connections", () => {
     await world.run();
     expect(read).toEqual(Array.from({ length: 50 }, (_, n) => n));
     expect(code).toBe("ECONNRESET");
-  });
-
-  it("fail with ECONNRESET on both ends after reset()", async () => {
-    const world = new World();
-    const codes: string[] = [];
-    world.host(
-      "server",
-      serving(async (connection, host) => {
-        codes.push(await codeOf(connection.receive()));
-        await host.clock.sleep(MILLISECOND);
-        codes.push(await codeOf(connection.send(bytesOf(1))));
-      }),
-    );
-    world.host("client", async (host) => {
-      const connection = await host.net.connect(SERVER);
-      const pending = codeOf(connection.receive());
-      await host.clock.sleep(10 * MILLISECOND);
-      connection.reset();
-      codes.push(await pending, await codeOf(connection.send(bytesOf(1))));
-    });
-    await world.run();
-    expect(codes).toEqual(["ECONNRESET", "ECONNRESET", "ECONNRESET", "ECONNRESET"]);
   });
 
   it("are refused by closed ports, time out without an answer, and cannot reach unknown hosts", async () => {
@@ -443,25 +399,5 @@ describe("connections", () => {
       await world.run();
       expect(code).toBe("fulfilled");
     }
-  });
-
-  it("are reset if the listener closes before accept(), which also frees the port", async () => {
-    const world = new World();
-    const codes: string[] = [];
-    world.host("server", async (host) => {
-      const listener = host.net.listen(80);
-      codes.push(await codeOf((async () => host.net.listen(80))()));
-      await host.clock.sleep(SECOND);
-      listener.close();
-      codes.push(await codeOf(listener.accept()));
-      host.net.listen(80).close();
-    });
-    world.host("client", async (host) => {
-      await host.clock.sleep(MILLISECOND);
-      const connection = await host.net.connect(SERVER);
-      codes.push(await codeOf(connection.receive()));
-    });
-    await world.run();
-    expect(codes).toEqual(["EADDRINUSE", "ECONNABORTED", "ECONNRESET"]);
   });
 });

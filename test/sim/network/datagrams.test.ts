@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../host/time.ts";
-import { isNetworkError } from "../../../host/network-error.ts";
 import type { Host } from "../../../host/host.ts";
-import { bytesOf, bytesToNumber, codeOf, numberToBytes, World } from "./support/world.ts";
+import { bytesOf, bytesToNumber, numberToBytes, World } from "./support/world.ts";
 
 /** Receives datagrams forever, and records each one with its time of arrival. */
 function collector(world: World, into: { bytes: Uint8Array; at: number }[], port = 7000) {
@@ -184,42 +183,6 @@ describe("datagrams", () => {
     const { droppedBy, dropped } = world.network.counters();
     expect(dropped).toBe(3);
     expect(droppedBy).toMatchObject({ "port-closed": 1, "host-down": 1, "no-host": 1 });
-  });
-
-  it("are rejected above 64 KiB; ports in use and closed sockets are errors", async () => {
-    const world = new World();
-    const codes: string[] = [];
-    const attempt = (action: () => void): void => {
-      try {
-        action();
-        codes.push("ok");
-      } catch (error) {
-        codes.push(isNetworkError(error) ? error.code : String(error));
-      }
-    };
-    world.host("a", async (host) => {
-      const socket = host.net.bind(7000);
-      attempt(() => socket.send({ host: "a", port: 1 }, new Uint8Array(65_536)));
-      attempt(() => socket.send({ host: "a", port: 1 }, new Uint8Array(65_537)));
-      attempt(() => host.net.bind(7000));
-      const pending = codeOf(socket.receive());
-      socket.close();
-      codes.push(await pending, await codeOf(socket.receive()));
-      attempt(() => socket.send({ host: "a", port: 1 }, bytesOf(1)));
-      attempt(() => host.net.bind(7000));
-      attempt(() => host.net.bind(70_000));
-    });
-    await world.run();
-    expect(codes).toEqual([
-      "ok",
-      "EMSGSIZE",
-      "EADDRINUSE",
-      "ECONNABORTED",
-      "ECONNABORTED",
-      "ECONNABORTED",
-      "ok",
-      "RangeError: a port must be a whole number from 0 (any free one) to 65535, got 70000",
-    ]);
   });
 
   it("to the sending host itself are never affected by faults", async () => {

@@ -46,29 +46,6 @@ describe("the peer of a node", () => {
     expect(sender.endedAt).toBeLessThan(1.05);
   });
 
-  it("reads everything sent before the process was killed, then the end of the stream", async () => {
-    const world = new World();
-    world.network.override({}, { bandwidth: 1_000_000 });
-    const read: (number | undefined)[] = [];
-    const client = world.host("client", async (host) => {
-      await host.clock.sleep(100 * MILLISECOND);
-      const connection = await host.net.connect({ host: "server", port: 80 });
-      for (let n = 0; n < 20; n++) void connection.send(numberToBytes(n, 10_000));
-      client.kill();
-      void connection.send(numberToBytes(99));
-    });
-    world.host("server", async (host) => {
-      const connection = await host.net.listen(80).accept();
-      for (;;) {
-        const message = await connection.receive();
-        read.push(message === undefined ? undefined : bytesToNumber(message));
-        if (message === undefined) return;
-      }
-    });
-    await world.run();
-    expect(read).toEqual([...Array.from({ length: 20 }, (_, n) => n), undefined]);
-  });
-
   it("gets a reset if the killed process had unread data", async () => {
     const world = new World();
     let outcome = "";

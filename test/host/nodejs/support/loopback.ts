@@ -21,13 +21,13 @@ export class Loopback {
   }
 
   /** Starts a host. Each incarnation finds the files of the one before. */
-  host(name: string): NetworkedNodeHost {
+  host(name: string, { hasDisk = true } = {}): NetworkedNodeHost {
     const local = this.folder(name);
     mkdirSync(local, { recursive: true });
     const host = createNetworkedNodeHost(
       {
         name,
-        mounts: { local },
+        mounts: hasDisk ? { local } : {},
         onTrace: (event) => this.events.push({ ...event, host: name }),
         onFatal: (crash) => this.crashes.push(crash),
       },

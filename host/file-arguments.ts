@@ -1,4 +1,5 @@
-import { OpenFlag } from "../../host/file-system.ts";
+/** Checks the arguments of file calls, so that simulated and real file systems refuse the same ones. */
+import { OpenFlag } from "./file-system.ts";
 
 const ALL_FLAGS = Object.values(OpenFlag).reduce((all, flag) => all | flag, 0);
 
@@ -7,7 +8,7 @@ export const DIRECT_ALIGNMENT = 512;
 
 /** Whether the flags are known, include read or write access, and include the access that the others need. */
 export function areConsistentFlags(flags: number): boolean {
-  if ((flags & ~ALL_FLAGS) !== 0 || (flags & OpenFlag.READ_WRITE) === 0) return false;
+  if (!Number.isInteger(flags) || (flags & ~ALL_FLAGS) !== 0 || (flags & OpenFlag.READ_WRITE) === 0) return false;
   if ((flags & OpenFlag.EXCLUSIVE) !== 0 && (flags & OpenFlag.CREATE) === 0) return false;
   return (flags & OpenFlag.WRITE) !== 0 || (flags & (OpenFlag.TRUNCATE | OpenFlag.APPEND)) === 0;
 }
