@@ -1,7 +1,5 @@
-import { describeKey, describeValue } from "./describe-value.ts";
 import type { Operation } from "./history.ts";
-import { isAnswer, isChange, lastCompletions, leftBy, readsNewest, registersOf, seenOf } from "./registers.ts";
-import { ViolationLog, type CountedResult, type ReportOptions } from "./violation-log.ts";
+import { isAnswer, isChange, lastCompletions, readsNewest, registersOf, seenOf } from "./registers.ts";
 
 /** A read that returned a value although a newer one had been acknowledged before the read began. */
 export interface StaleRead {
@@ -48,9 +46,9 @@ export function staleReads(operations: readonly Operation[], bound: number): Sta
 /** The acknowledged changes of one register, indexed by time. */
 class Acknowledged {
   /** Sorted by invocation. */
-  protected readonly changes: readonly Operation[];
+  private readonly changes: readonly Operation[];
   /** For each index: the change that completed first among this one and those invoked later. */
-  protected readonly earliest: readonly Operation[];
+  private readonly earliest: readonly Operation[];
 
   constructor(changes: readonly Operation[]) {
     this.changes = [...changes].sort((a, b) => a.invoked - b.invoked || a.index - b.index);
@@ -93,7 +91,7 @@ class Acknowledged {
   }
 
   /** Counts the changes invoked at or before a time. */
-  protected countUpTo(time: number): number {
+  private countUpTo(time: number): number {
     let low = 0;
     let high = this.changes.length;
     while (low < high) {
@@ -103,52 +101,4 @@ class Acknowledged {
     }
     return low;
   }
-}
-
-/** How stale a read may be. A bound that is not given is not checked. */
-export interface StalenessOptions extends ReportOptions {
-  /** The maximum time since the value read was replaced, in nanoseconds; 0 allows no staleness. */
-  readonly time?: number | undefined;
-  /** The maximum number of acknowledged changes that a read may miss; 0 allows none. */
-  readonly versions?: number | undefined;
-}
-
-/**
- * Checks bounded staleness of registers, in time and in versions (Terry, "Replicated Data Consistency Explained Through
- * Baseball", 2011; Golab et al., "Client-Centric Benchmarking of Eventual Consistency", 2014). Kinds of violation:
- * "stale-read" for the bound in time, and "versions-behind" for the bound in versions.
- */
-export function checkStaleness(operations: readonly Operation[], options: StalenessOptions): CountedResult {
-  const log = new ViolationLog(options);
-  const { time = Infinity, versions = Infinity } = options;
-  for (const stale of staleReads(operations, 0)) {
-    const { read, overwrittenBy, age } = stale;
-    const indices = [read.index, overwrittenBy.index];
-    const params = () => ({
-      process: read.process,
-      key: describeKey(read.key),
-      value: describeValue(read.value),
-      invoked: read.invoked,
-      writer: overwrittenBy.process,
-      newer: describeValue(leftBy(overwrittenBy)),
-      acknowledged: overwrittenBy.completed,
-      age,
-    });
-    if (age > time) {
-      log.add("stale-read", () => ({
-        operations: indices,
-        message: { id: "anomaly-stale-read", params: { ...params(), bound: time } },
-      }));
-    }
-    if (stale.versions > versions) {
-      log.add("versions-behind", () => ({
-        operations: indices,
-        message: {
-          id: "anomaly-versions-behind",
-          params: { ...params(), versions: stale.versions, bound: versions },
-        },
-      }));
-    }
-  }
-  return log.result();
 }

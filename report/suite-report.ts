@@ -275,6 +275,8 @@ export function readSuiteReport(input: unknown): SuiteReport {
 /**
  * Returns the report without its timings. The same build, suite and seeds always give the same result, on any number of workers
  * or shards.
+ *
+ * @internal
  */
 export function deterministicPart({ timings: _, ...rest }: SuiteReport): Omit<SuiteReport, "timings"> {
   return rest;

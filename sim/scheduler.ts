@@ -75,38 +75,3 @@ export class PriorityScheduler implements Scheduler {
     return (devices[device] ??= this.random.pick(LATENESS));
   }
 }
-
-/** Records the decisions of another scheduler for a {@link ReplayScheduler}. */
-export class RecordingScheduler implements Scheduler {
-  readonly decisions: Duration[] = [];
-  private readonly inner: Scheduler;
-
-  constructor(inner: Scheduler) {
-    this.inner = inner;
-  }
-
-  delay(kind: number, host: string): Duration {
-    const delay = this.inner.delay(kind, host);
-    this.decisions.push(delay);
-    return delay;
-  }
-}
-
-/** Repeats recorded decisions. When they are used up, it adds no delay. */
-export class ReplayScheduler implements Scheduler {
-  private readonly decisions: readonly Duration[];
-  private next = 0;
-
-  constructor(decisions: readonly Duration[]) {
-    this.decisions = decisions;
-  }
-
-  delay(): Duration {
-    return this.decisions[this.next++] ?? 0;
-  }
-
-  /** The number of unused decisions; 0 after a faithful replay. */
-  get remaining(): number {
-    return Math.max(0, this.decisions.length - this.next);
-  }
-}

@@ -1,4 +1,4 @@
-import { availabilityOf } from "../../checkers/availability.ts";
+import { longestOutageOf } from "../../checkers/availability.ts";
 import { staleReads } from "../../checkers/staleness.ts";
 import { traceOfAnswer } from "../../runs/judge/operation-trace.ts";
 import { registerHistory } from "../../runs/judge/registers.ts";
@@ -13,7 +13,7 @@ export function summarise(operations: readonly RecordedOperation[], records: rea
   const oldest = [...stale].sort((one, other) => other.age - one.age)[0];
   const read = oldest === undefined ? undefined : operations[oldest.read.index];
   return {
-    outage: availabilityOf(writes).longestOutage,
+    outage: longestOutageOf(writes),
     stale: stale.length,
     oldest:
       read === undefined || oldest === undefined

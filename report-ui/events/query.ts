@@ -96,10 +96,3 @@ export function timesOf(text: string): readonly [from: number, to: number] | und
   const [from, to = from] = text.split("..").map((each) => parseDuration(each, MILLISECOND));
   return from === undefined || to === undefined ? undefined : [from, to];
 }
-
-/** Adds a token to a query, or removes it if the query already contains it. */
-export function toggled(text: string, token: string): string {
-  const words = text.split(/\s+/).filter((word) => word !== "");
-  const without = words.filter((word) => word !== token);
-  return (without.length < words.length ? without : [...words, token]).join(" ");
-}

@@ -147,29 +147,16 @@ export const anomaliesEnglish = {
     "causal memory violated: process {process} at {time:duration} read the initial {value:value} from {key}, although {newer}, which process {writer} wrote at {since:duration}, precedes that read from its point of view",
   "anomaly-CyclicCF":
     "causal convergence violated: {cycle} (processes {processes}, {from:duration} to {to:duration}) show that concurrent writes won in opposite orders",
-  "anomaly-stale-read":
-    "stale read: process {process} at {invoked:duration} read {value:value} from {key}, although {newer}, written by process {writer}, had been acknowledged at {acknowledged:duration}, {age:duration} earlier ({bound:duration} allowed)",
-  "anomaly-versions-behind":
-    "stale read: process {process} at {invoked:duration} read {value:value} from {key}, {versions:count} acknowledged versions behind ({bound:count} allowed); {newer}, written by process {writer}, had been acknowledged at {acknowledged:duration}, {age:duration} earlier",
   "anomaly-lost-write":
     "lost write: the final read by process {process} at {time:duration} returned {value:value} from {key}, although {newer}, written by process {writer}, had been acknowledged at {acknowledged:duration}; no final read returned it or anything newer",
   "anomaly-resurrected-value":
     "resurrected value: the final read by process {process} at {time:duration} returned {value:value} from {key}, although a deletion by process {writer} had been acknowledged at {acknowledged:duration}; no final read found it deleted",
   "anomaly-stale-final-read":
     "stale final read: the final read by process {process} at {time:duration} returned {value:value} from {key}, although {newer}, written by process {writer}, had been acknowledged at {acknowledged:duration}; other final reads returned the newer value",
-  "anomaly-divergence": "divergence: at the end, replicas hold different values of {key}: {replicas}",
-  "anomaly-divergence-read":
-    "divergence: final reads between {from:duration} and {to:duration} returned different values of {key}: {replicas}",
-  "anomaly-divergence-state": "divergence: at the end, replicas hold different states: {replicas}",
-  "anomaly-outage":
-    "outage: from {from:duration} to {to:duration}, for {length:duration}, no operation succeeded ({bound:duration} allowed), for example {f} of process {process}, sent at {invoked:duration}",
-  "anomaly-low-success-ratio":
-    "low success ratio: from {from:duration} to {to:duration}, {ok:count} of {of:count} operations succeeded, {percent} % ({bound} % required); one that did not is {f} of process {process}, sent at {invoked:duration}",
 
   "unknown-set-unread": "no read shows whether any of the {attempts:count} elements was kept",
   "unknown-causal-memory": "the checker could not order the views of all sessions within {budget:count} steps",
   "unknown-durability-unread": "none of the {keys:count} modified keys was read after its last write",
-  "unknown-convergence-unread": "no key was read from two nodes after its last write",
 
   "step-ww-seen": "T{read}, which follows T{from}, saw {value:value}, written by T{to}, in {key}, so T{to} came later",
 
@@ -194,13 +181,10 @@ export const anomaliesEnglish = {
   "title-CyclicHB": "no order that one session could have seen",
   "title-WriteHBInitRead": "initial value read after a write that the session saw",
   "title-CyclicCF": "no common order of concurrent writes",
-  "title-versions-behind": "too many versions behind",
   "title-lost-write": "acknowledged write lost",
   "title-resurrected-value": "deleted value came back",
   "title-stale-final-read": "stale final read",
   "title-divergence": "replicas diverged",
-  "title-outage": "outage",
-  "title-low-success-ratio": "low success ratio",
 } as const;
 
 /** The same in Simplified Chinese. */
@@ -344,28 +328,16 @@ export const anomaliesChinese: Readonly<Record<keyof typeof anomaliesEnglish, st
     "违反因果内存：进程 {process} 于 {time:duration} 从 {key} 读到初始的 {value:value}，而在它看来，进程 {writer} 于 {since:duration} 写入的 {newer} 先于此读",
   "anomaly-CyclicCF":
     "违反因果收敛：{cycle}（进程 {processes}，{from:duration} 至 {to:duration}）表明并发写入以相反的顺序胜出",
-  "anomaly-stale-read":
-    "陈旧读：进程 {process} 于 {invoked:duration} 从 {key} 读到 {value:value}，而进程 {writer} 写入的 {newer} 已于 {acknowledged:duration} 确认，即 {age:duration} 之前（允许 {bound:duration}）",
-  "anomaly-versions-behind":
-    "陈旧读：进程 {process} 于 {invoked:duration} 从 {key} 读到 {value:value}，落后 {versions:count} 个已确认的版本（允许 {bound:count} 个）；进程 {writer} 写入的 {newer} 已于 {acknowledged:duration} 确认，即 {age:duration} 之前",
   "anomaly-lost-write":
     "写入丢失：进程 {process} 于 {time:duration} 的最终读取从 {key} 读到 {value:value}，而进程 {writer} 写入的 {newer} 已于 {acknowledged:duration} 确认；没有任何最终读取返回它或更新的值",
   "anomaly-resurrected-value":
     "已删除的值复活：进程 {process} 于 {time:duration} 的最终读取从 {key} 读到 {value:value}，而进程 {writer} 的删除已于 {acknowledged:duration} 确认；没有任何最终读取表明它已被删除",
   "anomaly-stale-final-read":
     "最终读陈旧：进程 {process} 于 {time:duration} 的最终读取从 {key} 读到 {value:value}，而进程 {writer} 写入的 {newer} 已于 {acknowledged:duration} 确认；其他最终读取返回了新值",
-  "anomaly-divergence": "未收敛：各副本最终保存的 {key} 的值不同：{replicas}",
-  "anomaly-divergence-read": "未收敛：{from:duration} 至 {to:duration} 之间的最终读取看到 {key} 的值不同：{replicas}",
-  "anomaly-divergence-state": "未收敛：各副本的最终状态不同：{replicas}",
-  "anomaly-outage":
-    "中断：从 {from:duration} 到 {to:duration}，持续 {length:duration}，没有操作成功（允许 {bound:duration}），例如进程 {process} 于 {invoked:duration} 发起的 {f}",
-  "anomaly-low-success-ratio":
-    "成功率低：从 {from:duration} 到 {to:duration}，{of:count} 个操作中成功 {ok:count} 个，占 {percent} %（要求 {bound} %）；其余没有成功，例如进程 {process} 于 {invoked:duration} 发起的 {f}",
 
   "unknown-set-unread": "没有任何读取表明 {attempts:count} 个元素是否得以保留",
   "unknown-causal-memory": "检查器在 {budget:count} 步之内未能排定所有会话的视图",
   "unknown-durability-unread": "{keys:count} 个被修改过的键，没有一个在最后一次修改之后被读取",
-  "unknown-convergence-unread": "没有任何键在最后一次修改之后从两个节点读取过",
 
   "step-ww-seen": "T{read} 在 T{from} 之后仍在 {key} 中看到 T{to} 的 {value:value}，因此后者更晚",
 
@@ -390,11 +362,8 @@ export const anomaliesChinese: Readonly<Record<keyof typeof anomaliesEnglish, st
   "title-CyclicHB": "不存在与某会话所见相符的顺序",
   "title-WriteHBInitRead": "会话已见写入之后仍读到初始值",
   "title-CyclicCF": "并发写入没有共同顺序",
-  "title-versions-behind": "落后的版本过多",
   "title-lost-write": "已确认的写入丢失",
   "title-resurrected-value": "已删除的值复活",
   "title-stale-final-read": "最终读陈旧",
   "title-divergence": "各副本数据不一致",
-  "title-outage": "中断",
-  "title-low-success-ratio": "成功率低",
 };

@@ -4,7 +4,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { MountableDisk, Wait } from "../device.ts";
 import type { IncarnationEnded, Incarnation } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
-import { settleEverything, type CrashReport } from "./crash.ts";
+import type { CrashReport } from "./crash.ts";
 import { crashChoices, type CrashChoice } from "./crash-choice.ts";
 import { cutPower } from "./cut-power.ts";
 import { DeviceQueue } from "./device-queue.ts";
@@ -150,11 +150,6 @@ export class VirtualDisk implements MountableDisk {
     const { report, event } = cutPower(this, this.crashRandom, outcome);
     if (event !== undefined) for (const host of this.hosts) traceDisk(this.kernel, host, event);
     return report;
-  }
-
-  /** Makes all changes durable, as a clean unmount does. */
-  syncAll(): void {
-    settleEverything(this.volume);
   }
 
   /** Delays all calls until {@link release}. */

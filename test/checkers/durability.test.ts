@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { checkConvergence, checkReadConvergence } from "../../checkers/convergence.ts";
 import { checkDurability } from "../../checkers/durability.ts";
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { drawing, operation } from "./random-history.ts";
@@ -96,55 +95,5 @@ describe("durability checker", () => {
       tally[verdict]++;
     }
     expect(Math.min(tally.valid, tally.invalid)).toBeGreaterThan(500);
-  });
-});
-
-describe("convergence checker", () => {
-  test("compares replica states key by key", () => {
-    const states = [
-      { node: "n1", state: { x: 1, y: [2] } },
-      { node: "n2", state: { y: [2], x: 1 } },
-    ];
-    expect(checkConvergence(states).verdict).toBe("valid");
-    const other = checkConvergence([...states, { node: "n3", state: { x: 1 } }]);
-    expect(messagesOf(other)).toMatchObject([
-      { id: "anomaly-divergence", params: { key: "y", replicas: "n1 → [2], n2 → [2], n3 → nothing" } },
-    ]);
-  });
-
-  test("compares hashes of replica states", () => {
-    const hashes = (...states: string[]) => states.map((state, at) => ({ node: `n${at}`, state }));
-    expect(checkConvergence(hashes("ab", "ab")).verdict).toBe("valid");
-    const other = checkConvergence(hashes("ab", "cd"));
-    expect(other.violations).toMatchObject([{ kind: "divergence", message: { id: "anomaly-divergence-state" } }]);
-    sentencesOf(other);
-  });
-
-  test("compares the last final read of each node", () => {
-    const history = inTurn(
-      ["write", "a"],
-      ["read", null, { node: "n1" }],
-      ["read", "a", { node: "n2" }],
-      ["read", "a", { node: "n1" }],
-    );
-    expect(checkReadConvergence(history)).toMatchObject({ verdict: "valid", keys: 1 });
-    const before = checkReadConvergence(history.slice(0, 3));
-    expect(before.violations).toMatchObject([{ kind: "divergence", operations: [1, 2] }]);
-    sentencesOf(before);
-    const alone = checkReadConvergence(history.slice(0, 2));
-    expect(alone.verdict).toBe("unknown");
-    sentencesOf(alone);
-  });
-
-  test("does not decide about a write that may still take effect", () => {
-    const history = inTurn(
-      ["write", "a"],
-      ["write", "b", unknown],
-      ["read", "a", { node: "n1" }],
-      ["read", "b", { node: "n2" }],
-    );
-    expect(checkReadConvergence(history)).toMatchObject({ verdict: "valid", undecided: ["x"] });
-    const third = [...history, operation(4, 4, "read", null, [40, 45], { key: "x", node: "n3" })];
-    expect(checkReadConvergence(third)).toMatchObject({ verdict: "invalid", undecided: [] });
   });
 });

@@ -1,10 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Operation } from "../../checkers/history.ts";
-import { checkStaleness, staleReads } from "../../checkers/staleness.ts";
+import { staleReads } from "../../checkers/staleness.ts";
 import { foreignValues } from "../../checkers/values.ts";
 import { drawing } from "./random-history.ts";
-import { messagesOf, sentencesOf } from "./sentences.ts";
 
 let next = 0;
 const op = (
@@ -88,7 +87,7 @@ describe("staleReads", () => {
   });
 });
 
-describe("checkStaleness", () => {
+describe("versions that a stale read is behind", () => {
   const history = () => [
     op("write", 0, 10, "a"),
     op("write", 20, 30, "b"),
@@ -97,44 +96,15 @@ describe("checkStaleness", () => {
     op("read", 100, 110, "a"),
   ];
 
-  test("checks both the age of a value and the number of versions behind", () => {
-    const late = checkStaleness(history(), { time: 69 });
-    expect(late.violations).toMatchObject([{ kind: "stale-read" }]);
-    expect(messagesOf(late)).toMatchObject([
-      {
-        id: "anomaly-stale-read",
-        params: {
-          process: 0,
-          invoked: 100,
-          value: "a",
-          key: "k",
-          newer: "b",
-          writer: 0,
-          acknowledged: 30,
-          age: 70,
-          bound: 69,
-        },
-      },
-    ]);
-    expect(checkStaleness(history(), { time: 70 }).verdict).toBe("valid");
-    const behind = checkStaleness(history(), { versions: 2 });
-    expect(behind.violations).toMatchObject([{ kind: "versions-behind", message: { params: { versions: 3 } } }]);
-    sentencesOf(behind);
-    expect(checkStaleness(history(), { versions: 3 }).verdict).toBe("valid");
-    expect(checkStaleness(history(), {}).verdict).toBe("valid");
-    expect(checkStaleness(history(), { time: 0, versions: 0 }).counts).toEqual({
-      "stale-read": 1,
-      "versions-behind": 1,
-    });
+  test("counts the changes that were acknowledged before the read began", () => {
+    expect(staleReads(history(), 0)).toMatchObject([{ age: 70, versions: 3 }]);
   });
 
   test("ignores changes that overlap the read or the write of its value", () => {
     const [first, ...others] = history();
-    const overlapping = [op("write", 0, 26, "a"), ...others];
-    expect(checkStaleness(overlapping, { versions: 1 }).verdict).toBe("valid");
-    expect(checkStaleness(overlapping, { versions: 0 }).violations[0]?.message.params["versions"]).toBe(1);
+    expect(staleReads([op("write", 0, 26, "a"), ...others], 0)).toMatchObject([{ versions: 1 }]);
     const during = [...(first === undefined ? [] : [first]), op("write", 90, 105, "b"), op("read", 100, 110, "a")];
-    expect(checkStaleness(during, { versions: 0 }).verdict).toBe("valid");
+    expect(staleReads(during, 0)).toEqual([]);
   });
 
   test("agrees with a scan of all changes in 2,000 histories", () => {
@@ -181,7 +151,7 @@ describe("checkStaleness", () => {
       op("add", 20, 30, "b", { key: "s" }),
       op("read", 40, 41, "b", { key: "c" }),
     ];
-    expect(checkStaleness([...(first === undefined ? [] : [first]), ...others], { time: 0 }).verdict).toBe("valid");
+    expect(staleReads([...(first === undefined ? [] : [first]), ...others], 0)).toEqual([]);
     expect(foreignValues(others)).toEqual([]);
   });
 });

@@ -5,13 +5,7 @@ import { firstDivergence } from "../../sim/divergence.ts";
 import { EventKind } from "../../sim/event-kind.ts";
 import { forbiddenMembers, type ForbiddenMember } from "../../sim/forbidden-members.ts";
 import { NamedStream } from "../../sim/random.ts";
-import {
-  PriorityScheduler,
-  RandomScheduler,
-  RecordingScheduler,
-  ReplayScheduler,
-  type Scheduler,
-} from "../../sim/scheduler.ts";
+import { PriorityScheduler, type Scheduler } from "../../sim/scheduler.ts";
 import { StepLog } from "../../sim/step-log.ts";
 import { StrictModeError } from "../../sim/strict-mode.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
@@ -72,18 +66,11 @@ describe("the same seed", () => {
   });
 });
 
-describe("schedulers", () => {
-  test("replaying a recorded schedule repeats the run and uses every decision", async () => {
-    const recording = new RecordingScheduler(new RandomScheduler(new NamedStream("any")));
-    const first = await bustling("7", { scheduler: recording });
-    const replay = new ReplayScheduler(recording.decisions);
-    expect(await bustling("7", { scheduler: replay })).toEqual(first);
-    expect(replay.remaining).toBe(0);
-    const other = await bustling("7", {
-      scheduler: new ReplayScheduler(recording.decisions.map((delay) => delay + 1)),
-    });
-    expect(other.fingerprint).not.toBe(first.fingerprint);
-  });
+test("a run depends on the delays that its scheduler chooses", async () => {
+  const lateBy = (delay: number) => bustling("7", { scheduler: { delay: () => delay } });
+  const first = await lateBy(1);
+  expect(await lateBy(1)).toEqual(first);
+  expect((await lateBy(2)).fingerprint).not.toBe(first.fingerprint);
 });
 
 test("with priorities, each device of a machine is late by the same time, until two of them fall behind", () => {

@@ -164,7 +164,7 @@ export class ReplicatedStore {
    * Sets keys to the values that another node has and moves {@link applied}, usually back, in one durable write. This
    * undoes entries of a diverged log, like pg_rewind. The digest is updated too.
    *
-   * @param marker replaces the owner's mark, for example with the position from which the content is consistent
+   * @param marker replaces the owner's marker, for example with the position from which the content is consistent
    * @throws DatabaseFailedError, DatabaseClosedError, and any error of the engine's reads
    */
   overwrite(changes: readonly StoredChange[], applied: Position, marker: Uint8Array | undefined): Promise<void> {
@@ -173,11 +173,6 @@ export class ReplicatedStore {
       // restored.
       this.write(changes, { epoch: applied.epoch, lsn: applied.lsn }, marker, true),
     );
-  }
-
-  /** Replaces the mark durably. @throws DatabaseFailedError, DatabaseClosedError */
-  setMarker(marker: Uint8Array | undefined): Promise<void> {
-    return this.writes.run(() => this.write([], this.applied, marker, true));
   }
 
   /**

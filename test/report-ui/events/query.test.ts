@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { matcherOf } from "../../../report-ui/events/match.ts";
-import { parseQuery, toggled, type Status } from "../../../report-ui/events/query.ts";
+import { parseQuery, type Status } from "../../../report-ui/events/query.ts";
 import { traceOf } from "../../report/support/trace-of.ts";
 
 const RECORDS = traceOf([
@@ -77,10 +77,5 @@ describe("a search", () => {
         found(drawn.join(""));
       }),
     );
-  });
-
-  test("can be extended by a token, or a token can be removed", () => {
-    expect(toggled("flush", "node:n1")).toBe("flush node:n1");
-    expect(toggled("flush  node:n1 x", "node:n1")).toBe("flush x");
   });
 });

@@ -230,7 +230,7 @@ describe("replicated store", () => {
     await again.apply([entryOf(2, 2, [["b", "2"]])]);
     expect(again.digest).toBe(elsewhere.digest);
     expect(text(again.marker)).toBe("consistent from 2/2 on");
-    await again.setMarker(undefined);
+    await again.overwrite([], again.applied, undefined);
     expect(again.marker).toBeUndefined();
     expect((await again.digestOfContent()).digest).toBe(elsewhere.digest);
   });

@@ -235,6 +235,3 @@ export function commitsDurably(seesAll: boolean): CoreInvariant {
     },
   };
 }
-
-/** For tests that check the invariants after every step. */
-export const commitIsDurable = commitsDurably(true);

@@ -4,7 +4,7 @@ import type { CoreOptions } from "../../../../../topologies/raft/core/core-setti
 import type { Entry } from "../../../../../topologies/raft/core/entry.ts";
 import type { CoreInspection } from "../../../../../topologies/raft/core/inspection.ts";
 import { coreInvariants } from "../../../../../topologies/raft/checks/core-invariants.ts";
-import { commitIsDurable } from "../../../../../topologies/raft/checks/log-invariants.ts";
+import { commitsDurably } from "../../../../../topologies/raft/checks/log-invariants.ts";
 import type { Message } from "../../../../../topologies/raft/core/messages.ts";
 import { type CoreParts, defaultCoreParts } from "../../../../../topologies/raft/core/parts.ts";
 import { RaftCore } from "../../../../../topologies/raft/core/raft-core.ts";
@@ -76,7 +76,7 @@ export class RandomCluster {
       ready: (node: TestNode, ready: Ready) => this.checkReads(node, ready),
     };
     this.nodes = IDS.map((id) => new TestNode(id, initial.includes(id) ? initial : [], build, output));
-    this.watches = [...coreInvariants, commitIsDurable].map((invariant) => invariant.watch());
+    this.watches = [...coreInvariants, commitsDurably(true)].map((invariant) => invariant.watch());
     for (const node of this.nodes) this.start(node);
   }
 
