@@ -1,13 +1,19 @@
 import { checkBank } from "./bank.ts";
 import { checkCausal, type CausalModel } from "./causal/causal.ts";
-import { checkCounter } from "./counter.ts";
+import { checkCounter, returnsCounts } from "./counter.ts";
+import { checkEventualCounter } from "./workloads/eventual-counter.ts";
 import { byKey, HistoryError, plainOperation, type HistoryValue, type Operation } from "./history.ts";
+import { foundNothing, polledNothing, tooFew } from "./results/evidence.ts";
 import { checkKafka } from "./kafka/kafka.ts";
 import { checkLinearizable } from "./linearizability/check-linearizable.ts";
 import type { LinearizabilityModel } from "./linearizability/model.ts";
 import { checkLongFork } from "./long-fork.ts";
+import type { Message } from "./message.ts";
 import { OptionError } from "./option-error.ts";
+import { checkOrigins } from "./causal/read-origins.ts";
+import { judgeResults, type ResultOptions } from "./results/judge-results.ts";
 import { refuseOtherTypes, refuseSimilarKeys } from "./same-but-for-type.ts";
+import { scansAsReads } from "./linearizability/scans.ts";
 import { checkSessionGuarantees, SESSION_GUARANTEES, type SessionGuarantee } from "./session-guarantees.ts";
 import { checkSetFull } from "./set-full.ts";
 import { CONSISTENCY_ALIASES, CONSISTENCY_MODELS, type ConsistencyModel } from "./transactions/consistency-model.ts";
@@ -20,10 +26,11 @@ import { checkUniqueIds } from "./unique-ids.ts";
 import type { CheckResult } from "./verdict.ts";
 import type { CountedResult } from "./violation-log.ts";
 import { checkComments, checkSequential } from "./visibility.ts";
+import { checkSimulatedHistory } from "./workloads/simulated-history.ts";
 import { msg, type Translatable } from "./translatable.ts";
 
-/** Options for checking a history. Each model lists the options it supports. */
-export interface CheckOptions {
+/** Options for checking a history. Each model lists the options it supports; all support `results`. */
+export interface CheckOptions extends Pick<ResultOptions, "results"> {
   /** The value of each object before the first operation. Default: depends on the model. */
   readonly init?: HistoryValue | undefined;
   /** The number of search steps after which the verdict is "unknown". Default: depends on the model. */
@@ -48,6 +55,8 @@ export interface CountedCheckResult extends CheckResult {
   readonly count: number;
   /** The given consistency models that the history violates; undefined if there was only one to satisfy. */
   readonly brokenModels?: readonly ConsistencyModel[] | undefined;
+  /** The number of changes whose results were left out of a valid verdict; undefined if there are none. */
+  readonly ignoredResults?: number | undefined;
 }
 
 /** A way to check a history, under the name that its users know. */
@@ -62,6 +71,8 @@ export interface HistoryModel {
    * counts as a read. Default: any function will do.
    */
   readonly evidence?: readonly string[];
+  /** Returns why the operations that count as evidence, which completed as ok, still prove nothing. */
+  readonly lacks?: (evidence: readonly Operation[], options: CheckOptions) => Message | undefined;
   /** Whether the model needs to know which operations are of one process. Default: false. */
   readonly needsProcesses?: boolean;
   /** The supported options. */
@@ -80,13 +91,29 @@ export interface HistoryModel {
 /** The number of violations of each kind. */
 type Counts = Readonly<Record<string, number>>;
 
+/** The functions that show what an object holds. Without them, any history of a sequential object is valid. */
+const OBSERVING = ["read", "get", "cas", "scan", "dequeue", "pop", "acquire"];
+
 const linearizable = (name: LinearizabilityModel, summary: string, ...functions: string[]): HistoryModel => ({
   name,
   summary: `linearizable: ${summary}`,
   functions,
+  evidence: functions.filter((f) => OBSERVING.includes(f)),
   options: ["init", "steps"],
-  check: (operations, { init, steps }) => checkLinearizable(operations, name, { init, steps }),
+  check: (operations, { init, steps }) => checkLinearizable(scansAsReads(operations), name, { init, steps }),
 });
+
+const eventualCounter = (name: string, summary: string, grows: boolean): HistoryModel => ({
+  name,
+  summary,
+  functions: ["add", "read"],
+  evidence: ["read"],
+  options: [],
+  check: (operations) => checkEventualCounter(operations, { grows }),
+});
+
+/** The model for the histories of runs. */
+export const SIMULATED_MODEL = "faultline";
 
 const transactions = (
   name: string,
@@ -129,20 +156,28 @@ const sessions = (name: string, guarantees: readonly SessionGuarantee[], summary
   options: ["init"],
   check: (operations, { init }) => {
     refuseOtherTypes(operations);
-    return checkSessionGuarantees(operations, { guarantees, initial: init });
+    const unexplained = checkOrigins(operations, init);
+    return unexplained.verdict === "valid"
+      ? checkSessionGuarantees(operations, { guarantees, initial: init })
+      : unexplained;
   },
 });
 
 const MODELS: readonly HistoryModel[] = [
   linearizable("register", "a register that is read and written", "read", "write"),
-  linearizable("cas-register", "a register with compare-and-set, [from to]", "read", "write", "cas"),
-  linearizable("multi-register", "registers read and written together", "txn", "read", "write"),
-  linearizable("kv", "a key-value store", "get", "put", "append", "delete", "read", "write"),
+  linearizable("cas-register", "a register with compare-and-set, [from to]", "read", "write", "cas", "delete", "scan"),
+  {
+    ...linearizable("multi-register", "registers read and written together", "txn", "read", "write"),
+    lacks: foundNothing,
+  },
+  linearizable("kv", "a key-value store", "get", "put", "append", "delete", "read", "write", "cas", "scan"),
   linearizable("set", "a set that is added to and read whole", "add", "read"),
   {
     ...linearizable("counter", "a counter", "add", "increment", "decrement", "read"),
     check: (operations, { init, steps }) => checkCounter(operations, { init, steps }),
   },
+  eventualCounter("g-counter", "Maelstrom's growing counter: final reads return the sum of all adds", true),
+  eventualCounter("pn-counter", "the same for a counter that may also shrink", false),
   linearizable("queue", "a queue, first in, first out", "enqueue", "dequeue"),
   linearizable("unordered-queue", "a queue that returns its elements in any order", "enqueue", "dequeue"),
   linearizable("stack", "a stack, last in, first out", "push", "pop"),
@@ -152,6 +187,9 @@ const MODELS: readonly HistoryModel[] = [
     summary: "transfers between accounts: every read finds the same total",
     functions: ["read", "transfer"],
     evidence: ["read"],
+    // Without a total, the first read only says what it is.
+    lacks: (reads, { init, total }) =>
+      foundNothing(reads) ?? ((init ?? total) === undefined ? tooFew(reads) : undefined),
     options: ["init", "total", "negativeBalances"],
     check: (operations, { init, total, negativeBalances }) => {
       if (init !== undefined) requireBalances(init);
@@ -163,6 +201,7 @@ const MODELS: readonly HistoryModel[] = [
     summary: "a queue that is emptied at the end: what went in came out",
     functions: ["enqueue", "dequeue", "drain"],
     evidence: ["dequeue", "drain"],
+    lacks: foundNothing,
     options: [],
     check: (operations) => checkTotalQueue(operations),
   },
@@ -171,6 +210,7 @@ const MODELS: readonly HistoryModel[] = [
     summary: "a log in partitions: messages keep their offsets, and none is lost",
     functions: ["send", "poll", "txn", "subscribe", "assign", "crash", "debug-topic-partitions"],
     evidence: ["poll", "txn"],
+    lacks: polledNothing,
     options: [],
     check: (operations) => checkKafka(operations),
   },
@@ -178,6 +218,7 @@ const MODELS: readonly HistoryModel[] = [
     name: "unique-ids",
     summary: "a generator of ids: none is handed out twice",
     functions: ["generate"],
+    lacks: tooFew,
     options: [],
     check: (operations) => checkUniqueIds(operations),
   },
@@ -194,6 +235,7 @@ const MODELS: readonly HistoryModel[] = [
     summary: "a read that returns a write returns all that completed before it, too",
     functions: ["write", "read"],
     evidence: ["read"],
+    lacks: foundNothing,
     options: [],
     check: (operations) => checkComments(operations),
   },
@@ -202,6 +244,7 @@ const MODELS: readonly HistoryModel[] = [
     summary: "a read that returns a write of a process also returns its earlier ones",
     functions: ["write", "read"],
     evidence: ["read"],
+    lacks: foundNothing,
     options: [],
     check: (operations) => checkSequential(operations),
   },
@@ -210,6 +253,7 @@ const MODELS: readonly HistoryModel[] = [
     summary: "reads of several keys see writes in one order",
     functions: ["read", "write", "txn"],
     evidence: ["read"],
+    lacks: foundNothing,
     options: ["groupSize"],
     check: (operations, { groupSize }) => checkLongFork(operations, { groupSize }),
   },
@@ -230,6 +274,14 @@ const MODELS: readonly HistoryModel[] = [
   sessions("monotonic-writes", ["monotonic-writes"], "all see the writes of a session in its order"),
   sessions("writes-follow-reads", ["writes-follow-reads"], "a write is seen after what its session had read"),
   sessions("session-guarantees", SESSION_GUARANTEES, "the four before together"),
+  {
+    name: SIMULATED_MODEL,
+    summary: "linearizable: all workloads in a file of replay --history",
+    functions: ["read", "write", "delete", "cas", "scan", "add", "deposit", "transfer", "txn"],
+    evidence: ["read", "cas", "scan"],
+    options: ["steps"],
+    check: (operations, { steps }) => checkSimulatedHistory(operations, steps),
+  },
 ];
 
 /** Checks each key separately. This is for histories of independent objects, as written by Jepsen's `independent`. */
@@ -293,8 +345,8 @@ export function judge(
   if (foreign !== undefined) throw new HistoryError(foreign.start, unsupported(model, foreign.f, known));
   if (model.functions.includes("txn")) refuseSimilarKeys(known);
   const result = model.check(known, options);
-  const { verdict, violations, unknown, counts, brokenModels } =
-    result.verdict === "valid" ? provenValid(model, known, result) : result;
+  if (result.verdict === "valid") return provenValid(model, known, options, result.brokenModels);
+  const { verdict, violations, unknown, counts, brokenModels } = result;
   const count = counts === undefined ? violations.length : Object.values(counts).reduce((sum, some) => sum + some, 0);
   return { verdict, violations, unknown, count, brokenModels };
 }
@@ -302,7 +354,9 @@ export function judge(
 /** Says that a model lacks a function, and which models have all functions of the history. */
 function unsupported(model: HistoryModel, f: string, operations: readonly Operation[]): Translatable {
   const used = new Set(operations.map((operation) => operation.f));
-  const fitting = MODELS.filter((other) => [...used].every((each) => other.functions.includes(nameIn(other, each))));
+  const all = MODELS.filter((other) => [...used].every((each) => other.functions.includes(nameIn(other, each))));
+  // It has many functions, but is only for our own histories.
+  const fitting = all.length > 1 ? all.filter(({ name }) => name !== SIMULATED_MODEL) : all;
   const problem = msg`model ${model.name} does not support '${f}', only ${model.functions.join(", ")}`;
   return fitting.length === 0
     ? msg`${problem}: rename it if it is one of these; --skip ${f} leaves it out, which is right only if no read depends on it`
@@ -342,18 +396,29 @@ function readsInSteps(operation: Operation): boolean {
   return operation.f === "txn" && microOperationsOf(operation).some(({ f }) => f === "read");
 }
 
-/** A test that never reached the store must not look like a pass, so without any evidence the verdict is unknown. */
-function provenValid<Result extends CheckResult>(
-  { evidence }: HistoryModel,
+/**
+ * Returns the verdict for a history in which its model found nothing. The results of changes may still show a violation.
+ * And a test that never reached the store must not look like a pass, so without any evidence the verdict is unknown.
+ */
+function provenValid(
+  { name, evidence, lacks }: HistoryModel,
   operations: readonly Operation[],
-  valid: Result,
-): Result {
+  options: CheckOptions,
+  brokenModels: CountedCheckResult["brokenModels"],
+): CountedCheckResult {
+  const { judged, ignored, ...result } = judgeResults(name, operations, options);
+  const found = { ...result, count: result.violations.length, brokenModels, ignoredResults: ignored || undefined };
   const proves = (operation: Operation): boolean =>
     evidence === undefined || evidence.includes(operation.f) || (evidence.includes("read") && readsInSteps(operation));
-  if (operations.some((operation) => operation.outcome === "ok" && proves(operation))) return valid;
+  if (judged || (name === "counter" && returnsCounts(operations))) return found;
+  const counts = (operation: Operation): boolean => operation.outcome === "ok" && proves(operation);
+  if (operations.some(counts)) {
+    const lacking = lacks?.(operations.filter(counts), options);
+    return lacking === undefined ? found : { ...found, verdict: "unknown", unknown: lacking };
+  }
   const unknown =
-    evidence === undefined
-      ? { id: "check-no-evidence", params: {} }
-      : { id: "check-no-evidence-of", params: { functions: evidence.join(", ") } };
-  return { ...valid, verdict: "unknown", unknown };
+    evidence !== undefined && operations.some(({ outcome }) => outcome === "ok")
+      ? { id: "check-no-evidence-of", params: { functions: evidence.join(", ") } }
+      : { id: "check-no-evidence", params: {} };
+  return { ...found, verdict: "unknown", unknown };
 }

@@ -36,6 +36,13 @@ export interface HistoryEntry {
    * its snapshot.
    */
   readonly position?: number | undefined;
+  /**
+   * What a completion returned besides its value, such as the value that a put replaced; null if that was empty. False
+   * for a compare-and-set that failed because the register held another value.
+   */
+  readonly result?: HistoryValue | undefined;
+  /** Whether a read was made after the system had time to converge, as Maelstrom marks it. */
+  readonly final?: boolean | undefined;
 }
 
 /** An invocation joined with its completion. */
@@ -71,6 +78,9 @@ export interface Operation {
   readonly error: string | undefined;
   readonly node: string | undefined;
   readonly position: number | undefined;
+  /** As in {@link HistoryEntry}. */
+  readonly result?: HistoryValue | undefined;
+  readonly final?: boolean | undefined;
 }
 
 /** Thrown if a history cannot have been produced by clients. */
@@ -137,8 +147,14 @@ class PlainOperations implements OperationStore {
       error,
       node,
       position,
+      ...resultFields(entry),
     };
   }
+}
+
+/** Returns those of the fields that are set. Few operations have them, and others should not take their memory. */
+function resultFields({ result, final }: Pick<Operation, "result" | "final">): object | undefined {
+  return result === undefined && final === undefined ? undefined : { result, final };
 }
 
 /** Returns the position of the entry that the value of an operation comes from. */
@@ -150,7 +166,23 @@ export function entryOfValue({ outcome, start, end }: Operation): number {
 export function plainOperation(operation: Operation): Operation {
   const { index, process, f, key, input, value, outcome, invoked, completed, start, end } = operation;
   const { error, node, position } = operation;
-  return { index, process, f, key, input, value, outcome, invoked, completed, start, end, error, node, position };
+  const plain = {
+    index,
+    process,
+    f,
+    key,
+    input,
+    value,
+    outcome,
+    invoked,
+    completed,
+    start,
+    end,
+    error,
+    node,
+    position,
+  };
+  return Object.assign(plain, resultFields(operation));
 }
 
 /** Joins invocations with completions, one entry at a time, so that a long history is not stored twice. */

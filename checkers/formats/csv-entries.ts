@@ -3,6 +3,7 @@ import { endsInsideField } from "../cut-off.ts";
 import { msg } from "../translatable.ts";
 import { cellValue } from "./syntax/cell-value.ts";
 import { HistoryFormatError } from "./format-error.ts";
+import { isOfClient } from "./left-out.ts";
 import { LineSplitter } from "./syntax/line-splitter.ts";
 import type { TextParts } from "./syntax/text-parts.ts";
 import { untimedEntry } from "./untimed-entry.ts";
@@ -63,6 +64,7 @@ export class CsvEntries implements TextParts {
   /** Whether a record had a field for every column. */
   private complete = false;
   private ending = false;
+  private readonly titles: (readonly [text: string, line: number])[] = [];
   private readonly lastFields: string[] = [];
 
   private readonly columns: ColumnNames;
@@ -95,8 +97,9 @@ export class CsvEntries implements TextParts {
     if (this.header === undefined) {
       // A title or comments may stand above it.
       const header = csvHeader(text, this.columns);
-      if (header === undefined) return;
+      if (header === undefined) return void this.titles.push([text, line]);
       requireDistinct(header, line);
+      for (const [title, at] of this.titles) refuseRow(title, at, header);
       this.begin(header);
       return;
     }
@@ -161,6 +164,14 @@ function withLine(read: () => void): void {
   } catch (error) {
     throw error instanceof CsvError ? new HistoryFormatError(error.line, error.said) : error;
   }
+}
+
+/** @throws HistoryFormatError if a line above the header is an operation, as when a table was sorted with its header */
+function refuseRow(title: string, line: number, { names, separator }: Header): void {
+  const fields = csvFields(title, separator);
+  if (typeof fields === "string" || fields.length !== names.length || title.startsWith("#")) return;
+  if (!fields.some((field, at) => entryRoleOf(names[at] ?? "") !== undefined && isOfClient(field))) return;
+  throw new HistoryFormatError(line, msg`this operation stands above the names of the columns: move them to the top`);
 }
 
 /** @throws HistoryFormatError if two columns have the same name, because only one of them would count */

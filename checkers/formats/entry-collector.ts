@@ -10,6 +10,7 @@ import { AnonymousProcesses } from "./anonymous-processes.ts";
 import { EntryOrder } from "./entry-order.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { asksForPair, KeyedPairs } from "./keyed-pairs.ts";
+import { LeftOut } from "./left-out.ts";
 import { orderEntries } from "./order-entries.ts";
 import { keyText, missing, noOperation, operationRecord, type OperationRecord } from "./operation-record.ts";
 import type { WholeOperation } from "./porcupine.ts";
@@ -96,6 +97,9 @@ export class EntryCollector {
   private doubtful = 0;
   /** The first error in these entries. It counts only if their processes turn out to be clients. */
   private doubtfulError: HistoryFormatError | undefined;
+  /** What it would mean to leave these entries out. */
+  private doubtfulLeftOut = new LeftOut();
+  private readonly leftOut = new LeftOut();
   /** An error for the first process whose number is too long, and so counts as a name. If others are numbers, it would be ignored. */
   private longNumber: HistoryFormatError | undefined;
   /** Interned strings, so that each key, function and node name is stored once. */
@@ -105,6 +109,8 @@ export class EntryCollector {
   private whole = false;
   /** The processes that have invoked an operation, and whether the last one had a key. */
   private active = new Map<number, boolean>();
+  /** The processes whose running operation is marked as final. */
+  private readonly finals = new Set<number>();
   /** The operations whose invocation is missing, and the processes that completed one. */
   private early = new Set<number>();
   private earlyProcesses = new Set<number>();
@@ -152,6 +158,7 @@ export class EntryCollector {
       return this.addRecord(record, line);
     }
     this.foreign ??= new HistoryFormatError(line, noOperation(data));
+    this.leftOut.addOther(data as Fields, line);
     this.ignore();
   }
 
@@ -187,12 +194,16 @@ export class EntryCollector {
       );
     }
     if (this.skip.has(record.f)) this.skipped++;
-    else if (process === "nemesis" || naming < this.naming) this.ignored++;
-    else {
+    else if (process === "nemesis") this.ignored++;
+    else if (naming < this.naming) {
+      this.ignored++;
+      this.leftOut.addRecord(record, line);
+    } else {
       if (naming > this.naming) this.forgetDoubtful();
       this.naming = naming;
       if (naming === NUMBER) return this.join(record, this.numberOf(record, line), line);
       this.doubtful++;
+      this.doubtfulLeftOut.addRecord(record, line);
       if (this.doubtfulError !== undefined) return;
       try {
         this.join(record, this.numberOf(record, line), line);
@@ -225,15 +236,18 @@ export class EntryCollector {
     if (this.longNumber !== undefined && this.naming === NUMBER) throw this.longNumber;
     if (this.doubtfulError !== undefined) throw this.doubtfulError;
     if (this.foreign !== undefined && this.joiner.operations.length === 0) throw this.foreign;
+    if (this.leftOut.error !== undefined) throw this.leftOut.error;
     if (this.uninvoked !== undefined && this.active.size > 0) throw this.uninvoked;
     order.requireOrder();
     const orderedByTime = this.whole || order.differs;
     const { operations } = this.joiner;
     const inOrder = !orderedByTime && this.early.size === 0;
+    // Only Porcupine's records are whole and have nanoseconds. They need no ClientId, so all may have the same one.
+    const sequential = !(this.whole && order.timed);
     return {
       ...(inOrder
         ? { operations, lines: this.lines }
-        : orderEntries(operations, this.lines, this.early, orderedByTime, order)),
+        : orderEntries(operations, this.lines, this.early, orderedByTime, order, sequential)),
       clients: this.numbers.size,
       names: [...this.names.keys()],
       timed: order.timed,
@@ -245,7 +259,7 @@ export class EntryCollector {
       anonymous: this.anonymous.size > 0,
       possibleKey: this.keyTypes.size === 0 ? this.possibleKeys.name : undefined,
       possibleSuccess: this.possibleOutcomes.name,
-      suspectedError: this.doubts.first,
+      suspectedError: this.leftOut.doubt ?? this.doubts.first,
     };
   }
 
@@ -253,6 +267,8 @@ export class EntryCollector {
   private forgetDoubtful(): void {
     this.ignored += this.doubtful;
     this.doubtful = 0;
+    this.leftOut.addAll(this.doubtfulLeftOut);
+    this.doubtfulLeftOut = new LeftOut();
     this.names.clear();
     this.numbers = new Set();
     this.anonymous = new AnonymousProcesses();
@@ -272,7 +288,7 @@ export class EntryCollector {
 
   private join(given: OperationRecord, process: number, line: number): void {
     const record = this.withoutNamespace(given, line);
-    const { type, f, error, node, position } = record;
+    const { type, f, error, node, position, result } = record;
     const time = this.order.add(record, process, line, this.whole);
     if (this.pairs === undefined && asksForPair(record)) {
       throw new HistoryFormatError(
@@ -297,7 +313,11 @@ export class EntryCollector {
       error,
       node: node === undefined ? undefined : this.shared(node),
       position,
+      result,
+      // Either entry may have the mark.
+      final: type !== "invoke" && this.finals.size > 0 && this.finals.delete(process) ? true : record.final,
     } as const;
+    if (type === "invoke" && record.final === true) this.finals.add(process);
     if (type === "invoke") this.active.set(process, key !== undefined);
     else if (!this.active.has(process)) this.addInvocation(entry, line);
     this.takePosition(line);

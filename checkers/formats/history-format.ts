@@ -2,7 +2,7 @@ import { assumedColumns } from "./assumed-columns.ts";
 import { csvHeader, type ColumnNames } from "./csv-entries.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { requireValid } from "./syntax/invalid-byte.ts";
-import { isLogLine, readLogMap } from "./jepsen-log.ts";
+import { isLoggerLine, isLogLine, readLogMap } from "./jepsen-log.ts";
 import { readLogFields } from "./log-fields.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
 import { RecordLines } from "./syntax/record-lines.ts";
@@ -12,17 +12,14 @@ import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 /** The file formats of histories. */
 export type HistoryFormat = "json-lines" | "json-array" | "edn" | "jepsen-log" | "log-of-maps" | "csv";
 
-/** Part of each line in which a Jepsen log has an operation. */
-const LOGGER = "jepsen.util";
-
 /** The header of CSV may have a title or comments above it, but is among the first lines. */
 const MAX_TITLE_LINES = 20;
 
 /** Longer than the name of any field of an entry. */
 const LONGEST_KEY = 100;
 
-/** If this many characters contain no operation, the text is not a Jepsen log. */
-const LOG_SEARCH = 1_048_576;
+/** If this many characters contain no operation, the text can only be a log that begins with other lines. */
+export const LOG_SEARCH = 1_048_576;
 
 /**
  * Detects the format from the beginning of the text.
@@ -89,19 +86,25 @@ function skipBlank(text: string, from: number): number {
 /** Matches an operation of Porcupine as Go prints it with %v. */
 const WITHOUT_NAMES = /\{\d+ \S.* \d+ \S.* \d+\}/;
 
+/** Returns the format of a log by some of its lines; undefined if they hold no operation. */
+export function logFormatOf(lines: readonly string[]): "jepsen-log" | "log-of-maps" | undefined {
+  // A Jepsen log may begin with its test map, which lists operations to come, and end with maps that repeat some. So the
+  // lines of its logger decide, and only then the first operation.
+  const first =
+    lines.find(isLoggerLine) ??
+    joined(lines).find(
+      ([line, at]) =>
+        isLogLine(line) || /\}\s*$/.test(readLogMap(line)?.text ?? "") || readLogFields(line, at).length > 0,
+    )?.[0];
+  return first === undefined ? undefined : isLogLine(first) ? "jepsen-log" : "log-of-maps";
+}
+
 function detectLog(beginning: string, whole: boolean, columns: ColumnNames): HistoryFormat | undefined {
   const lines = beginning.split("\n");
   // The last line may be incomplete.
   const complete = lines.slice(0, whole ? lines.length : -1);
-  // A Jepsen log may begin with its test map, which lists operations to come, and end with maps that repeat some. So the
-  // lines of its logger decide, and only then the first operation.
-  const first =
-    complete.find((line) => line.includes(LOGGER) && isLogLine(line)) ??
-    joined(complete).find(
-      ([line, at]) =>
-        isLogLine(line) || /\}\s*$/.test(readLogMap(line)?.text ?? "") || readLogFields(line, at).length > 0,
-    )?.[0];
-  if (first !== undefined) return isLogLine(first) ? "jepsen-log" : "log-of-maps";
+  const log = logFormatOf(complete);
+  if (log !== undefined) return log;
   if (complete.slice(0, MAX_TITLE_LINES).some((line) => csvHeader(line, columns) !== undefined)) return "csv";
   if (!whole && beginning.length < LOG_SEARCH) return undefined;
   const start = lines.findIndex((line) => line.trim() !== "");

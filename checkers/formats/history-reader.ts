@@ -9,16 +9,17 @@ import { withoutVariants } from "./enum-variants.ts";
 import { EtcdOperations } from "./etcd-operations.ts";
 import { withExactIntegers } from "../exact-json.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
-import { detectFormat, type HistoryFormat } from "./history-format.ts";
+import { detectFormat, LOG_SEARCH, logFormatOf, type HistoryFormat } from "./history-format.ts";
 import { historyWithin } from "./history-within.ts";
 import { requireValid } from "./syntax/invalid-byte.ts";
-import { readLogLine, readLogMap } from "./jepsen-log.ts";
+import { isLoggerLine, readLogLine, readLogMap } from "./jepsen-log.ts";
+import { refuseCompletion } from "./left-out.ts";
 import { readLogFields } from "./log-fields.ts";
 import { LineSplitter } from "./syntax/line-splitter.ts";
 import { linesWithin } from "./syntax/lines-within.ts";
 import { InexactNumberError, requireExact, requireShallow } from "./syntax/plain-value.ts";
 import { porcupineOperation, PorcupineEvents } from "./porcupine.ts";
-import { MAX_PART_LENGTH, type TextParts } from "./syntax/text-parts.ts";
+import { MAX_PART_LENGTH, type TakePart, type TextParts } from "./syntax/text-parts.ts";
 import { RecordLines } from "./syntax/record-lines.ts";
 import { RecorderEvents } from "./recorder-events.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
@@ -30,6 +31,9 @@ export type { ReadOptions };
 
 /** Says that no column has a meaning, in the place of its name. */
 const NO_COLUMN = "none";
+
+/** A record that a program prints with a field on each line has fewer lines than this. */
+const RECORD_LINES = 50;
 
 /** A history as read from a file. */
 export interface ParsedHistory extends CollectedHistory {
@@ -43,15 +47,20 @@ export interface ParsedHistory extends CollectedHistory {
  * text. Only the operations are kept in memory.
  */
 export class HistoryReader {
-  private readonly entries: EntryCollector;
+  private entries: EntryCollector;
+  private readonly newEntries: () => EntryCollector;
   private format: HistoryFormat | undefined;
   private parts: TextParts | undefined;
   /** Text received before the format was detected. */
   private beginning = "";
+  /** Why the text is no history, unless a later line shows that it is a log. */
+  private postponed: HistoryFormatError | undefined;
+  /** The number of lines before `beginning`, which held no operation. */
+  private skippedLines = 0;
   /** Whether lines end with CR alone, as old Macintosh programs write them. */
   private endsWithReturns = false;
   private readonly events = new PorcupineEvents();
-  private readonly timedOperations = new TimedOperations();
+  private timedOperations = new TimedOperations();
   private readonly recorderEvents = new RecorderEvents();
   private readonly etcdOperations = new EtcdOperations();
   private readonly names: EdnNames;
@@ -65,7 +74,8 @@ export class HistoryReader {
 
   /** @param newStore creates the store for the operations. Default: plain objects */
   constructor(options: ReadOptions = {}, newStore?: () => OperationStore) {
-    this.entries = new EntryCollector(options, newStore);
+    this.newEntries = () => new EntryCollector(options, newStore);
+    this.entries = this.newEntries();
     this.names = new EdnNames(options.keyed === true);
     this.columns = options.columns ?? {};
     this.missing = new Map(Object.entries(this.columns).filter(([, name]) => name !== NO_COLUMN));
@@ -89,6 +99,7 @@ export class HistoryReader {
   end(): ParsedHistory {
     if (this.parts === undefined) this.start(true);
     this.parts?.end();
+    if (this.postponed !== undefined) throw this.postponed;
     const [missing] = this.missing.values();
     if (missing !== undefined) {
       throw new HistoryFormatError(1, msg`no operation has a field called ${missing}, which --columns names`);
@@ -158,6 +169,7 @@ export class HistoryReader {
   private takeFields(text: string, line: number): void {
     const entries = readLogFields(text, line);
     if (entries.length > 0) requireValid(text, line);
+    else refuseCompletion(text, line);
     for (const entry of entries) this.takeEntry(entry, line);
   }
 
@@ -169,16 +181,68 @@ export class HistoryReader {
   }
 
   private start(whole: boolean): void {
-    this.endsWithReturns = this.beginning.includes("\r") && !this.beginning.includes("\n");
+    this.endsWithReturns ||= this.beginning.includes("\r") && !this.beginning.includes("\n");
     if (this.endsWithReturns) this.beginning = this.beginning.replaceAll("\r", "\n");
-    this.format = detectFormat(this.beginning, whole, this.columns);
+    this.format = this.postponed === undefined ? this.firstFormat(whole) : this.laterFormat(whole);
     if (this.format === undefined) {
       if (this.beginning.length <= MAX_PART_LENGTH) return;
-      throw new HistoryFormatError(1, msg`the first ${MAX_PART_LENGTH} characters are blank`);
+      throw this.postponed ?? new HistoryFormatError(1, msg`the first ${MAX_PART_LENGTH} characters are blank`);
     }
+    this.postponed = undefined;
     this.parts = this.partsOf(this.format);
-    this.parts.push(this.beginning);
+    this.parts.push("\n".repeat(this.skippedLines) + this.beginning);
     this.beginning = "";
+  }
+
+  private firstFormat(whole: boolean): HistoryFormat | undefined {
+    try {
+      return detectFormat(this.beginning, whole, this.columns);
+    } catch (error) {
+      // Setting up a test may print any number of lines. Binary data is no log.
+      const mayBeLog = !whole && this.beginning.length >= LOG_SEARCH && !this.beginning.includes("\0");
+      if (!(error instanceof HistoryFormatError) || !mayBeLog) throw error;
+      this.postponed = error;
+      return undefined;
+    }
+  }
+
+  /** Looks for the first operation of a log in the newest lines, and forgets the others. */
+  private laterFormat(whole: boolean): HistoryFormat | undefined {
+    const lines = this.beginning.split("\n");
+    const format = logFormatOf(whole ? lines : lines.slice(0, -1));
+    if (format !== undefined) return format;
+    this.skippedLines += Math.max(0, lines.length - RECORD_LINES);
+    this.beginning = lines.slice(-RECORD_LINES).join("\n");
+    return undefined;
+  }
+
+  private takeLogLine(text: string, line: number): void {
+    const data = readLogLine(text, line, this.names);
+    // The reader of the line has checked the part that it uses.
+    if (data !== undefined) this.take(data, line, "");
+  }
+
+  /**
+   * Reads a log of maps or fields. The set-up lines of a Jepsen log may look like one, so its first real operation starts
+   * the reading again, and until then, errors in such a log wait.
+   */
+  private logOfMaps(take: TakePart): TextParts {
+    const mayBeJepsen = this.beginning.includes("jepsen");
+    return new RecordLines((text, line) => {
+      if (this.format !== "jepsen-log" && isLoggerLine(text)) {
+        this.format = "jepsen-log";
+        this.entries = this.newEntries();
+        this.timedOperations = new TimedOperations();
+        this.postponed = undefined;
+      }
+      if (this.format === "jepsen-log") return this.takeLogLine(text, line);
+      try {
+        if (this.postponed === undefined) take(text, line);
+      } catch (error) {
+        if (!(error instanceof HistoryFormatError) || !mayBeJepsen) throw error;
+        this.postponed = error;
+      }
+    });
   }
 
   private partsOf(format: HistoryFormat): TextParts {
@@ -192,15 +256,11 @@ export class HistoryReader {
       format === "log-of-maps" && this.beginning.split("\n").some((line) => readLogMap(line) !== undefined);
     switch (format) {
       case "jepsen-log":
-        return new LineSplitter((text, line) => {
-          const data = readLogLine(text, line, this.names);
-          // The reader of the line has checked the part that it uses.
-          if (data !== undefined) this.take(data, line, "");
-        });
+        return new LineSplitter((text, line) => this.takeLogLine(text, line));
       case "log-of-maps":
-        return new RecordLines((text, line) => {
+        return this.logOfMaps((text, line) => {
           const map = readLogMap(text);
-          if (map === undefined) return hasMaps ? undefined : this.takeFields(text, line);
+          if (map === undefined) return hasMaps ? refuseCompletion(text, line) : this.takeFields(text, line);
           if (map.syntax === "json") requireJson(map.text, line);
           else this.take(parseEdn(map.text, line, this.names), line, map.text);
         });

@@ -26,9 +26,11 @@ const KINDS: ReadonlySet<string> = new Set(["invoke", "ok", "fail", "info"]);
  */
 export function readLogLine(text: string, line: number, names?: EdnNames): unknown {
   const [, process, type, rest = ""] = matched(text);
-  if (process === undefined || type === undefined) return undefined;
+  if (process === undefined || type === undefined) return strayOperation(text);
   // Processes other than clients, such as the nemesis, may log any value, so their values are ignored.
-  if (process.startsWith(":")) return KINDS.has(type) ? { process: process.slice(1), type, f: "nemesis" } : undefined;
+  if (process.startsWith(":")) {
+    return KINDS.has(type) ? { process: process.slice(1), type, f: FUNCTION.exec(rest)?.[1] ?? "nemesis" } : undefined;
+  }
   if (!KINDS.has(type)) {
     throw new HistoryFormatError(
       line,
@@ -47,6 +49,15 @@ export function readLogLine(text: string, line: number, names?: EdnNames): unkno
   // The error after the value is plain text and need not be EDN.
   const { value, rest: error } = parseLeadingEdn(answer, line, names);
   return { process: Number(process), type, f, value, error: error.trim() === "" ? undefined : error.trim() };
+}
+
+/** Matches an operation whose process is neither a number nor a keyword. In a map, a keyword stands before the type. */
+const STRAY = /(?:^|\s)([^\s:]{1,100})\s+:(invoke|ok|fail|info)\s+:([^\s,]+)(?:\s|$)/;
+
+/** Returns such an operation without its value, so that it is not left out unnoticed. */
+function strayOperation(text: string): object | undefined {
+  const [, process, type, f] = STRAY.exec(text) ?? [];
+  return process === undefined ? undefined : { process, type, f };
 }
 
 /** Matches a map, and all that follows it, in a line that begins otherwise, such as with a clock, but not with a list. */
@@ -72,6 +83,11 @@ export function readLogMap(line: string): { readonly syntax: "json" | "edn"; rea
   const type = CALL.test(text) ? typeInMessage(line.slice(0, line.indexOf(text))) : undefined;
   if (type === undefined) return undefined;
   return { syntax, text: `{${syntax === "json" ? `"type": "${type}",` : `:type :${type}`} ${text.slice(1)}` };
+}
+
+/** Returns whether Jepsen's own logger wrote an operation in a line. */
+export function isLoggerLine(text: string): boolean {
+  return text.includes("jepsen.util") && isLogLine(text);
 }
 
 /** Returns whether a line of a Jepsen log describes an operation. */

@@ -1,10 +1,11 @@
 import { describeValue } from "../describe-value.ts";
 import type { HistoryEntry, HistoryValue } from "../history.ts";
 import { callValuesOf } from "./call-values.ts";
+import { resultBeside } from "./change-result.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { isTransaction } from "../transactions/micro-operation.ts";
 import { plainValue, requireExact } from "./syntax/plain-value.ts";
-import { withReplyAsStatus } from "./reported-outcome.ts";
+import { isError, withReplyAsStatus } from "./reported-outcome.ts";
 import { msg, type Translatable } from "../translatable.ts";
 import { nameOrNumber, fieldFor, type Fields } from "./usual-fields.ts";
 import { ASKING, CONDITIONAL, usualFunction, usualProcess } from "./usual-names.ts";
@@ -93,6 +94,9 @@ export function operationRecord(data: unknown, line: number): OperationRecord {
     error: error === undefined || error === null ? undefined : describeValue(plainValue(error, line)),
     node: node === undefined || node === null ? undefined : String(node),
     position: position ?? undefined,
+    result:
+      done === "fail" ? refusal(entry, named) : (done ?? type) === "ok" ? resultBeside(entry, named, value) : undefined,
+    final: entry["final?"] === true || entry["final"] === true ? true : undefined,
   };
 }
 
@@ -128,6 +132,11 @@ function effectOf(entry: Fields, f: string): "ok" | "fail" | "info" | undefined 
   const replaced = typeof reported === "number" ? reported > 0 : reported;
   const done = typeof value === "boolean" ? value : (fieldFor(entry, "answer") ?? replaced);
   return typeof done === "boolean" ? (done ? "ok" : "fail") : undefined;
+}
+
+/** Returns false for a compare-and-set that replaced nothing, unless an error gives another reason than the value. */
+function refusal(entry: Fields, f: string): false | undefined {
+  return f === "cas" && !isError(fieldFor(entry, "error")) ? false : undefined;
 }
 
 function orderOf(entry: Fields): EntryOrderHint | undefined {

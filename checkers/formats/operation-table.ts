@@ -10,7 +10,7 @@ const INPUT_TOO = 2;
 const OUTCOMES = ["info", "ok", "fail"] as const;
 
 /** What few completions have. */
-type Details = Pick<Operation, "error" | "node" | "position">;
+type Details = Pick<Operation, "error" | "node" | "position" | "final">;
 
 /**
  * Stores operations in columns. A million operations of a long history take a fraction of the memory that objects would
@@ -29,6 +29,8 @@ export class OperationTable implements OperationStore {
   readonly invoked = new NumberColumn("any");
   readonly completed = new NumberColumn("any");
   readonly details = new Map<number, Details>();
+  /** Empty for most histories. */
+  readonly results: (HistoryValue | undefined)[] = [];
   readonly transactions = new TransactionPool();
   private readonly inputs: (HistoryValue | undefined)[] = [];
   /** The results, or their number in the pool of transactions. */
@@ -53,7 +55,8 @@ export class OperationTable implements OperationStore {
     this.operations.push(new StoredOperation(this, index));
   }
 
-  complete(index: number, { type, time, error, node, position }: HistoryEntry, value: HistoryValue, at: number): void {
+  complete(index: number, entry: HistoryEntry, value: HistoryValue, at: number): void {
+    const { type, time, error, node, position, result, final } = entry;
     this.outcomes.set(index, type === "ok" ? 1 : type === "fail" ? 2 : 0);
     if (type === "ok") {
       const pooled = this.transactions.add(value);
@@ -68,9 +71,10 @@ export class OperationTable implements OperationStore {
       this.ends.set(index, at);
       this.completed.set(index, time);
     }
-    if (error !== undefined || node !== undefined || position !== undefined) {
-      this.details.set(index, { error, node, position });
+    if (error !== undefined || node !== undefined || position !== undefined || final !== undefined) {
+      this.details.set(index, { error, node, position, final });
     }
+    if (result !== undefined) this.results[index] = result;
   }
 
   textOf(number: number): string {
@@ -180,6 +184,14 @@ class StoredOperation implements Operation {
 
   get position(): number | undefined {
     return this.table.details.get(this.index)?.position;
+  }
+
+  get result(): HistoryValue | undefined {
+    return this.table.results[this.index];
+  }
+
+  get final(): boolean | undefined {
+    return this.table.details.get(this.index)?.final;
   }
 }
 

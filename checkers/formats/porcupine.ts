@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { resultIn } from "./change-result.ts";
 import { isAnswerTime } from "./entry-clock.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { plainTime } from "./plain-time.ts";
@@ -145,8 +146,11 @@ function answerTo({ f, key, value }: Asked, output: unknown, answered: boolean):
   if (answered && reads && isMiss(error)) return { type: "ok", f, key, value: null };
   const type = !answered || isError(error) || fieldOf(output, "unknown") === true ? "info" : "ok";
   const swapped = typeof output === "boolean" ? output : isMap(output) ? fieldFor(output, "success") : undefined;
-  if (f === "cas" && type === "ok" && swapped === false) return { type: "fail", f, key, value };
-  if (!reads) return { type, f, key, value };
+  if (f === "cas" && type === "ok" && swapped === false) return { type, f, key, value, success: false };
+  if (!reads) {
+    const result = resultIn({ output }, f);
+    return { type, f, key, value, ...(result === undefined ? {} : { result }) };
+  }
   const found = fieldOf(output, "exists") !== false && fieldOf(output, "found") !== false;
   const answer = isMap(output) ? fieldOf(output, "value") : output;
   return { type, f, key, value: found ? answer : null };

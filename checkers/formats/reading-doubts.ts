@@ -2,7 +2,7 @@ import { msg } from "../translatable.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import type { OperationRecord } from "./operation-record.ts";
 import { isMap, isUnknownField, plainName, roleOf, fieldFor, type Fields } from "./usual-fields.ts";
-import { ASKING, KNOWN_FUNCTIONS } from "./usual-names.ts";
+import { ASKING } from "./usual-names.ts";
 
 /** Matches texts that programs write for a missing value, or for success. */
 const WORD = /^(?:|none|null|nil|<nil>|\(nil\)|undefined|nan|n\/a|not[ _]?found|ok|success|done)$/i;
@@ -24,9 +24,6 @@ export class ReadingDoubts {
   /** The first read of a map that has a value among other fields. */
   private map: number | undefined;
   private wroteMap = false;
-  /** The first operation of a process with a name, and whether others have numbers. */
-  private named: { readonly process: string; readonly line: number } | undefined;
-  private hasNumbers = false;
   private entries = 0;
   /** Whether a read returned anything in a known field. */
   private hasResults = false;
@@ -34,17 +31,14 @@ export class ReadingDoubts {
   private readonly unknown = new Map<string, number | undefined>();
 
   /** @throws HistoryFormatError for a write without a value in a known field, if an unknown one may hold it */
-  add(entry: Fields, { type, f, process, value }: OperationRecord, line: number): void {
+  add(entry: Fields, { type, f, value }: OperationRecord, line: number): void {
     const isRead = ASKING.has(f);
-    if (typeof process === "number") this.hasNumbers = true;
-    else if (typeof process === "string" && process !== "nemesis" && KNOWN_FUNCTIONS.has(f)) {
-      this.named ??= { process, line };
-    }
     if (value === undefined && WRITING.has(f)) requireValue(entry, f, line);
     if (type === "ok" && isRead) this.addResult(f, value, line);
     else if (type === "invoke" && !isRead) {
-      if (typeof value === "string" && WORD.test(value)) this.written.add(value);
-      else if (isMap(value)) this.wroteMap = true;
+      const left: unknown = f === "cas" && Array.isArray(value) ? value[1] : value;
+      if (typeof left === "string" && WORD.test(left)) this.written.add(left);
+      else if (isMap(left)) this.wroteMap = true;
     }
     if (this.hasResults || this.entries === MAX_ENTRIES) return;
     this.entries++;
@@ -59,13 +53,6 @@ export class ReadingDoubts {
 
   /** The first doubt, with what to change. */
   get first(): HistoryFormatError | undefined {
-    if (this.named !== undefined && this.hasNumbers) {
-      const { process, line } = this.named;
-      return new HistoryFormatError(
-        line,
-        msg`process ${process} has a name, and others have numbers, so its operations were left out: give it a number`,
-      );
-    }
     for (const [word, line] of this.words) {
       if (this.written.has(word)) continue;
       return new HistoryFormatError(
@@ -93,6 +80,8 @@ export class ReadingDoubts {
   private addResult(f: string, value: unknown, line: number): void {
     if ((value ?? null) === null) return;
     this.hasResults = true;
+    // Nobody writes the ids that are generated, so any value is one.
+    if (f === "generate") return;
     if (typeof value === "string") {
       // Clients that use get return the empty text for a missing key.
       if (WORD.test(value) && !(value === "" && f === "get") && !this.words.has(value)) this.words.set(value, line);

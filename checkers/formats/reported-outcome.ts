@@ -27,6 +27,11 @@ const SUCCESS =
 const WORD =
   /^(?:ok(?:ay)?|success(?:ful)?|succeeded|done|fail(?:ed|ure)?|error|time[ _-]?out|timed[ _-]?out|unknown|not[ _-]?found|missing)$/i;
 
+/** Returns whether an answer only tells whether the operation worked. */
+export function isStatusWord(answer: unknown): boolean {
+  return typeof answer === "boolean" || (typeof answer === "string" && WORD.test(answer));
+}
+
 /**
  * Returns what an operation returned. If the value has a field of its own, the result may only tell whether it worked.
  *
@@ -36,8 +41,8 @@ export function answerIn(entry: object): unknown {
   const answer = fieldFor(entry, "answer");
   const value = isMap(answer) ? fieldFor(answer, "value") : undefined;
   if (value !== undefined) return isMap(answer) && isAbsent(withUsualFields(answer)) ? null : value;
-  const isWord = typeof answer === "boolean" || (typeof answer === "string" && WORD.test(answer));
-  const hasValue = (isWord || isMap(answer)) && Object.keys(entry).some((name) => roleOf(name) === "value");
+  const hasValue =
+    (isStatusWord(answer) || isMap(answer)) && Object.keys(entry).some((name) => roleOf(name) === "value");
   return hasValue ? undefined : answer;
 }
 

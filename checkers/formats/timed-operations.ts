@@ -116,6 +116,14 @@ function split(given: Fields, begin: Time, end: Time | undefined, clock: string,
   const ok = missed || (reported === "ok" && ((asks && answer !== null) || !refused));
   // Only a type of "fail" says for certain that nothing happened. An error beside it is the reason.
   const outcome = answered && type === "fail" ? type : !answered || !ok || type === "info" ? "info" : "ok";
+  const found = asks ? (answer ?? (value === undefined ? fieldFor(fields, "value") : value) ?? null) : null;
+  // Go writes 0 and empty text for what never came.
+  if (!answered && ok && type !== "fail" && type !== "info" && Boolean(found)) {
+    throw new HistoryFormatError(
+      line,
+      msg`the operation has a result, but no end after its start: correct the time, or remove the result`,
+    );
+  }
   const common = { ...fields, f, time: undefined };
   return [
     // The value of a read is what it found. If that is elsewhere, the value may be a key.
@@ -123,11 +131,7 @@ function split(given: Fields, begin: Time, end: Time | undefined, clock: string,
     {
       ...common,
       type: outcome,
-      value: missed
-        ? null
-        : asks
-          ? (answer ?? (value === undefined ? fieldFor(fields, "value") : value) ?? null)
-          : counted,
+      value: missed ? null : asks ? found : counted,
       [clock]: answered ? end : begin,
     },
   ];

@@ -72,7 +72,16 @@ export function checkLinearizable(
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
   const operations = isEntries(history) ? operationsOf(history) : history;
-  return new Check(MODELS[model](options.init), options).run(operations);
+  return checkAgainst(MODELS[model](options.init), operations, options);
+}
+
+/** Does the same as {@link checkLinearizable} for a model that has no name of its own. */
+export function checkAgainst(
+  model: Model,
+  operations: readonly Operation[],
+  options: LinearizabilityOptions,
+): LinearizabilityResult {
+  return new Check(model, options).run(operations);
 }
 
 function isEntries(history: readonly HistoryEntry[] | readonly Operation[]): history is readonly HistoryEntry[] {

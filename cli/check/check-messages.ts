@@ -51,6 +51,8 @@ export interface Witness {
 export interface Judgement {
   readonly format: HistoryFormat;
   readonly operations: number;
+  /** The number of operations that completed as ok. */
+  readonly succeeded: number;
   readonly clients: number;
   /** The number of keys; undefined if operations have none. */
   readonly keys: number | undefined;
@@ -66,6 +68,8 @@ export interface Judgement {
   readonly orderedByTime: boolean;
   /** The number of entries that were skipped on request. */
   readonly skipped: number;
+  /** The number of changes whose results were not judged; undefined if there are none. */
+  readonly ignoredResults: number | undefined;
   /** The number of completions without an invocation. */
   readonly uninvoked: number;
   /** What the columns of a table were taken for, if no line names them. */

@@ -107,13 +107,18 @@ function judgementOf(history: ParsedHistory, model: HistoryModel, request: Check
   if (history.anonymous && model.needsProcesses === true) {
     throw new HistoryFormatError(history.lines[0] ?? 1, msg`no entry names its process, which ${model.name} needs`);
   }
-  const { verdict, violations, unknown, count, brokenModels } = judgeWithinBounds(model, operations, request.options);
+  const { verdict, violations, unknown, count, brokenModels, ignoredResults } = judgeWithinBounds(
+    model,
+    operations,
+    request.options,
+  );
   const keys = new Set<string>();
   for (const { key } of operations) if (key !== undefined) keys.add(key);
   const witnesses = violations.slice(0, MAX_VIOLATIONS).map((violation) => witness(violation, history));
   return {
     format,
     operations: operations.length,
+    succeeded: operations.reduce((sum, { outcome }) => sum + (outcome === "ok" ? 1 : 0), 0),
     clients,
     keys: keys.size === 0 ? undefined : keys.size,
     timed,
@@ -122,6 +127,7 @@ function judgementOf(history: ParsedHistory, model: HistoryModel, request: Check
     outOfOrder,
     orderedByTime,
     skipped,
+    ignoredResults,
     uninvoked,
     assumedColumns: history.assumedColumns,
     possibleKey: verdict === "invalid" ? possibleKey : undefined,

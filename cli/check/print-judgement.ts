@@ -72,11 +72,14 @@ export class JudgementPrinter {
     if (outOfOrder !== undefined) {
       this.note(orderedByTime ? "check-ordered-by-time" : "check-out-of-order", { line: outOfOrder });
     }
+    if (verdict === "valid" && 2 * judgement.succeeded < operations)
+      this.note("check-few-ok", { count: judgement.succeeded });
     if (uninvoked > 0) this.note("check-uninvoked", { count: uninvoked });
     if (possibleKey !== undefined) this.note("check-possible-key", { name: possibleKey });
     if (ignored > 0) this.note("check-ignored", { count: ignored });
     if (skipped > 0) this.note("check-skipped", { count: skipped });
-    const { brokenModels = [] } = judgement;
+    const { brokenModels = [], ignoredResults } = judgement;
+    if (ignoredResults !== undefined) this.note("check-ignored-results", { count: ignoredResults });
     if (brokenModels.length > 0) this.explain(this.say("check-broken-models", { names: this.listed(brokenModels) }));
     const sentences = sentencesOf(judgement, this.out.language);
     const shown = violations.slice(0, VIOLATIONS_SHOWN);

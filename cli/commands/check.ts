@@ -28,6 +28,8 @@ const MIN_MEMORY = 64;
 /** The fields of operations that --columns can name. */
 const COLUMNS = ["process", "type", "f", "key", "value", "result", "start", "end", "time", "error", "success"];
 
+const RESULTS = new Map((["check", "ignore"] as const).map((name) => [name as string, name]));
+
 interface Request {
   readonly checks: readonly CheckRequest[];
   readonly json: boolean;
@@ -51,6 +53,7 @@ const FORMS = [
       skip: { value: "NAME,...", help: "help-check-skip" },
       columns: { value: "key=NAME,...", help: "help-check-columns" },
       "nil-unknown": { help: "help-check-nil-unknown" },
+      results: { value: "check|ignore", help: "help-check-results" },
       steps: { value: "N", help: "help-check-steps" },
       memory: { value: "MIB", help: "help-check-memory" },
       json: { help: "help-check-json" },
@@ -151,7 +154,7 @@ function optionsFor(model: HistoryModel, values: CheckArguments["values"]): Chec
       text("error-option-models", { names: others.join(", ") }),
     );
   }
-  return options;
+  return values.results === undefined ? options : { ...options, results: oneOf("results", values.results, RESULTS) };
 }
 
 /** @param given one consistency model, or several separated by commas */

@@ -4,12 +4,10 @@ import { formatMoment } from "../../report/format.ts";
 import { timeline as timelineOf, type Timeline } from "../../report/timeline/timeline.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { explain } from "../../scenarios/explain.ts";
-import { historyOf } from "../../runs/operation-log.ts";
 import type { Case } from "../../runs/case.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunPlanOptions, RunReport, Verdict } from "../../runs/run.ts";
 import type { Expectation, Finding, Shown } from "../../runs/scenario.ts";
-import { PROBE_KEY } from "../../runs/verifier.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { NodeCrash } from "../../sim/machine.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
@@ -17,7 +15,7 @@ import { build } from "../build.ts";
 import { describePlan } from "./describe-plan.ts";
 import { describeDivergence } from "./describe-divergence.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
-import { writeOutput } from "../files/output-file.ts";
+import { exportHistory } from "./export-history.ts";
 import { printLoad } from "./print-load.ts";
 import { printLastEvents } from "../reporters/print-last-events.ts";
 import { printTimeline } from "../reporters/print-timeline.ts";
@@ -107,11 +105,7 @@ export async function replayPlan(subject: Subject, view: View, context: CommandC
     shownIn = await runShown(report.shownBy, { trace, onEnd }, err);
   }
   if (interrupted.aborted) return ExitCode.INTERRUPTED;
-  if (view.history !== undefined) {
-    // Leave out the verifier's probes: they are not part of the workload, and its model may not know their operations.
-    const entries = historyOf(shownIn.operations.filter(({ key }) => key !== PROBE_KEY));
-    writeOutput(view.history, entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
-  }
+  if (view.history !== undefined) exportHistory(out, view.history, topology, shownIn.operations);
   const finding = mainFinding(shownIn.findings, subject, view.finding);
   const explanation =
     finding === undefined

@@ -52,6 +52,8 @@ const MODELS: ReadonlyMap<string, string> = new Map([
   ["kv", "线性一致性：键值存储"],
   ["set", "线性一致性：可添加元素、整体读取的集合"],
   ["counter", "线性一致性：计数器"],
+  ["g-counter", "Maelstrom 的只增计数器：最终读返回所有 add 之和"],
+  ["pn-counter", "同上，但计数器可增可减"],
   ["queue", "线性一致性：先进先出的队列"],
   ["unordered-queue", "线性一致性：不保证顺序的队列"],
   ["stack", "线性一致性：后进先出的栈"],
@@ -74,6 +76,7 @@ const MODELS: ReadonlyMap<string, string> = new Map([
   ["monotonic-writes", "单调写：所有会话都按写入的先后看到某个会话的写入"],
   ["writes-follow-reads", "写跟随读：先看到会话此前读到的值，才看到它的写入"],
   ["session-guarantees", "以上四项会话保证"],
+  ["faultline", "线性一致性：replay --history 导出文件中的所有负载"],
 ]);
 
 /** Summaries of scenarios in Simplified Chinese, by name or by prefix. {rest} is the part of the name after the prefix. */

@@ -179,6 +179,48 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
   ],
   ["no operation has a field called {1}, which --columns names", "没有任何操作含有 --columns 指定的字段 {1}"],
   [
+    "this {1} names no process, unlike other operations, so it was left out: give it one, or remove it",
+    "该 {1} 没有进程号，而其他操作有，因此被略去：请补上进程号，或删除该记录",
+  ],
+  [
+    "this {1} has another form than the other operations, so it was left out: write it like them, or remove it",
+    "该 {1} 的格式与其他操作不同，因此被略去：请按其他操作的格式书写，或删除该记录",
+  ],
+  [
+    "this operation stands above the names of the columns: move them to the top",
+    "该操作位于列名之前：请把列名移到第一行",
+  ],
+  [
+    "the operation has a result, but no end after its start: correct the time, or remove the result",
+    "该操作有返回值，却没有晚于开始时间的结束时间：请更正时间，或删除返回值",
+  ],
+  [
+    "the read returned {1}, which nobody wrote: if it is the initial value, name it with --init, and otherwise add --init null",
+    "读到的 {1} 没有任何人写过：如果它是初始值，请用 --init 指定，否则请加上 --init null",
+  ],
+  [
+    "{1} returned {2}, which may show a violation that model {3} cannot see: add --results ignore to leave such results out",
+    "{1} 返回了 {2}，其中可能有模型 {3} 发现不了的违例：如要忽略这类返回值，请加上 --results ignore",
+  ],
+  [
+    "{1} returned {2}, and the history is invalid if such results tell what the object held: if so, add --results check, and otherwise --results ignore",
+    "{1} 返回了 {2}；如果这类返回值反映对象当时的值，则历史存在违例：确实如此请加上 --results check，否则加上 --results ignore",
+  ],
+  [
+    "a scan is invoked with {from, limit}, and returns [[key, value], ...] with texts as keys",
+    "scan 的参数应为 {from, limit}，返回值应为 [[key, value], ...]，其中键是文本",
+  ],
+  [
+    "this {1} is not as faultline replay --history writes it: choose another model",
+    "该 {1} 与 faultline replay --history 导出的格式不符：请选择其他模型",
+  ],
+  [
+    "a g-counter only grows: use --model pn-counter for negative adds",
+    "g-counter 只增不减：含负数的 add 请使用 --model pn-counter",
+  ],
+  ["{1} needs a whole number, but has {2}", "{1} 的值应为整数，实际为 {2}"],
+  ["cannot be checked on a key that is appended to", "无法在有 append 的键上检查"],
+  [
     "process {1} has a name, and others have numbers, so its operations were left out: give it a number",
     "进程 {1} 用的是名称，而其他进程用的是数字，因此它的操作被略去：请为它指定一个数字",
   ],
@@ -430,7 +472,10 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
   ["output of YCSB's basic database", "YCSB 的 basic 数据库的输出"],
   ["one of Meta's CDN traces", "Meta 的 CDN 轨迹"],
   ["one of IBM's object store traces", "IBM 的对象存储轨迹"],
-  ["this is {1}: convert it to CSV first, as docs/workloads.md shows", "这是 {1}：请先按 docs/workloads.md 转换为 CSV"],
+  [
+    "this is {1}: convert it to CSV first, as docs/converting-traces.md shows",
+    "这是 {1}：请先按 docs/converting-traces.md 转换为 CSV",
+  ],
   ["the line has another format than the first one", "该行与第一行格式不同"],
 ]);
 

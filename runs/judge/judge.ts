@@ -26,8 +26,8 @@ import { classifyScans, doubtful, registerHistory } from "./registers.ts";
 import { UNREADABLE, unreadMessages } from "./unread-messages.ts";
 import { untruePositions } from "./untrue-positions.ts";
 import { boundsAsked, epochsBegun, epochsOf, keptPromises, withReads } from "./views.ts";
-import { wronglyOverdrawn } from "./impossible-balances.ts";
-import { wrongRefusals } from "./wrong-refusals.ts";
+import { wronglyOverdrawn } from "../../checkers/workloads/impossible-balances.ts";
+import { wrongRefusals } from "../../checkers/workloads/wrong-refusals.ts";
 
 /** The kinds of trace events that judging needs; a run that keeps no trace keeps at least these. */
 export const OBSERVED_KINDS: readonly string[] = [

@@ -4,7 +4,7 @@ import type { CheckResult, Violation } from "../../checkers/verdict.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { WorkloadKind } from "../plan.ts";
 import type { FindingKind } from "../scenario.ts";
-import { checkAccounts } from "./accounts.ts";
+import { checkAccounts } from "../../checkers/workloads/accounts.ts";
 import { doubtful, registerHistory } from "./registers.ts";
 
 /** The limits of a search. */
@@ -41,7 +41,7 @@ export function orderOf(
 ): CheckResult {
   switch (workload) {
     case "register":
-      // The model has no deletion: it is a write of null.
+      // Explanations know a deletion as a write of null.
       return checkLinearizable(
         doubtful(registerHistory(operations)).map((operation) =>
           operation.f === "delete" ? { ...operation, f: "write", input: null, value: null } : operation,

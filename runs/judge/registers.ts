@@ -1,5 +1,6 @@
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { isAnswer, isChange, leftBy } from "../../checkers/registers.ts";
+import { scansAsReads } from "../../checkers/linearizability/scans.ts";
 import { classifySnapshots, type ClassifiedRead } from "../../checkers/snapshot-reads.ts";
 import { compareKeys } from "../../topologies/key-order.ts";
 import type { RecordedOperation } from "../operation-log.ts";
@@ -11,12 +12,7 @@ import type { RecordedOperation } from "../operation-log.ts";
 export function registerHistory(operations: readonly RecordedOperation[]): readonly Operation[] {
   const isOwn = ({ workload }: RecordedOperation): boolean => workload === "register";
   const own = operations.every(isOwn) ? operations : operations.filter(isOwn);
-  if (!own.some(({ op }) => op === "scan")) return own;
-  const keys = [...new Set(own.flatMap(({ key }) => key ?? []))].sort(compareKeys);
-  return own.flatMap((operation) => {
-    if (operation.op !== "scan") return [operation];
-    return operation.outcome === "ok" ? readsOf(operation, keys) : [];
-  });
+  return scansAsReads(own, compareKeys);
 }
 
 /**
@@ -35,23 +31,6 @@ export function doubtful(registers: readonly Operation[]): readonly Operation[] 
     return operation.f !== "cas";
   });
   return isSettled ? [] : registers;
-}
-
-function readsOf(scan: RecordedOperation, keys: readonly string[]): Operation[] {
-  const { from, limit } = scan.input as { readonly from: string; readonly limit: number };
-  const found = new Map(scan.value as readonly (readonly [string, HistoryValue])[]);
-  const last = [...found.keys()].at(-1);
-  // A scan that stopped at its limit has not read the keys after the last one that it found.
-  const end = found.size >= limit ? last : undefined;
-  const passed = keys.filter((key) => compareKeys(key, from) >= 0 && (end === undefined || compareKeys(key, end) <= 0));
-  if (found.size >= limit && last === undefined) return [];
-  return [...new Set([...passed, ...found.keys()])].map((key) => ({
-    ...scan,
-    f: "read",
-    key,
-    input: undefined,
-    value: found.get(key) ?? null,
-  }));
 }
 
 /**

@@ -52,7 +52,10 @@ export function publicTrace(text: string): TraceRows | undefined {
   }
   const [what] = CONVERTIBLE.find(([, line]) => line.test(beginning)) ?? [];
   if (what === undefined) return undefined;
-  throw new OperationTraceError(undefined, msg`this is ${what}: convert it to CSV first, as docs/workloads.md shows`);
+  throw new OperationTraceError(
+    undefined,
+    msg`this is ${what}: convert it to CSV first, as docs/converting-traces.md shows`,
+  );
 }
 
 type Groups = readonly string[];

@@ -4,14 +4,14 @@ import { registerFitsInTurn, RegisterMachine, type RegisterOperation } from "../
 import { chainsOf, type TextChains } from "../text-chains.ts";
 import { textAfter, TextMachine, type TextOperation } from "../text-machine.ts";
 import { registerValues } from "./register-values.ts";
-import { unknownFunction, valueOf } from "./operations.ts";
+import { pairOf, unknownFunction, valueOf } from "./operations.ts";
 import { usefulToRegister } from "./useful-to-register.ts";
 import { msg } from "../../translatable.ts";
 
-const FUNCTIONS = ["get", "put", "append", "read", "write", "delete"];
+const FUNCTIONS = ["get", "put", "append", "read", "write", "delete", "cas"];
 
 /**
- * A key-value store with `get` or `read`, `put` or `write`, `delete`, and `append` to a string. Before the first write,
+ * A key-value store with `get` or `read`, `put` or `write`, `delete`, `cas`, and `append` to a string. Before the first write,
  * a key holds null, or `init` if given; after a delete it holds null. Appending to a missing key starts with the empty
  * string. Some clients that use `get` return the empty string for a missing key, so in histories with `get` the two are
  * treated as equal.
@@ -39,6 +39,7 @@ export const kvModel: ModelFactory = (init = null) => {
       if (!FUNCTIONS.includes(operation.f)) throw unknownFunction("kv", operation, FUNCTIONS);
       if (operation.f === "get") sameAsNothing = true;
       if (operation.f === "put" || operation.f === "write") valueOf("kv", operation);
+      if (operation.f === "cas") pairOf("kv", operation);
       if (operation.f === "append") textOf(operation, valueOf("kv", operation));
     },
     observes: ({ f }) => f === "get" || f === "read",
@@ -93,6 +94,10 @@ function valueAt({ f, value }: Operation): HistoryValue {
 
 function registerOperation(operation: Operation, sameAsNothing: boolean): RegisterOperation {
   const { f, start } = operation;
+  if (f === "cas") {
+    const [from, to] = pairOf("kv", operation);
+    return { needs: plain(from, sameAsNothing), leaves: plain(to, sameAsNothing), start };
+  }
   const value = plain(valueAt(operation), sameAsNothing);
   return f === "get" || f === "read"
     ? { needs: value, leaves: undefined, start }
@@ -101,6 +106,7 @@ function registerOperation(operation: Operation, sameAsNothing: boolean): Regist
 
 function textOperation(operation: Operation, sameAsNothing: boolean): TextOperation {
   const { f, start } = operation;
+  if (f === "cas") throw new ModelError("kv", operation, msg`cannot be checked on a key that is appended to`);
   const value = valueAt(operation);
   const text = value === null ? null : textOf(operation, value);
   const does = f === "append" ? "append" : f === "get" || f === "read" ? "read" : "write";

@@ -8,8 +8,9 @@ import { usefulToRegister } from "./useful-to-register.ts";
 /** A register with `read` and `write`. It holds null before the first write. */
 export const registerModel: ModelFactory = (init) => modelOf("register", ["read", "write"], init);
 
-/** A register with `read`, `write`, and `cas` with the value [from, to]. It holds null before the first write. */
-export const casRegisterModel: ModelFactory = (init) => modelOf("cas-register", ["read", "write", "cas"], init);
+/** A register with `read`, `write`, `delete`, and `cas` with the value [from, to]. It holds null before the first write. */
+export const casRegisterModel: ModelFactory = (init) =>
+  modelOf("cas-register", ["read", "write", "cas", "delete"], init);
 
 function modelOf(
   name: LinearizabilityModel,
@@ -21,6 +22,7 @@ function modelOf(
     const { f, start } = operation;
     if (f === "read") return { needs: operation.value ?? null, leaves: undefined, start };
     if (f === "write") return { needs: undefined, leaves: operation.value ?? null, start };
+    if (f === "delete") return { needs: undefined, leaves: null, start };
     const [from, to] = pairOf(name, operation);
     return { needs: from, leaves: to, start };
   };

@@ -249,7 +249,9 @@ describe("records of Porcupine", () => {
     const swapped = (output: object): object => record(1, { Op: 2, Arg1: 2, Arg2: 6 }, 10, output, 15);
     const verdict = (...records: object[]): string => verdictOf("cas-register", JSON.stringify(records));
     const failed = swapped({ Ok: false, Unknown: false });
-    expect(verdict(wrote, failed, read({ Exists: true, Value: 2 }))).toBe("valid");
+    const wroteOther = record(0, { Op: 1, Arg1: 3, Arg2: 0 }, 0, { Ok: true, Unknown: false }, 5);
+    expect(verdict(wroteOther, failed, read({ Exists: true, Value: 3 }))).toBe("valid");
+    expect(() => verdict(wrote, failed, read({ Exists: true, Value: 2 }))).toThrow("cas returned false");
     expect(verdict(wrote, failed, read({ Exists: true, Value: 6 }))).toBe("invalid");
     const unknown = swapped({ Ok: false, Unknown: true });
     expect(verdict(wrote, unknown, read({ Exists: true, Value: 6 }))).toBe("valid");
@@ -389,7 +391,7 @@ describe("no silent change of meaning", () => {
   test("a history that proves nothing is not valid", () => {
     expect(verdictOf("register", pair("write", 1, 1).replace('"ok"', '"info"'))).toBe("unknown");
     expect(verdictOf("bank", pair("transfer", { from: 0, to: 1, amount: 5 }, null))).toBe("unknown");
-    expect(verdictOf("register", pair("write", 1, 1))).toBe("valid");
+    expect(verdictOf("register", pair("write", 1, 1))).toBe("unknown");
     expect(verdictOf("list-append", pair("txn", [["append", 1, 1]], [["append", 1, 1]]))).toBe("unknown");
     expect(verdictOf("list-append", pair("txn", [], []))).toBe("unknown");
   });
@@ -423,8 +425,8 @@ test("functions can be skipped, and nil can mean unknown", () => {
   expect(() => verdictOf("register", text)).toThrow(/'flush'.*--skip flush leaves it out/);
   // Skipping a write would make reads of it look wrong, so another model is the better advice.
   const swap = text.replaceAll(":flush", ":cas");
-  expect(() => verdictOf("register", swap)).toThrow(/support all functions of the history: cas-register$/);
+  expect(() => verdictOf("register", swap)).toThrow(/support all functions of the history: cas-register, kv$/);
   expect(parseHistory(text, { skip: ["flush"] }).skipped).toBe(2);
   expect(verdictOf("register", text, { skip: ["flush"] })).toBe("invalid");
-  expect(verdictOf("register", text, { skip: ["flush"], nilUnknown: true })).toBe("valid");
+  expect(verdictOf("register", text, { skip: ["flush"], nilUnknown: true })).toBe("unknown");
 });

@@ -139,7 +139,9 @@ INFO jepsen.util - 2 :invoke :write 2`),
       [0, "ok"],
       [1, "info"],
     ]);
-    const numbered = [line("logger", "info"), line("logger", "invoke"), line(7, "invoke"), line("x", "ok")].join("\n");
+    const numbered = [line("logger", "info"), line("logger", "invoke"), line(7, "invoke"), line("x", "fail")].join(
+      "\n",
+    );
     const { operations, clients, ignored } = parseHistory(numbered);
     expect(operations.map(({ process }) => process)).toEqual([7]);
     expect([clients, ignored]).toEqual([1, 3]);

@@ -143,7 +143,9 @@ describe("entries are the same whichever program wrote them", () => {
       { args: [1, 2], result: true },
     ]) {
       expect(verdict("cas-register", one, record("cas", 3, more), read)).toBe("invalid");
-      expect(verdict("cas-register", one, record("cas", 3, { ...more, result: false }), read)).toBe("valid");
+      const refused = record("cas", 3, { ...more, result: false });
+      expect(() => verdict("cas-register", one, refused, read)).toThrow("cas returned false");
+      expect(verdict("cas-register", record("write", 1, { value: 5 }), refused)).toBe("valid");
     }
     const lasting = { end: undefined, duration: 1 };
     expect(verdict("register", { ...one, ...lasting }, { ...read, ...lasting, output: 0 })).toBe("invalid");
@@ -285,7 +287,7 @@ describe("entries are the same whichever program wrote them", () => {
         .map((record) => JSON.stringify(record))
         .join("\n");
     const found = [{ Ok: 5 }, { Ok: { Some: 6 } }, { Ok: 7 }, { Err: "Timeout" }];
-    expect(found.map((result) => verdictOf("kv", story(result)))).toEqual(["valid", "valid", "invalid", "valid"]);
+    expect(found.map((result) => verdictOf("kv", story(result)))).toEqual(["valid", "valid", "invalid", "unknown"]);
   });
 
   test("fast operations may differ only in the last digits of their times", () => {
@@ -367,12 +369,12 @@ describe("entries are the same whichever program wrote them", () => {
 });
 
 describe("processes", () => {
-  test("that are nil in all entries are clients, and no others", () => {
+  test("that are nil in all entries are clients, and refused among others", () => {
     const withoutName = lines(([, type, f, value]) => ({ process: null, type, f, value }));
     expect(parseHistory(withoutName)).toMatchObject({ clients: 2, ignored: 0, anonymous: true });
     const named = lines(([process, type, f, value]) => ({ process: `c${process}`, type, f, value }));
     for (const text of [`${withoutName}\n${named}`, `${named}\n${withoutName}`]) {
-      expect(parseHistory(text)).toMatchObject({ clients: 2, ignored: 4, names: ["c0", "c1"], anonymous: false });
+      expect(() => parseHistory(text)).toThrow("this write names no process");
     }
   });
 
@@ -564,7 +566,8 @@ describe("a result that may mean something else", () => {
 
   test("may be missing because its process has a name, and others have numbers", () => {
     const text = lines(([process, type, f, value]) => ({ process: process === 0 ? "admin" : 1, type, f, value }));
-    expect(parseHistory(text).suspectedError?.message).toContain(
+    expect(() => parseHistory(text)).toThrow("line 2: process admin has a name, and others have numbers");
+    expect(parseHistory(text.replace('"ok"', '"info"')).suspectedError?.message).toContain(
       "line 1: process admin has a name, and others have numbers",
     );
   });
@@ -826,7 +829,7 @@ describe("records of Porcupine", () => {
     });
     expect(verdict(put, read("ErrNoKey"))).toBe("invalid");
     expect(verdict(put, read("etcdserver: key not found"))).toBe("invalid");
-    for (const error of ["leader not found", "ErrNodeNotFound"]) expect(verdict(put, read(error))).toBe("valid");
+    for (const error of ["leader not found", "ErrNodeNotFound"]) expect(verdict(put, read(error))).toBe("unknown");
     expect(verdict({ ...put, Output: { Err: "ErrTimeout" } }, read("ErrNoKey"))).toBe("valid");
     expect(verdict({ ...put, Output: { Err: "OK" } }, read("OK", "a"))).toBe("valid");
     expect(verdict({ ...put, Output: { Err: 0 } }, read(0))).toBe("invalid");

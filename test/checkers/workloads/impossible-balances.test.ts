@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { HistoryEntry, HistoryValue } from "../../../checkers/history.ts";
-import { wronglyOverdrawn } from "../../../runs/judge/impossible-balances.ts";
-import { recorded } from "../support/recorded.ts";
+import { wronglyOverdrawn } from "../../../checkers/workloads/impossible-balances.ts";
+import { recorded } from "../../runs/support/recorded.ts";
 
 const entry = (process: number, type: HistoryEntry["type"], f: string, value: HistoryValue): HistoryEntry => {
   return { process, type, f, key: undefined, value, time: 0, ...(type === "fail" ? { error: "overdrawn" } : {}) };

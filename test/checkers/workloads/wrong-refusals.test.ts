@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { HistoryEntry, HistoryValue } from "../../../checkers/history.ts";
 import { judge } from "../../../runs/judge/judge.ts";
-import { wrongRefusals } from "../../../runs/judge/wrong-refusals.ts";
+import { wrongRefusals } from "../../../checkers/workloads/wrong-refusals.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
-import { recorded } from "../support/recorded.ts";
+import { recorded } from "../../runs/support/recorded.ts";
 
 type Type = HistoryEntry["type"];
 

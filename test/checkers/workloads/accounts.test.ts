@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { operationsOf, type HistoryEntry, type HistoryValue } from "../../../checkers/history.ts";
-import { checkAccounts } from "../../../runs/judge/accounts.ts";
+import { checkAccounts } from "../../../checkers/workloads/accounts.ts";
 
 type Did = readonly [
   process: number,

@@ -1,6 +1,5 @@
-import type { HistoryValue, Operation } from "../../checkers/history.ts";
-import type { Violation } from "../../checkers/verdict.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { HistoryValue, Operation } from "../history.ts";
+import type { Violation } from "../verdict.ts";
 
 /** What changes pay into an account and take out of it. */
 interface Flow {
@@ -64,11 +63,11 @@ export function impossibleBalances(operations: readonly Operation[]): Violation[
 }
 
 /** Finds transfers that were refused as if their account held too little, although it certainly held enough all the time. */
-export function wronglyOverdrawn(operations: readonly RecordedOperation[]): Violation[] {
+export function wronglyOverdrawn(operations: readonly Operation[]): Violation[] {
   const refused = operations.filter(({ f, error }) => f === "transfer" && error === "overdrawn");
   if (refused.length === 0) return [];
   const inputOf = ({ input }: Operation) => input as { readonly from: string; readonly amount: number };
-  const accounts = operations.filter(({ workload }) => workload === "bank");
+  const accounts = operations.filter(({ f }) => f === "deposit" || f === "transfer");
   return boundsDuring(refused, (transfer) => [inputOf(transfer).from], accounts).flatMap(([transfer, [bounds]]) => {
     const { amount } = inputOf(transfer);
     if (bounds === undefined || bounds.min < amount) return [];

@@ -1,6 +1,6 @@
-import { checkBank } from "../../checkers/bank.ts";
-import type { HistoryValue, Operation } from "../../checkers/history.ts";
-import { resultOf, type CheckResult } from "../../checkers/verdict.ts";
+import { checkBank } from "../bank.ts";
+import type { HistoryValue, Operation } from "../history.ts";
+import { resultOf, type CheckResult } from "../verdict.ts";
 import { impossibleBalances } from "./impossible-balances.ts";
 
 /** With more deposits that a read may or may not have seen, any total between the least and the most is accepted. */

@@ -1,20 +1,22 @@
-import { describeValue } from "../../checkers/describe-value.ts";
-import type { HistoryValue } from "../../checkers/history.ts";
-import { isChange, leftBy } from "../../checkers/registers.ts";
-import type { Violation } from "../../checkers/verdict.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import { describeValue } from "../describe-value.ts";
+import type { HistoryValue, Operation } from "../history.ts";
+import { isChange, leftBy } from "../registers.ts";
+import type { Violation } from "../verdict.ts";
+
+/** In a run, values are padded to a size, and are equal only if their sizes are. */
+type SizedOperation = Operation & { readonly bytes?: number | undefined };
 
 /**
  * Finds compare-and-sets that were refused as if their register had held another value, although it certainly held the expected one all
  * the time. Like a stale read, such a refusal comes from old data. To checkers of linearizability it is only something that did not happen.
  */
-export function wrongRefusals(operations: readonly RecordedOperation[]): Violation[] {
+export function wrongRefusals(operations: readonly SizedOperation[]): Violation[] {
   if (!operations.some(isMismatch)) return [];
   /** The changes of each register that may have happened, and the refusals, in order of invocation. */
-  const registers = new Map<string, RecordedOperation[]>();
+  const registers = new Map<string, SizedOperation[]>();
   for (const operation of operations) {
-    const { key = "", workload } = operation;
-    if (workload !== "register" || !(isChange(operation) || isMismatch(operation))) continue;
+    const { key = "" } = operation;
+    if (!(isChange(operation) || isMismatch(operation))) continue;
     const same = registers.get(key);
     if (same === undefined) registers.set(key, [operation]);
     else same.push(operation);
@@ -31,7 +33,7 @@ export function wrongRefusals(operations: readonly RecordedOperation[]): Violati
   );
 }
 
-function isMismatch({ f, outcome, error }: RecordedOperation): boolean {
+function isMismatch({ f, outcome, error }: SizedOperation): boolean {
   return f === "cas" && outcome === "fail" && error === "mismatch";
 }
 
@@ -43,19 +45,19 @@ function isMismatch({ f, outcome, error }: RecordedOperation): boolean {
  * @param at where the compare-and-set is among them
  */
 function certainChange(
-  same: readonly RecordedOperation[],
+  same: readonly SizedOperation[],
   at: number,
   expected: HistoryValue,
-): RecordedOperation | undefined {
-  const { start, end, bytes = 0 } = same[at] as RecordedOperation;
-  const leavesOther = (change: RecordedOperation): boolean =>
+): SizedOperation | undefined {
+  const { start, end, bytes = 0 } = same[at] as SizedOperation;
+  const leavesOther = (change: SizedOperation): boolean =>
     isChange(change) && (leftBy(change) !== expected || (expected !== null && (change.bytes ?? 0) !== bytes));
   for (let next = at + 1; (same[next]?.start ?? Infinity) < end; next++) {
-    if (leavesOther(same[next] as RecordedOperation)) return undefined;
+    if (leavesOther(same[next] as SizedOperation)) return undefined;
   }
-  let last: RecordedOperation | undefined;
+  let last: SizedOperation | undefined;
   for (let before = at - 1; before >= 0; before--) {
-    const change = same[before] as RecordedOperation;
+    const change = same[before] as SizedOperation;
     // One that was complete before the last one began has been overwritten.
     if (leavesOther(change) && (last === undefined || change.end > last.start)) return undefined;
     if (last === undefined && isChange(change) && change.end < start) last = change;

@@ -1,0 +1,59 @@
+import { HistoryError, plainOperation, type HistoryValue, type Operation } from "../history.ts";
+import { isList } from "../identity.ts";
+import { msg } from "../translatable.ts";
+
+/**
+ * Replaces each scan by reads with the scan's index: one for each register that it found, or passed without finding a
+ * value. Leaves out scans without an answer. A scan is invoked with {from, limit}, and returns [[key, value], ...].
+ *
+ * @param compare the order of keys in the store
+ * @throws HistoryError if a scan has other values
+ */
+export function scansAsReads(
+  operations: readonly Operation[],
+  compare: (a: string, b: string) => number = byCodePoints,
+): readonly Operation[] {
+  if (!operations.some(({ f }) => f === "scan")) return operations;
+  const keys = [...new Set(operations.flatMap(({ key }) => key ?? []))].sort(compare);
+  return operations.flatMap((operation) => {
+    if (operation.f !== "scan") return [operation];
+    if (operation.outcome !== "ok") return [];
+    const { from, limit, pairs } = partsOf(operation);
+    // A scan that stopped at its limit has not read the keys after the last one that it found.
+    const last = pairs.length >= limit ? pairs.at(-1)?.[0] : undefined;
+    if (pairs.length >= limit && last === undefined) return [];
+    const passed = new Set(
+      keys.filter((key) => compare(key, from) >= 0 && (last === undefined || compare(key, last) <= 0)),
+    );
+    const found = new Map(pairs);
+    // The operations of a run have more fields, and those of a long history compute theirs.
+    const read = { ...operation, ...plainOperation(operation), f: "read", input: undefined };
+    return [
+      ...[...passed].map((key) => ({ ...read, key, value: found.get(key) ?? null })),
+      // Keys that it should not have returned, or returned twice, are reads too.
+      ...pairs.flatMap(([key, value]) => (passed.has(key) && found.get(key) === value ? [] : { ...read, key, value })),
+    ];
+  });
+}
+
+type Pair = readonly [key: string, value: HistoryValue];
+
+function partsOf({ input, value: found, end }: Operation): { from: string; limit: number; pairs: readonly Pair[] } {
+  const value = found ?? [];
+  const { from, limit } = (input ?? {}) as { readonly from?: unknown; readonly limit?: unknown };
+  const isPair = (pair: HistoryValue): pair is Pair => isList(pair) && pair.length === 2 && typeof pair[0] === "string";
+  if (typeof from === "string" && typeof limit === "number" && isList(value) && value.every(isPair)) {
+    return { from, limit, pairs: value };
+  }
+  throw new HistoryError(
+    end,
+    msg`a scan is invoked with {from, limit}, and returns [[key, value], ...] with texts as keys`,
+  );
+}
+
+/** This is the order of UTF-8, in which stores keep their keys. */
+function byCodePoints(a: string, b: string): number {
+  let at = 0;
+  while (at < a.length && a[at] === b[at]) at++;
+  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
+}

@@ -1,0 +1,31 @@
+// Reasons why operations that completed as ok still leave a model nothing to judge.
+
+import type { HistoryValue, Operation } from "../history.ts";
+import { isList } from "../identity.ts";
+import type { Message } from "../message.ts";
+
+/** Returns whether a value is null, or an empty list or map. */
+function isEmpty(value: HistoryValue | undefined): boolean {
+  return value === undefined || value === null || (typeof value === "object" && Object.values(value).length === 0);
+}
+
+/** For models that compare what reads return with each other, so that empty reads fit any history. */
+export function foundNothing(reads: readonly Operation[]): Message | undefined {
+  const empty = reads.every(({ value }) => isEmpty(value));
+  return empty ? { id: "check-found-nothing", params: { f: reads[0]?.f ?? "read" } } : undefined;
+}
+
+/** For Kafka's operations, in which a poll is the step [poll, {key: messages}]. */
+export function polledNothing(operations: readonly Operation[]): Message | undefined {
+  const hasMessages = (step: HistoryValue): boolean =>
+    isList(step) &&
+    step[0] === "poll" &&
+    Object.values(step[1] ?? {}).some((messages) => !isEmpty(messages as HistoryValue));
+  const polled = operations.some(({ value }) => isList(value) && value.some(hasMessages));
+  return polled ? undefined : { id: "check-found-nothing", params: { f: "poll" } };
+}
+
+/** For models that need two results to find a contradiction. */
+export function tooFew([first, second]: readonly Operation[]): Message | undefined {
+  return second === undefined ? { id: "check-too-few", params: { f: first?.f ?? "read" } } : undefined;
+}

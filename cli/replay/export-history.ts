@@ -1,0 +1,60 @@
+import { SIMULATED_MODEL } from "../../checkers/catalogue.ts";
+import { isChange, leftBy } from "../../checkers/registers.ts";
+import { shellWord } from "../../report/replay-command.ts";
+import { historyOf, type RecordedOperation } from "../../runs/operation-log.ts";
+import { PROBE_KEY } from "../../runs/verifier.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { writeOutput } from "../files/output-file.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+
+/** Returns the operations of a run as JSON Lines that `faultline check` reads. */
+export function historyText(operations: readonly RecordedOperation[]): string {
+  // The verifier's probes are writes, which the model of a single workload may not know. But a scan may have found them.
+  const scans = operations.some(({ op }) => op === "scan");
+  const shown = scans ? operations : operations.filter(({ key }) => key !== PROBE_KEY);
+  return historyOf(withSizeMismatches(withOwnKeys(shown)))
+    .map((entry) => `${JSON.stringify(entry)}\n`)
+    .join("");
+}
+
+/** A counter and a set may have the same name in the store. Both have "add", so a history could not tell them apart. */
+function withOwnKeys(operations: readonly RecordedOperation[]): readonly RecordedOperation[] {
+  const counters = new Set(operations.flatMap(({ workload, key }) => (workload === "counter" ? [key] : [])));
+  return operations.map((each) =>
+    each.workload === "set" && counters.has(each.key) ? { ...each, key: `set:${each.key ?? ""}` } : each,
+  );
+}
+
+/** A history has the labels of values without their sizes, so a refusal for another size would seem to be wrong. */
+function withSizeMismatches(operations: readonly RecordedOperation[]): RecordedOperation[] {
+  const sizes = new Map<string, Set<number>>();
+  for (const change of operations.filter(isChange)) {
+    const name = JSON.stringify([change.key, leftBy(change)]);
+    sizes.set(name, (sizes.get(name) ?? new Set()).add(change.bytes ?? 0));
+  }
+  return operations.map((operation) => {
+    const { error, key, input, bytes = 0 } = operation;
+    const expected: unknown = error === "mismatch" && Array.isArray(input) ? input[0] : null;
+    const written = expected === null ? [] : [...(sizes.get(JSON.stringify([key, expected])) ?? [])];
+    return written.some((size) => size !== bytes) ? { ...operation, error: "size-mismatch" } : operation;
+  });
+}
+
+/** Writes the history of a run, and prints the command that checks it. */
+export function exportHistory(
+  out: Terminal,
+  path: string,
+  topology: Topology,
+  operations: readonly RecordedOperation[],
+): void {
+  writeOutput(path, historyText(operations));
+  const file = shellWord(path.startsWith("-") ? `./${path}` : path);
+  out.write(`${out.say("replay-history", { command: `npx faultline check ${file} --model ${SIMULATED_MODEL}` })}\n`);
+  const covered = topology.promises.some(
+    (promise) =>
+      promise.property === "linearizable" &&
+      promise.between === undefined &&
+      (promise.of !== "primary" || operations.every(({ readOnly, role }) => !readOnly || role === "primary")),
+  );
+  if (!covered) out.write(`  ${out.dim(out.say("replay-history-stricter", { topology: topology.id }))}\n`);
+}
