@@ -3,7 +3,14 @@ import { crashChoices, isJournaled, type CrashChoice } from "../../sim/fs/crash-
 import type { AnyInode, DirectoryInode, DirectoryOperation, FileInode } from "../../sim/fs/inode.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
 import { hashText, mixHashes } from "./content-hash.ts";
-import { dirtyFiles, fileVariants, hashOfDurable, type DirtyFile, type FileVariant } from "./file-variants.ts";
+import {
+  dirtyFiles,
+  fileVariants,
+  hashOfDurable,
+  type DirtyFile,
+  type FileVariant,
+  type Sampling,
+} from "./file-variants.ts";
 
 /** A state that a power loss may leave on a disk. */
 export interface CrashState {
@@ -38,10 +45,14 @@ export class VariantCache {
   private readonly variants = new Map<string, readonly FileVariant[]>();
   private readonly hashes = new Map<string, number>();
   private readonly random: RandomStream;
+  private readonly sampling: Sampling;
+  /** Whether a file had too many contents to list them all. */
+  hasSampled = false;
 
   /** @param random selects the contents to try if a file has too many */
-  constructor(random: RandomStream) {
+  constructor(random: RandomStream, sampling: Sampling = "uniform") {
     this.random = random;
+    this.sampling = sampling;
   }
 
   variantsOf(volume: Volume, dirty: DirtyFile, floor: number): readonly FileVariant[] {
@@ -50,7 +61,9 @@ export class VariantCache {
     const key = `${file.number}/${file.change}/${base}/${end}/${rewrites.length}/${floor}`;
     let found = this.variants.get(key);
     if (found === undefined) {
-      found = fileVariants(volume.options, dirty, floor, this.random);
+      const { variants, isSample } = fileVariants(volume.options, dirty, floor, this.random, this.sampling);
+      found = variants;
+      this.hasSampled ||= isSample;
       this.variants.set(key, found);
     }
     return found;

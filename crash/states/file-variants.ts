@@ -1,11 +1,12 @@
 import type { RandomStream } from "../../host/random.ts";
-import { pageAfterCrash, sizeAfterCrash } from "../../sim/fs/crash.ts";
+import { pageAfterCrash, possibleFate, sizeAfterCrash } from "../../sim/fs/crash.ts";
 import {
   garbageOption,
   pageFate,
   tornOption,
   type CrashChoice,
   type PageChoice,
+  type PageFate,
   type SizeAfterCrash,
   type SizeChoice,
 } from "../../sim/fs/crash-choice.ts";
@@ -31,11 +32,26 @@ export interface DirtyFile {
 
 /** If there are more combinations than this, a random sample is tried. */
 const MAX_COMBINATIONS = 3_000;
+/** A sample decides about at most this many pages in all, so that its cost does not multiply with the file's size. */
+const MAX_DRAWN_PAGES = 30_000;
+const MIN_DRAWS = 100;
 /**
  * For writes of at most this many sectors, every torn combination is tried. For longer writes, only those with a single
  * cut.
  */
 const SECTORS_IN_FULL = 4;
+
+const UNTOUCHED: PageFate = { version: 0, torn: 0, garbage: false };
+
+/**
+ * How to sample the contents of a file that has too many.
+ *
+ * - `uniform`: each page is drawn on its own, so that nearly all of them are damaged. This suits code that has a checksum
+ *   for every byte.
+ * - `sparse`: most contents are intact, or untouched, except for one page or from one page on. This finds code that looks
+ *   only at the beginning and the end of what it wrote.
+ */
+export type Sampling = "uniform" | "sparse";
 
 /** Groups the choices about sizes and pages by file. */
 export function dirtyFiles(choices: readonly CrashChoice[]): DirtyFile[] {
@@ -62,16 +78,28 @@ export function fileVariants(
   { file, size, pages }: DirtyFile,
   floor: number,
   random: RandomStream,
-): FileVariant[] {
+  sampling: Sampling,
+): { readonly variants: readonly FileVariant[]; readonly isSample: boolean } {
   const sizes = size?.choice.options ?? 1;
-  const lists = pages.map(({ choice }) => usefulOptions(choice, volume.sectorBytes));
-  const contents = new PageContents(volume, file, floor);
+  const chosenSizes = Array.from({ length: sizes }, (_, option) => sizeAfterCrash(file, option, floor));
+  // A sparse draw must not spend its one page on one whose content the size decides, as in a new file on ext4.
+  const isDecided = (choice: PageChoice): boolean =>
+    chosenSizes.every((chosen) => {
+      const versionUnder = (version: number): number =>
+        possibleFate(volume.crashModel, file, choice.page, choice.touching, { ...UNTOUCHED, version }, chosen, floor)
+          .version;
+      return !inside(choice, chosen) || versionUnder(0) === versionUnder(choice.touching.length);
+    });
+  const lists = pages.map(({ choice }) =>
+    sampling === "sparse" && isDecided(choice) ? [0] : usefulOptions(choice, volume.sectorBytes),
+  );
+  const contents = new PageHashes(volume, file, pages, floor);
   const found = new Map<number, FileVariant>();
   const add = (sizeOption: number, options: readonly number[]): void => {
-    const chosen = sizeAfterCrash(file, sizeOption, floor);
+    const chosen = chosenSizes[sizeOption] as SizeAfterCrash;
     // Pages beyond the end of the file do not matter, so use the same option for all of them.
     const kept = options.map((option, index) => (inside(pages[index]?.choice, chosen) ? option : 0));
-    const hash = contents.hash(pages, chosen, kept);
+    const hash = contents.hash(chosen, kept);
     if (found.has(hash)) found.delete(hash);
     found.set(hash, { options: size === undefined ? kept : [sizeOption, ...kept], hash });
   };
@@ -79,7 +107,8 @@ export function fileVariants(
   const all = pages.map(({ choice }) => choice.touching.length - choice.floor);
   add(0, none);
   const combinations = lists.reduce((product, list) => product * list.length, sizes);
-  if (combinations <= MAX_COMBINATIONS) {
+  const isSample = combinations > MAX_COMBINATIONS;
+  if (!isSample) {
     for (let option = 0; option < sizes; option++) {
       for (const options of product(lists)) add(option, options);
     }
@@ -88,15 +117,35 @@ export function fileVariants(
       add(option, none);
       add(option, all);
     }
-    for (let draw = 0; draw < MAX_COMBINATIONS; draw++) {
+    const affordable = Math.max(MIN_DRAWS, MAX_DRAWN_PAGES / lists.length);
+    const draws = sampling === "uniform" ? MAX_COMBINATIONS : Math.min(MAX_COMBINATIONS, affordable);
+    for (let draw = 0; draw < draws; draw++) {
+      if (sampling === "sparse" && draw % 4 !== 0 && lists.length > 0) {
+        add(random.chance(3, 4) ? sizes - 1 : random.below(sizes), drawSparse(lists, none, all, random));
+        continue;
+      }
       const drawn = lists.map((list) => random.pick(list));
       add(random.below(sizes), drawn);
     }
   }
   add(sizes - 1, all);
   const [first] = [...found.values()].filter(({ options }) => options.every((option) => option === 0));
-  if (first === undefined) return [...found.values()];
-  return [first, ...[...found.values()].filter((variant) => variant !== first)];
+  const others = [...found.values()].filter((variant) => variant !== first);
+  return { variants: first === undefined ? others : [first, ...others], isSample };
+}
+
+/** Draws an option for one page. The pages before it have all their writes or none, and so have those after it. */
+function drawSparse(
+  lists: readonly (readonly number[])[],
+  none: readonly number[],
+  all: readonly number[],
+  random: RandomStream,
+): number[] {
+  const page = random.below(lists.length);
+  const before = random.chance(3, 4) ? all : none;
+  const after = random.chance(3, 4) ? all : none;
+  const own = random.chance(1, 2) ? 0 : random.pick(lists[page] as readonly number[]);
+  return [...before.slice(0, page), own, ...after.slice(page + 1)];
 }
 
 /** Returns the hash of the durable content of a file, which is all that remains if no data is unsynced. */
@@ -173,53 +222,54 @@ function* product(lists: readonly (readonly number[])[]): Generator<number[]> {
   }
 }
 
-/** Caches the content of each page of a file under each option. */
-class PageContents {
+/** Hashes each possible content of each page of a file once. */
+class PageHashes {
   private readonly volume: Pick<VolumeOptions, "crashModel" | "sectorBytes">;
   private readonly file: FileInode;
   private readonly floor: number;
-  private readonly known = new Map<string, Uint8Array>();
-  private readonly durable = new Map<number, Uint8Array>();
+  /** The choice of each page that has one, and its index among the options of a variant. */
+  private readonly dirty: ReadonlyMap<number, { readonly choice: PageChoice; readonly index: number }>;
+  /** For each page, the hashes by fate and length. */
+  private readonly known: Map<number, number>[] = [];
 
-  constructor(volume: Pick<VolumeOptions, "crashModel" | "sectorBytes">, file: FileInode, floor: number) {
+  constructor(
+    volume: Pick<VolumeOptions, "crashModel" | "sectorBytes">,
+    file: FileInode,
+    pages: DirtyFile["pages"],
+    floor: number,
+  ) {
     this.volume = volume;
     this.file = file;
     this.floor = floor;
+    this.dirty = new Map(pages.map(({ choice }, index) => [choice.page, { choice, index }]));
   }
 
   /**
    * Returns the hash of the file under one option per page. It equals {@link hashOfDurable} for a file with the same
    * content.
    */
-  hash(pages: DirtyFile["pages"], chosen: SizeAfterCrash, options: readonly number[]): number {
+  hash(chosen: SizeAfterCrash, options: readonly number[]): number {
     let hash = chosen.size;
-    for (let from = 0; from < chosen.size; from += PAGE_BYTES) {
-      const page = from / PAGE_BYTES;
-      const index = pages.findIndex(({ choice }) => choice.page === page);
-      const entry = pages[index];
-      const content =
-        entry === undefined ? this.durablePage(page) : this.page(entry.choice, options[index] as number, chosen);
-      hash = mixHashes(hash, hashBytes(content, Math.min(PAGE_BYTES, chosen.size - from)));
+    for (let page = 0; page * PAGE_BYTES < chosen.size; page++) {
+      hash = mixHashes(hash, this.hashOfPage(page, chosen, options));
     }
     return hash;
   }
 
-  private page(choice: PageChoice, option: number, chosen: SizeAfterCrash): Uint8Array {
-    // An ordered file system writes the data before the new size, so the surviving size also determines the data.
-    const size = this.volume.crashModel === "ordered" ? chosen.entries : 0;
-    const key = `${choice.page}/${option}/${size}`;
-    let content = this.known.get(key);
-    if (content === undefined) {
-      const fate = pageFate(choice, option);
-      content = pageAfterCrash(this.volume, this.file, choice.page, choice.touching, fate, chosen, this.floor).content;
-      this.known.set(key, content);
+  private hashOfPage(page: number, chosen: SizeAfterCrash, options: readonly number[]): number {
+    const { volume, file, floor } = this;
+    const length = Math.min(PAGE_BYTES, chosen.size - page * PAGE_BYTES);
+    const dirty = this.dirty.get(page);
+    const touching = dirty?.choice.touching ?? [];
+    const wanted = dirty === undefined ? UNTOUCHED : pageFate(dirty.choice, options[dirty.index] as number);
+    const { version, torn, garbage } = possibleFate(volume.crashModel, file, page, touching, wanted, chosen, floor);
+    const key = ((version * 256 + torn) * 2 + Number(garbage)) * PAGE_BYTES + length - 1;
+    const known = (this.known[page] ??= new Map<number, number>());
+    let hash = known.get(key);
+    if (hash === undefined) {
+      hash = hashBytes(pageAfterCrash(volume, file, page, touching, wanted, chosen, floor).content, length);
+      known.set(key, hash);
     }
-    return content;
-  }
-
-  private durablePage(page: number): Uint8Array {
-    let content = this.durable.get(page);
-    if (content === undefined) this.durable.set(page, (content = this.file.unsynced.durablePage(page)));
-    return content;
+    return hash;
   }
 }

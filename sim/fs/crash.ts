@@ -174,18 +174,32 @@ export function pageAfterCrash(
   floor: number,
 ): { readonly content: Uint8Array; readonly version: number; readonly torn: boolean } {
   const { unsynced } = file;
+  const { version, torn, garbage } = possibleFate(crashModel, file, page, touching, fate, chosen, floor);
+  const content = unsynced.durablePage(page);
+  if (garbage) fillWithGarbage(content, file.number, page);
+  for (const at of touching.slice(0, version)) applyToPage(unsynced.entries[at] as DataEntry, page, content);
+  if (torn !== 0)
+    tearPage(content, unsynced.entries[touching[version] as number] as DataEntry, page, torn, sectorBytes);
+  return { content, version, torn: torn !== 0 };
+}
+
+/** Returns the nearest fate of a page that the crash model permits. Equal results mean equal contents. */
+export function possibleFate(
+  crashModel: VolumeOptions["crashModel"],
+  file: FileInode,
+  page: number,
+  touching: readonly number[],
+  fate: PageFate,
+  chosen: SizeAfterCrash,
+  floor: number,
+): PageFate {
   const { least: min, most: max } =
     crashModel === "ordered"
       ? orderedVersions(file, page, touching, chosen.entries, floor)
       : { least: 0, most: touching.length };
   const version = Math.max(min, Math.min(fate.version, max));
-  const content = unsynced.durablePage(page);
-  if (fate.garbage && version === 0) fillWithGarbage(content, file.number, page);
-  for (const at of touching.slice(0, version)) applyToPage(unsynced.entries[at] as DataEntry, page, content);
-  const next = touching[version];
-  const torn = fate.torn !== 0 && version === fate.version && version < max && next !== undefined;
-  if (torn) tearPage(content, unsynced.entries[next] as DataEntry, page, fate.torn, sectorBytes);
-  return { content, version, torn };
+  const tears = version === fate.version && version < max;
+  return { version, torn: tears ? fate.torn : 0, garbage: fate.garbage && version === 0 };
 }
 
 /**
