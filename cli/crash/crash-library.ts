@@ -52,10 +52,21 @@ export async function crashLibraries(
   const startedAt = new Date().toISOString();
   const begun = performance.now();
   const results: Result[] = [];
-  for (const path of paths) {
-    const done = await crashLibrary(path, given, context);
-    if (context.interrupted.aborted) return ExitCode.INTERRUPTED;
-    results.push(done);
+  // A file that calls process.exit(0) while it is loaded must not look like one that has passed.
+  const endedEarly = (code: number): void => {
+    if (code !== ExitCode.AS_EXPECTED) return;
+    context.err.write(`${context.err.say("console-crash-ended-early")}\n`);
+    process.exitCode = ExitCode.USAGE;
+  };
+  process.on("exit", endedEarly);
+  try {
+    for (const path of paths) {
+      const done = await crashLibrary(path, given, context);
+      if (context.interrupted.aborted) return ExitCode.INTERRUPTED;
+      results.push(done);
+    }
+  } finally {
+    process.off("exit", endedEarly);
   }
   const time = (performance.now() - begun) / 1_000;
   const documents = {
@@ -97,8 +108,9 @@ async function crashLibrary(
   { out, err, interrupted }: CommandContext,
 ): Promise<Result> {
   // Loaded first, because it replaces functions that the library may copy when it is loaded.
-  const { crashTest, CrashTestError } = await import("../../crash/library/index.ts");
-  const { messageIn, OptionError, timelineOf } = await import("../../crash/library/crash-test-error.ts");
+  const { runTest } = await import("../../crash/library/crash-test.ts");
+  const { CrashTestError, messageIn, OptionError, timelineOf } =
+    await import("../../crash/library/crash-test-error.ts");
   const options = await load(path);
   const begun = performance.now();
   let outcome: Outcome | undefined;
@@ -106,7 +118,7 @@ async function crashLibrary(
   let timeline: Timeline | undefined;
   out.write(`${out.bold(printable(path))}\n`);
   try {
-    const report = await crashTest({
+    const { report, notes, escapes } = await runTest({
       ...options,
       ...given,
       signal: interrupted,
@@ -115,8 +127,11 @@ async function crashLibrary(
       },
     });
     if (err.interactive) err.write(CLEAR_LINE);
-    told = out.say("console-crash-survived", { calls: report.calls, states: report.states });
-    out.write(`  ${told} ${out.green("✔")}\n`);
+    const { calls, states, faults } = report;
+    const survived = out.say("console-crash-survived", { calls, states, faults });
+    const remarks = [...escapes, ...notes].map((remark) => `- ${printable(wordsOf(remark, out.language))}`);
+    told = [survived, ...remarks].join("\n");
+    out.write([`  ${survived} ${out.green("✔")}`, ...remarks.map((line) => `  ${line}`), ""].join("\n"));
   } catch (error) {
     if (err.interactive) err.write(CLEAR_LINE);
     if (error instanceof OptionError) throw new UsageError(text("error-in-file", { path }, { reason: error.said }));
@@ -134,7 +149,7 @@ async function crashLibrary(
     }
   }
   const time = (performance.now() - begun) / 1_000;
-  const testCase = { classname: "crash", name: path, time, outcome, output: undefined };
+  const testCase = { classname: "crash", name: path, time, outcome, output: outcome === undefined ? told : undefined };
   return { path, text: told, timeline, testCase };
 }
 
@@ -148,7 +163,10 @@ async function load(path: string): Promise<CrashTestOptions<unknown>> {
     throw new UsageError(text("error-in-file", { path }, { reason: unloadable }), text("crash-file-module"));
   }
   const { default: whole, ...named } = exported;
-  const options = typeof whole === "object" && whole !== null ? whole : named;
+  // Beside a default export, a file may export helpers by name, but an option among them must not be ignored.
+  const { OPTION_NAMES } = await import("../../crash/library/options.ts");
+  const beside = Object.fromEntries(Object.entries(named).filter(([name]) => OPTION_NAMES.has(name)));
+  const options = typeof whole === "object" && whole !== null ? { ...beside, ...whole } : named;
   if ("workload" in options && "check" in options) return options as CrashTestOptions<unknown>;
   throw new UsageError(
     text("error-in-file", { path }, { reason: text("crash-file-exports") }),

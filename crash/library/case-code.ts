@@ -1,48 +1,95 @@
 import { outcomeText, parseOutcome } from "../states/describe-outcome.ts";
 
-/** A fault that strikes one call of the workload. */
-export type FaultName = "io-error" | "full-disk" | "short-write";
+const FAULTS = ["io-error", "full-disk", "short-write", "partial-write"] as const;
 
-const FAULTS: ReadonlySet<string> = new Set<FaultName>(["io-error", "full-disk", "short-write"]);
+/**
+ * A fault that strikes one call.
+ *
+ * - `io-error`: the call fails with EIO.
+ * - `full-disk`: the call, and each later one that needs room, fails with ENOSPC.
+ * - `short-write`: a write takes only a part, and the disk is full from then on.
+ * - `partial-write`: a write takes only a part, and then there is room again.
+ */
+export type FaultName = (typeof FAULTS)[number];
 
-/** A crash after a number of calls. */
-export interface Crash {
+/** Names a call by number, because file names can differ between runs. */
+export interface Position {
+  /** The numbered calls up to and including this one. */
   readonly calls: number;
+  /** For a call without a number, such as a read: its place among those since the last numbered one, from 1. */
+  readonly extra: number;
+}
+
+/** A crash after a call, or within a write. */
+export interface Crash extends Position {
+  /** The bytes of the write that had taken effect; undefined if the call was complete. */
+  readonly torn: number | undefined;
   /** What the power loss left, one number for each choice; undefined if only the process was killed. */
   readonly state: readonly number[] | undefined;
+  /** Whether the earlier saves had reached the disk by then, synced or not. */
+  readonly settled?: boolean;
+}
+
+export interface Fault extends Position {
+  readonly name: FaultName;
+  /** Whether it strikes when the library opens the files that the workload has left. */
+  readonly atRestart: boolean;
 }
 
 /** One case: a crash of the workload, perhaps followed by a crash of the recovery, or a fault of the disk. */
 export type CrashCase =
-  | { readonly crashes: readonly [Crash, Crash?]; readonly fault?: undefined }
-  | { readonly crashes: readonly []; readonly fault: { readonly call: number; readonly name: FaultName } };
+  | { readonly crashes: readonly [Crash, Crash?]; readonly fault?: undefined; readonly resumed?: boolean }
+  | { readonly crashes: readonly []; readonly fault: Fault; readonly resumed?: undefined };
 
-/**
- * Encodes a case as text for {@link parseCase}. Refers to calls by number, because file names can differ between runs.
- */
-export function caseCode({ crashes, fault }: CrashCase): string {
-  if (fault !== undefined) return `${fault.call}:${fault.name}`;
-  return crashes.map((crash) => (crash === undefined ? "" : crashCode(crash))).join("/");
+export function samePosition(left: Position, right: Position): boolean {
+  return left.calls === right.calls && left.extra === right.extra;
 }
 
-function crashCode({ calls, state }: Crash): string {
-  return `${calls}:${state === undefined ? "kill" : outcomeText(state)}`;
+/** Encodes a case as text for {@link parseCase}. */
+export function caseCode({ crashes, fault, resumed }: CrashCase): string {
+  if (fault !== undefined) return `${fault.atRestart ? "restart/" : ""}${positionCode(fault)}:${fault.name}`;
+  const codes = crashes.map((crash) => (crash === undefined ? "" : crashCode(crash)));
+  return [...codes, ...(resumed === true ? ["resume"] : [])].join("/");
+}
+
+function positionCode({ calls, extra }: Position): string {
+  return extra === 0 ? String(calls) : `${calls}+${extra}`;
+}
+
+function crashCode(crash: Crash): string {
+  const { torn, settled, state } = crash;
+  // A large file has a choice for each page, most of them equal.
+  const shortened = (text: string): string =>
+    text.replaceAll(/\b(\d+)(\.\1\b){7,}/g, (run, option: string) => `${option}x${run.split(".").length}`);
+  const left = state === undefined ? "kill" : shortened(outcomeText(state));
+  return `${positionCode(crash)}${torn === undefined ? "" : `@${torn}`}${settled === true ? "s" : ""}:${left}`;
 }
 
 /** Decodes a case. Returns undefined if the text is invalid. */
 export function parseCase(code: string): CrashCase | undefined {
-  const [, call = "", name = ""] = /^(\d+):([a-z-]+)$/.exec(code) ?? [];
-  if (FAULTS.has(name)) return { crashes: [], fault: { call: Number(call), name: name as FaultName } };
-  const [first, second, ...more] = code.split("/").map(parseCrash);
+  const [, restart, calls, extra = "0", given] = /^(restart\/)?(\d+)(?:\+(\d+))?:([a-z-]+)$/.exec(code) ?? [];
+  const name = FAULTS.find((each) => each === given);
+  if (name !== undefined) {
+    return {
+      crashes: [],
+      fault: { calls: Number(calls), extra: Number(extra), name, atRestart: restart !== undefined },
+    };
+  }
+  const [own = "", next, ...more] = code.split("/");
+  const first = parseCrash(own);
   if (first === undefined || more.length > 0) return undefined;
-  if (!code.includes("/")) return { crashes: [first] };
+  if (next === undefined || next === "resume") return { crashes: [first], resumed: next !== undefined };
+  const second = parseCrash(next);
   return second === undefined ? undefined : { crashes: [first, second] };
 }
 
 function parseCrash(code: string): Crash | undefined {
-  const [, calls, text = ""] = /^(\d+):(.+)$/.exec(code) ?? [];
-  if (calls === undefined) return undefined;
-  if (text === "kill") return { calls: Number(calls), state: undefined };
-  const state = parseOutcome(text);
-  return state === undefined ? undefined : { calls: Number(calls), state };
+  const [, calls, extra = "0", torn, settled, text = ""] = /^(\d+)(?:\+(\d+))?(?:@(\d+))?(s)?:(.+)$/.exec(code) ?? [];
+  const whole = text.replaceAll(/(\d+)x(\d{1,6})/g, (_, option: string, times: string) =>
+    Array.from({ length: Number(times) }, () => option).join("."),
+  );
+  const state = parseOutcome(whole);
+  if (calls === undefined || (state === undefined && text !== "kill")) return undefined;
+  const position = { calls: Number(calls), extra: Number(extra) };
+  return { ...position, torn: torn === undefined ? undefined : Number(torn), state, settled: settled !== undefined };
 }

@@ -1,24 +1,39 @@
-import { hashBytes, hashText, mixHashes } from "../states/content-hash.ts";
-import type { DirectoryInode } from "../../sim/fs/inode.ts";
+import { formatMessage, type Translatable } from "../../checkers/translatable.ts";
+import type { CrashState } from "../states/crash-states.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
-import { contentOf } from "./folder-content.ts";
+import { modesAfterPowerLoss } from "./disk/attributes.ts";
+import { isNumbered } from "./disk/disk-call.ts";
+import { afterPowerLoss } from "./disk/power-loss.ts";
+import { hashOfContent } from "./folder-content.ts";
 import type { CrashTestReport, Settings } from "./options.ts";
 import type { Outcome } from "./outcome.ts";
-import type { Stage } from "./recording.ts";
 import { HangingError } from "./run-program.ts";
+import type { Stage } from "./stage.ts";
 
 /** The number of states between two reports of progress. */
 const PROGRESS_EVERY = 100;
 
-/** Opens the library on disks, once for each distinct content. */
+/** What the library did when it was opened. */
+export interface Opening {
+  readonly outcome: Outcome;
+  /** The kinds of calls by which it changed its files, in order; empty if it only read. */
+  readonly repairs: string;
+}
+
+/** Opens the library on disks, once for each distinct content, and keeps count of what the test has tried. */
 export class Checks {
+  /** The runs in which a fault struck. */
+  faults = 0;
+  /** Whether the library has not answered once. Waiting for more such answers would take minutes. */
+  hangs = false;
   private readonly stage: Stage;
   private readonly settings: Settings;
   private readonly calls: number;
-  private readonly outcomes = new Map<string, Outcome>();
+  private readonly openings = new Map<string, Opening>();
+  private readonly judged = new Set<string>();
+  private readonly hashes = new WeakMap<Volume, string>();
+  private readonly noted = new Map<string, Translatable>();
   private states = 0;
-  /** Whether the library has not answered once. Waiting for more such answers would take minutes. */
-  hangs = false;
 
   /** @param calls the number of calls that the workload makes, for the report */
   constructor(stage: Stage, settings: Settings, calls: number) {
@@ -27,40 +42,63 @@ export class Checks {
     this.calls = calls;
   }
 
+  get notes(): readonly Translatable[] {
+    return [...this.noted.values()];
+  }
+
   get report(): CrashTestReport {
-    return { calls: this.calls, states: this.states, checks: this.outcomes.size };
+    const { calls, states, faults } = this;
+    const [notes, escapes] = [[...this.noted.keys()], [...this.stage.escapes.keys()]];
+    return { calls, states, checks: this.judged.size, faults, notes, escapes };
   }
 
-  /** Returns what the library finds after its process was killed. */
-  afterKill(volume: Volume): Promise<Outcome> {
-    return this.find(`live ${hashOfContent(volume)}`, () => this.stage.copy(volume));
+  /** Records that something was sampled or left out. */
+  note(text: Translatable): void {
+    this.noted.set(formatMessage(text), text);
   }
 
-  /** Returns what the library finds after a power loss. @param hash identifies the state of the disk */
-  afterPowerLoss(hash: number, volume: () => Volume): Promise<Outcome> {
-    return this.find(`cut ${hash}`, volume);
+  /** Returns what the library finds on a disk as it is. This is no case of its own, and is not counted. */
+  async peek(volume: Volume): Promise<Outcome> {
+    return (await this.open(this.hashOf(volume), () => this.stage.copy(volume))).outcome;
   }
 
-  private async find(key: string, volume: () => Volume): Promise<Outcome> {
+  /** Opens the library after its process was killed. */
+  afterKill(volume: Volume): Promise<Opening> {
+    return this.count(this.hashOf(volume), () => this.stage.copy(volume));
+  }
+
+  /** Opens the library after a power loss. */
+  afterPowerLoss(volume: Volume, { hash, outcome }: CrashState): Promise<Opening> {
+    // The hash covers names and contents only. Leave out the usual modes, or hardly two states would count as equal.
+    const usual = (type: string): number => (type === "file" ? 0o644 : 0o755);
+    const modes = [...modesAfterPowerLoss(volume, outcome)].flatMap(([{ number, type }, mode]) =>
+      mode === usual(type) ? [] : [`${number}:${mode}`],
+    );
+    return this.count(`${hash} ${modes.join()}`, () => afterPowerLoss(this.stage.copy(volume), outcome));
+  }
+
+  /** @param volume must not change any more */
+  private hashOf(volume: Volume): string {
+    const hash = this.hashes.get(volume) ?? hashOfContent(volume);
+    this.hashes.set(volume, hash);
+    return hash;
+  }
+
+  private count(key: string, volume: () => Volume): Promise<Opening> {
     this.settings.signal?.throwIfAborted();
+    this.judged.add(key);
     if (++this.states % PROGRESS_EVERY === 0) this.settings.onProgress?.(this.report);
-    const known = this.outcomes.get(key);
-    if (known !== undefined) return known;
-    const { outcome } = await this.stage.check(volume());
-    this.outcomes.set(key, outcome);
-    this.hangs ||= "error" in outcome && outcome.error instanceof HangingError;
-    return outcome;
+    return this.open(key, volume);
   }
-}
 
-/** Returns a hash of all paths and contents that the running system sees. */
-function hashOfContent(volume: Volume): number {
-  const hashOfFolder = (folder: DirectoryInode): number =>
-    [...folder.entries]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .reduce((hash, [name, { inode }]) => {
-        if (inode.type === "directory") return mixHashes(mixHashes(hash, hashText(name)), hashOfFolder(inode));
-        return mixHashes(mixHashes(hash, hashText(name)), hashBytes(contentOf(volume, inode)));
-      }, 1);
-  return hashOfFolder(volume.root);
+  private async open(key: string, volume: () => Volume): Promise<Opening> {
+    const known = this.openings.get(key);
+    if (known !== undefined) return known;
+    const { outcome, calls } = await this.stage.check(volume());
+    const kinds = calls.filter(({ call }) => isNumbered(call)).map(({ call }) => call.kind);
+    const opening = { outcome, repairs: kinds.filter((kind, at) => kind !== kinds[at - 1]).join() };
+    this.openings.set(key, opening);
+    this.hangs ||= "error" in outcome && outcome.error instanceof HangingError;
+    return opening;
+  }
 }

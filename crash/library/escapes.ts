@@ -1,61 +1,86 @@
-import childProcess from "node:child_process";
+import childProcess, { ChildProcess } from "node:child_process";
 import { createRequire, syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
-import workerThreads from "node:worker_threads";
+import { inspect } from "node:util";
+import workerThreads, { MessagePort, Worker } from "node:worker_threads";
 import { msg, type Translatable } from "../../checkers/translatable.ts";
-import { callingProcess, noteEscape, type SimulatedProcess } from "./node-fs/scope.ts";
+import { ROOT } from "./disk/root.ts";
+import { systemError } from "./disk/system-error.ts";
+import { comesFromTools, isCalledByNode } from "./node-fs/call-site.ts";
+import { ORIGINAL, replace, type AnyFunction } from "./node-fs/replace.ts";
+import { callingProcess, noteEscape } from "./node-fs/scope.ts";
 
-const WATCHED = Symbol.for("faultline.watched");
-
-type Watched = (() => unknown) & { readonly [WATCHED]?: unknown };
+const THREAD = msg`it started a worker thread, whose files are not simulated`;
+const PROGRAM = msg`it started another program, whose files are not simulated`;
+const MESSAGE = msg`it sent the test's folder to another thread or program, whose files are not simulated`;
 
 /**
- * Records when a library starts threads or programs. Their calls go to the real file system, where the test's folder is
- * missing.
+ * Records when a library starts threads or programs, and whether it tells them about the test's folder. Their calls go to
+ * the real file system, where that folder is missing.
  */
 export function watchEscapes(): void {
-  watch(workerThreads, "Worker", msg`it started a worker thread, whose files are not simulated`);
-  for (const name of ["exec", "execFile", "execFileSync", "execSync", "fork", "spawn", "spawnSync"]) {
-    watch(childProcess, name, msg`it started another program, whose files are not simulated`);
-  }
+  const RealWorker = (Worker as { [ORIGINAL]?: typeof Worker })[ORIGINAL] ?? Worker;
+  const watched = new Proxy(RealWorker, {
+    construct(target, args, created) {
+      noteStart(THREAD, args);
+      return Reflect.construct(target, args, created) as object;
+    },
+    get: (target, key, self) => (key === ORIGINAL ? target : (Reflect.get(target, key, self) as unknown)),
+  });
+  Object.assign(workerThreads, { Worker: watched });
+  for (const name of ["execFileSync", "execSync", "spawnSync"]) replace(childProcess, name, startsProgram);
+  // All other functions start their programs by this method.
+  replace(ChildProcess.prototype, "spawn", startsProgram);
+  // A pool of threads may be older than the test.
+  for (const { prototype } of [Worker, MessagePort]) replace(prototype, "postMessage", sends);
   syncBuiltinESMExports();
 }
 
-function watch(module: object, name: string, escape: Translatable): void {
-  const functions = module as Record<string, Watched>;
-  const present = functions[name] as Watched;
-  const original = (present[WATCHED] ?? present) as Watched;
-  const note = (): void => {
-    noteEscape(callingProcess(), escape);
+function startsProgram(original: AnyFunction): AnyFunction {
+  return function (...args) {
+    noteStart(PROGRAM, args);
+    const result = original.apply(this, [...args]);
+    if (this instanceof ChildProcess) {
+      if (typeof this.send === "function") replace(this, "send", sends);
+      if (this.stdin) for (const name of ["write", "end"]) replace(this.stdin, name, sends);
+    }
+    return result;
   };
-  functions[name] = new Proxy(original, {
-    apply(target, self, args) {
-      note();
-      return Reflect.apply(target, self, args) as unknown;
-    },
-    construct(target, args, created) {
-      note();
-      return Reflect.construct(target, args, created) as object;
-    },
-    get: (target, key, self) => (key === WATCHED ? target : (Reflect.get(target, key, self) as unknown)),
-  });
+}
+
+function sends(original: AnyFunction): AnyFunction {
+  return function send(...args) {
+    const incarnation = callingProcess();
+    // Node and test runners send paths too, to print them or to resolve modules.
+    if (incarnation !== undefined && namesFolder(args[0]) && !isCalledByNode(send) && !comesFromTools()) {
+      noteEscape(incarnation, MESSAGE, true);
+    }
+    return original.apply(this, [...args]);
+  };
+}
+
+function noteStart(text: Translatable, args: readonly unknown[]): void {
+  const incarnation = callingProcess();
+  if (incarnation === undefined) return;
+  noteEscape(incarnation, text, incarnation.cwd !== undefined || namesFolder([args, process.env]));
+  // It would work in the real directory instead, and might change files there.
+  if (incarnation.cwd !== undefined) throw systemError("ENOENT", "spawn", incarnation.cwd);
+}
+
+function namesFolder(value: unknown): boolean {
+  if (Buffer.isBuffer(value)) return value.includes(ROOT);
+  return inspect(value, { depth: 6, maxStringLength: null, breakLength: Infinity }).includes(ROOT);
 }
 
 /** Native code of test runners and compilers, which touches no files of a library. */
 const TOOLS = /[\\/](@?rollup|@?rolldown|@?esbuild|@?swc|@?lightningcss|fsevents|@?oxc|@?unrs|@?vitest|@?jest)/;
 
-/**
- * Lists reasons why a library's calls may not have reached the simulated disk.
- *
- * @param isMissing whether the library found no folder, or left none of its files there
- */
-export function explainEscapes({ escapes }: SimulatedProcess, isMissing: boolean): Translatable[] {
+/** Lists the native code in this process. The test cannot see whether a library uses it for its files. */
+export function nativeCode(): Translatable[] {
   const loaded = Object.keys(createRequire(join(process.cwd(), "any.js")).cache);
-  const native = loaded.filter((file) => file.endsWith(".node") && !TOOLS.test(file));
-  if (escapes.size > 0) return [...escapes.values()];
-  const copied = msg`it may have copied functions of node:fs before they were replaced: import faultline/crash first`;
-  return [
-    ...native.map((file) => msg`it may use native code, whose files are not simulated: ${file}`),
-    ...(isMissing ? [copied] : []),
-  ];
+  const files = loaded.filter((file) => file.endsWith(".node") && !TOOLS.test(file));
+  // Importing node:sqlite in order to watch it would print a warning in some versions.
+  const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
+  if (moduleLoadList.includes("NativeModule sqlite")) files.unshift("node:sqlite");
+  return files.map((file) => msg`it may use native code, whose files are not simulated: ${file}`);
 }

@@ -1,136 +1,107 @@
-import { CrashStates, VariantCache } from "../states/crash-states.ts";
-import type { Volume } from "../../sim/fs/volume.ts";
-import { NamedStream } from "../../sim/random.ts";
-import type { DiskCall, Strike } from "./disk/disk-call.ts";
-import type { FaultName } from "./case-code.ts";
-import type { Checks } from "./checks.ts";
-import { afterPowerLoss, type Failure } from "./explorer.ts";
-import { Judge } from "./judge.ts";
-import type { Settings } from "./options.ts";
-import type { Outcome } from "./outcome.ts";
-import type { RecordedCall, Recording, Stage } from "./recording.ts";
+import { msg } from "../../checkers/translatable.ts";
+import type { Baseline } from "./baseline.ts";
+import { samePosition, type Fault } from "./case-code.ts";
+import { explained } from "./crash-test-error.ts";
+import type { Failure } from "./failure.ts";
+import { endOf, type Recording } from "./recording.ts";
 import { HangingError } from "./run-program.ts";
+import { chooseAims, faultsOf, striker, type Aim } from "./strikes.ts";
+import { StruckRun } from "./struck-run.ts";
 
-/** Faults strike at most this many calls, spread over the workload. */
-const MAX_CALLS = 60;
-
-/** After a failed sync, the power fails in at most this many ways. */
-const STATES_AFTER_SYNC = 16;
-
-/** After this many workloads that never end, no more are tried: each takes seconds. */
-const MAX_HANGING = 3;
-
-/** ext4 fills a disk in blocks of this size. */
-const BLOCK_BYTES = 4_096;
-
-/** Returns the faults that can strike a call. */
-function faultsOf({ call }: RecordedCall, posix: boolean): FaultName[] {
-  switch (call.kind) {
-    case "write": {
-      const full = onFullDisk(call, posix);
-      if (full === undefined) return ["io-error"];
-      const shortens = "error" in full && shortened(call, posix) > 0;
-      return shortens ? ["io-error", "full-disk", "short-write"] : ["io-error", "full-disk"];
-    }
-    case "create":
-    case "mkdir":
-      return ["full-disk"];
-    case "sync":
-      return ["io-error"];
-    default:
-      return [];
-  }
-}
-
-/** Returns how much of a write still fits on a disk that is nearly full. POSIX permits any part. */
-function shortened({ position, bytes }: DiskCall & { readonly kind: "write" }, posix: boolean): number {
-  if (posix) return Math.floor(bytes / 2);
-  const end = position + bytes;
-  const lastBlock = Math.floor((end - 1) / BLOCK_BYTES) * BLOCK_BYTES;
-  return Math.max(0, lastBlock - position);
-}
-
-/** Returns what a full disk does to a call. ext4 needs no room to overwrite a file's blocks; POSIX permits any failure. */
-function onFullDisk(call: DiskCall, posix: boolean): Strike | undefined {
-  if (call.kind === "write" && !posix && call.allocated > 0) {
-    return call.allocated < call.bytes ? { most: call.allocated } : undefined;
-  }
-  const needsRoom = call.kind === "write" || call.kind === "create" || call.kind === "mkdir";
-  return needsRoom ? { error: "ENOSPC" } : undefined;
-}
-
-/** Makes one call fail, and each later one that needs more room if the disk is full. */
-function striker(fault: FaultName, at: number, posix: boolean): (call: DiskCall, number: number) => Strike | undefined {
-  return (call, number) => {
-    if (number < at) return undefined;
-    if (fault === "io-error") return number === at ? { error: "EIO" } : undefined;
-    if (number === at && fault === "short-write" && call.kind === "write") return { most: shortened(call, posix) };
-    return onFullDisk(call, posix);
-  };
-}
+/** One run with a fault is allowed for this many of the option `states`. */
+const STATES_A_RUN = 10;
 
 /**
- * Repeats the workload with a fault at one of its calls. A save may fail then, but must say so, and what had been saved before
- * must still be there.
+ * Repeats the workload, and then the opening of what it has left, with a fault at one of their calls. A save may fail
+ * then, but must say so, and what had been saved before must still be there.
  */
 export class FaultExplorer {
-  private readonly stage: Stage;
-  private readonly settings: Settings;
-  private readonly recording: Recording;
-  private readonly untouched: Outcome;
-  private readonly checks: Checks;
-  /** The number of workloads that never ended, such as those that try again until there is room. */
-  private hanging = 0;
+  private readonly baseline: Baseline;
+  private readonly posix: boolean;
+  /** The sorts of faults after which a program never ended. They are not tried again: each run takes seconds. */
+  private readonly hanging = new Set<string>();
 
-  constructor(stage: Stage, settings: Settings, recording: Recording, untouched: Outcome, checks: Checks) {
-    this.stage = stage;
-    this.settings = settings;
-    this.recording = recording;
-    this.untouched = untouched;
-    this.checks = checks;
+  constructor(baseline: Baseline) {
+    this.baseline = baseline;
+    this.posix = baseline.settings.fileSystem === "posix";
   }
 
+  /** @throws CrashTestError if most faults miss their calls */
   async explore(): Promise<Failure | undefined> {
-    const { calls } = this.recording;
-    const step = Math.max(1, Math.ceil(calls.length / MAX_CALLS));
-    for (let at = 0; at < calls.length && this.hanging < MAX_HANGING; at += step) {
-      for (const fault of faultsOf(calls[at] as RecordedCall, this.posix)) {
-        const failure = await this.strike(at + 1, fault);
-        if (failure !== undefined) return failure;
+    return (await this.strikeAll(false)) ?? (await this.strikeAll(true));
+  }
+
+  /** Tries a single case. */
+  async repeat(fault: Fault): Promise<Failure | "missing" | undefined> {
+    const clean = await this.withoutFault(fault.atRestart);
+    const target = clean.calls.find((call) => samePosition(call, fault));
+    if (target === undefined || !faultsOf(target.call, this.posix).includes(fault.name)) return "missing";
+    return this.strike(clean, { target, name: fault.name }, fault.atRestart);
+  }
+
+  private async withoutFault(atRestart: boolean): Promise<Recording> {
+    const { stage, recording } = this.baseline;
+    return atRestart ? stage.check(stage.copy(endOf(recording).volume), "every point") : recording;
+  }
+
+  private async strikeAll(atRestart: boolean): Promise<Failure | undefined> {
+    const { settings, checks } = this.baseline;
+    const clean = await this.withoutFault(atRestart);
+    const { aims, all } = chooseAims(clean.calls, this.posix, settings.states / STATES_A_RUN);
+    if (aims.length < all) {
+      checks.note(msg`a sample of ${aims.length} of ${all} faults was tried, with each kind of call at each call site`);
+    }
+    let missed = 0;
+    for (const aim of aims) {
+      if (this.hanging.has(sortOf(aim))) continue;
+      const failure = await this.strike(clean, aim, atRestart);
+      if (failure === "missing") missed++;
+      else if (failure !== undefined) return failure;
+    }
+    if (missed === 0) return undefined;
+    const text = msg`${missed} of ${aims.length} faults did not strike: the library makes other calls when it runs again`;
+    checks.note(text);
+    if (atRestart || missed * 2 <= aims.length) return undefined;
+    throw explained([
+      [text],
+      [msg`The workload must do the same in every run: let it start from nothing but its folder.`],
+    ]);
+  }
+
+  private async strike(clean: Recording, aim: Aim, atRestart: boolean): Promise<Failure | "missing" | undefined> {
+    const { stage, settings, checks, recording, judge } = this.baseline;
+    const { target, name } = aim;
+    const strikes = striker(clean.calls, aim, this.posix);
+    const plan = { strikes, after: clean.calls.indexOf(target), settles: settings.promise === "whole" };
+    const saved = endOf(recording);
+    const struck = await (atRestart ? stage.check(stage.copy(saved.volume), plan) : stage.repeat(plan));
+    if (struck.beforeFault === undefined) return "missing";
+    checks.faults++;
+    if ("error" in struck.outcome && struck.outcome.error instanceof HangingError) {
+      this.hanging.add(sortOf(aim));
+      checks.note(msg`the library never ends after ${name} in ${target.call.kind}: no more such faults were tried`);
+    }
+    const where = { crashes: [], fault: { calls: target.calls, extra: target.extra, name, atRestart } } as const;
+    if (!atRestart) {
+      const failure = await new StruckRun(this.baseline, struck, target).judge();
+      return failure && { ...failure, where, recording: struck };
+    }
+    // The library may fail to open, but the next attempt must find everything.
+    const point = endOf(struck);
+    const problem = await judge.judge((await checks.afterKill(point.volume)).outcome, saved, saved.acknowledged);
+    return (
+      problem && {
+        where,
+        problem,
+        recording: struck,
+        point,
+        before: point.volume,
+        found: () => stage.copy(point.volume),
       }
-    }
-    return undefined;
+    );
   }
+}
 
-  /** Runs the workload with a fault at one call. */
-  async strike(call: number, name: FaultName): Promise<Failure | undefined> {
-    const { stage, settings, untouched } = this;
-    const struck = await stage.record(striker(name, call, this.posix));
-    if ("error" in struck.outcome && struck.outcome.error instanceof HangingError) this.hanging++;
-    const end = struck.points.at(-1);
-    if (end === undefined) return undefined;
-    // A save that failed may have reached the disk or not.
-    const possible = [...struck.saved, ...this.recording.saved.slice(struck.saved.length)];
-    const judge = new Judge(settings.promise, untouched, possible);
-    const found = () => stage.copy(end.volume);
-    const outcome = await this.checks.afterKill(end.volume);
-    const problem = judge.judge(outcome, end.acknowledged, end.acknowledged);
-    const where = { crashes: [], fault: { call, name } } as const;
-    const failure = { where, before: end.volume, recording: struck, acknowledged: end.acknowledged };
-    if (problem !== undefined) return { ...failure, problem, found };
-    // Memory still has what a failed sync did not write, so only a power loss shows whether the library noticed.
-    if (struck.calls[call - 1]?.call.kind !== "sync") return undefined;
-    const random = new NamedStream("crash-test/faults");
-    const states = new CrashStates(end.volume, new VariantCache(random), random);
-    for (const state of states.states(STATES_AFTER_SYNC, random)) {
-      const left = (): Volume => afterPowerLoss(stage.copy(end.volume), state.outcome);
-      const then = judge.judge(await this.checks.afterPowerLoss(state.hash, left), end.acknowledged, 0);
-      if (then !== undefined) return { ...failure, problem: then, found: left, powerLost: true };
-    }
-    return undefined;
-  }
-
-  private get posix(): boolean {
-    return this.settings.fileSystem === "posix";
-  }
+function sortOf({ target, name }: Aim): string {
+  return `${target.call.kind} ${name}`;
 }

@@ -1,46 +1,78 @@
 import { msg, type Translatable } from "../../checkers/translatable.ts";
+import type { Checks } from "./checks.ts";
 import type { SavePromise } from "./options.ts";
 import { describeError, describeValue, sameOutcome, type Outcome } from "./outcome.ts";
+import type { CrashPoint, Save } from "./recording.ts";
 
 /** What is wrong with what a library found. */
 export interface Problem {
   /**
-   * "damaged": the library cannot be opened, or found a value that was never saved. "lost": it found an earlier value.
+   * "damaged": the library cannot be opened, or found a value that was not saved by then. "lost": it found an earlier
+   * value.
    */
   readonly kind: "damaged" | "lost";
   readonly text: Translatable;
 }
 
-/** Compares what a library found after a crash with the values that were saved. */
+/**
+ * Compares what a library found after a crash with the values that one run has saved. Saves are numbered from 1, and 0
+ * stands for the untouched folder.
+ */
 export class Judge {
-  private readonly promise: SavePromise;
   /** What `check` found on the untouched folder, followed by all saved values. */
-  private readonly values: readonly Outcome[];
+  readonly values: readonly Outcome[];
+  private readonly promise: SavePromise;
+  private readonly saves: readonly Save[];
+  private readonly checks: Checks;
 
-  constructor(promise: SavePromise, untouched: Outcome, saved: readonly unknown[]) {
+  constructor(promise: SavePromise, untouched: Outcome, saves: readonly Save[], checks: Checks) {
     this.promise = promise;
-    this.values = [untouched, ...saved.map((value) => ({ value }))];
+    this.saves = saves;
+    this.checks = checks;
+    this.values = [untouched, ...saves.map(({ value }) => ({ value }))];
+  }
+
+  /** Returns the first save from `from` on that has this value; undefined if there is none. */
+  find(outcome: Outcome, from = 0): number | undefined {
+    for (let at = from; at < this.values.length; at++) if (sameOutcome(this.values[at] as Outcome, outcome)) return at;
+    return undefined;
   }
 
   /**
-   * Returns the number of the save whose value was found, 0 for the untouched folder, or -1 for a value that was never
-   * saved.
+   * Returns the last save that can have begun when the disk had seen this many changes.
+   *
+   * A workload tells only when a save ends. So under way are the next save to end, those that end with it, and those
+   * whose value is in the files by then. A later save must not excuse anything: a store that a crash has wiped looks just
+   * like one that is cleared later.
    */
-  find(outcome: Outcome): number {
-    return this.values.findLastIndex((value) => sameOutcome(value, outcome));
+  async lastBegun(changes: number): Promise<number> {
+    const next = this.saves.find((save) => save.changes >= changes);
+    if (next === undefined) return this.saves.length;
+    const last = this.saves.findLastIndex((save) => save.changes === next.changes) + 1;
+    if (next.point === undefined) return last;
+    const shown = await this.checks.peek(next.point.volume);
+    const ahead = this.find(shown, last);
+    // A value that the store had before proves no later save, unless the program was visibly at work.
+    return ahead !== undefined && (next.busy || this.find(shown) === ahead) ? ahead : last;
   }
 
   /**
-   * @param acknowledged the number of saves that the library had acknowledged
-   * @param safe the number of a save that had survived every earlier crash of this kind, so that only a damaged file can lose it
+   * @param min the earliest save that may be found
+   * @param failed the values of saves that had begun and were never acknowledged
    */
-  judge(outcome: Outcome, acknowledged: number, safe: number): Problem | undefined {
-    const found = this.find(outcome);
-    const min = this.promise === "durable" ? acknowledged : safe;
-    if (found >= min) return undefined;
-    const wanted = describeOutcome(this.values[min] as Outcome);
-    if (found >= 0) {
-      const left = describeOutcome(outcome);
+  async judge(
+    outcome: Outcome,
+    point: CrashPoint,
+    min: number,
+    failed: readonly Outcome[] = [],
+  ): Promise<Problem | undefined> {
+    const found = this.find(outcome, min);
+    if (found !== undefined && (found <= point.acknowledged || found <= (await this.lastBegun(point.changes)))) {
+      return undefined;
+    }
+    if (failed.some((value) => sameOutcome(value, outcome))) return undefined;
+    const [wanted, left] = [describeOutcome(this.values[min] as Outcome), describeOutcome(outcome)];
+    if ((this.find(outcome) ?? min) < min) {
       const text =
         this.promise === "durable"
           ? msg`${wanted} had been saved, but the library found ${left}`
@@ -48,10 +80,12 @@ export class Judge {
       return { kind: "lost", text };
     }
     if ("error" in outcome) return { kind: "damaged", text: msg`the library failed: ${describeError(outcome.error)}` };
-    return { kind: "damaged", text: msg`the library found ${describeOutcome(outcome)}, which was never saved` };
+    if (found !== undefined)
+      return { kind: "damaged", text: msg`the library found ${left}, which had not been saved yet` };
+    return { kind: "damaged", text: msg`the library found ${left}, which was never saved` };
   }
 }
 
-function describeOutcome(outcome: Outcome): string | Translatable {
+export function describeOutcome(outcome: Outcome): string | Translatable {
   return "value" in outcome ? describeValue(outcome.value) : msg`the error "${describeError(outcome.error)}"`;
 }

@@ -3,7 +3,7 @@ import { OptionError } from "./crash-test-error.ts";
 
 /** What a workload gets. */
 export interface WorkloadContext<T> {
-  /** An empty folder on the simulated disk. Everything outside of it is read-only. */
+  /** A folder on the simulated disk, empty unless there is a `setup`. The real disk is read-only. */
   readonly folder: string;
   /** Call this after each save that the library has acknowledged, with the value that `check` must find from then on. */
   readonly saved: (value: T) => void;
@@ -45,8 +45,16 @@ export interface CrashTestOptions<T> {
   readonly fileSystem?: FileSystemModel;
   /** Whether to also try a full disk, short writes and I/O errors; "only" to try nothing else. Default: true. */
   readonly faults?: boolean | "only";
-  /** The most states of the disk to try. If there are more, a sample is tried, the same one in every run. Default: 2000. */
+  /**
+   * How many states of the disk to try. If there are more, a sample is tried, the same one in every run. The samples of
+   * faults and of torn writes grow with it. Default: 2000.
+   */
   readonly states?: number;
+  /**
+   * Whether to also run the workload again on what crashes leave, after `check`, and to look for its last value. The
+   * workload must then work on a folder that has data. Default: false.
+   */
+  readonly resume?: boolean;
   /** Tries a single case, which the message of a failure names. */
   readonly only?: string | undefined;
   /** Ends the test early: it then throws the reason of the signal. */
@@ -63,15 +71,26 @@ export interface CrashTestReport {
   readonly states: number;
   /** Those of them that differ, for which `check` ran. */
   readonly checks: number;
+  /** The runs in which a fault of the disk struck a call. */
+  readonly faults: number;
+  /** What was only sampled, or left out, in English. */
+  readonly notes: readonly string[];
+  /** What the library did beyond the reach of the simulation, such as starting a thread, in English. */
+  readonly escapes: readonly string[];
 }
 
 /** Settings with all defaults applied. */
 export type Settings = Required<Omit<CrashTestOptions<unknown>, "only" | "signal" | "onProgress">> &
   Pick<CrashTestOptions<unknown>, "only" | "signal" | "onProgress">;
 
-const CHOICES = { promise: ["durable", "whole"], fileSystem: ["ext4", "posix"] } as const;
+const CHOICES = {
+  promise: ["durable", "whole"],
+  fileSystem: ["ext4", "posix"],
+  faults: [true, false, "only"],
+  resume: [true, false],
+} as const;
 
-const NAMES: ReadonlySet<string> = new Set<keyof CrashTestOptions<unknown>>([
+export const OPTION_NAMES: ReadonlySet<string> = new Set<keyof CrashTestOptions<unknown>>([
   "workload",
   "check",
   "setup",
@@ -79,6 +98,7 @@ const NAMES: ReadonlySet<string> = new Set<keyof CrashTestOptions<unknown>>([
   "fileSystem",
   "faults",
   "states",
+  "resume",
   "only",
   "signal",
   "onProgress",
@@ -87,23 +107,31 @@ const NAMES: ReadonlySet<string> = new Set<keyof CrashTestOptions<unknown>>([
 /** Checks what a program in JavaScript may get wrong. @throws TypeError that names the option */
 export function settingsOf<T>(options: CrashTestOptions<T>): Settings {
   const given = options as unknown as Readonly<Record<string, unknown>> | undefined;
-  for (const name of ["workload", "check"]) {
+  const optional = ["setup", "onProgress"].filter((name) => given?.[name] !== undefined);
+  for (const name of ["workload", "check", ...optional]) {
     if (typeof given?.[name] !== "function") throw new OptionError(msg`'${name}' must be a function`);
   }
   for (const name of Object.keys(options)) {
-    if (!NAMES.has(name)) throw new OptionError(msg`unknown option '${name}'; valid: ${[...NAMES].join(", ")}`);
+    if (!OPTION_NAMES.has(name))
+      throw new OptionError(msg`unknown option '${name}'; valid: ${[...OPTION_NAMES].join(", ")}`);
   }
   for (const [name, valid] of Object.entries(CHOICES)) {
     const value = given?.[name];
     if (value === undefined || (valid as readonly unknown[]).includes(value)) continue;
-    const [one = "", other = ""] = valid.map((each) => `"${each}"`);
-    throw new OptionError(msg`'${name}' must be ${one} or ${other}`);
+    const words = valid.map((each) => JSON.stringify(each));
+    throw new OptionError(msg`'${name}' must be ${words.slice(0, -1).join(", ")} or ${words.at(-1) ?? ""}`);
   }
   const { states = 2_000 } = options;
   if (!Number.isSafeInteger(states) || states < 1) {
     throw new OptionError(msg`'${"states"}' must be a whole number from 1`);
   }
-  const defaults = { setup: () => undefined, promise: "durable", fileSystem: "ext4", faults: true } as const;
+  const defaults = {
+    setup: () => undefined,
+    promise: "durable",
+    fileSystem: "ext4",
+    faults: true,
+    resume: false,
+  } as const;
   const present = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   return { ...defaults, ...(present as unknown as CrashTestOptions<unknown>), states };
 }

@@ -1,152 +1,186 @@
-import { copyVolume } from "../../sim/fs/copy-volume.ts";
-import { settleEverything } from "../../sim/fs/crash.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
-import type { DiskCall, Strike } from "./disk/disk-call.ts";
-import { SimulatedDisk } from "./disk/simulated-disk.ts";
-import { createWorld, emptyVolume, type World } from "./disk/world.ts";
-import { ROOT } from "./node-fs/replace-functions.ts";
-import { beginIncarnation, type SimulatedProcess } from "./node-fs/scope.ts";
-import type { Settings } from "./options.ts";
+import type { Position } from "./case-code.ts";
+import { isNumbered, onlyReads, type DiskCall, type Strike } from "./disk/disk-call.ts";
+import { settled } from "./disk/power-loss.ts";
+import type { CallObserver } from "./disk/system-calls.ts";
+import type { Callers } from "./node-fs/call-site.ts";
+import type { SimulatedProcess } from "./node-fs/scope.ts";
 import { keep, type Outcome } from "./outcome.ts";
-import { runProgram } from "./run-program.ts";
 
-/** The folder that workloads and checks get. */
-export const FOLDER = `${ROOT}/folder`;
-
-export interface RecordedCall {
+export interface RecordedCall extends Position {
   readonly call: DiskCall;
-  /** FILE:LINE of the library that made the call. */
-  readonly caller: string | undefined;
+  readonly callers: Callers;
   /** The fault that struck the call, if any. */
   readonly strike: Strike | undefined;
   /** The number of saves that had been acknowledged before the call. */
   readonly saved: number;
 }
 
-/** A moment at which a crash is tried. */
-export interface CrashPoint {
-  /** The number of calls that had taken effect. */
-  readonly calls: number;
+/** A moment at which a crash is tried. Its position is that of the last call, or of the write that it tears. */
+export interface CrashPoint extends Position {
+  readonly torn: number | undefined;
   readonly volume: Volume;
-  /** The number of saves that had been acknowledged before the next call. */
+  /** The number of recorded calls that had begun. */
+  readonly begun: number;
+  /** The disk's count of changes, which orders points and saves. */
+  readonly changes: number;
+  /** The number of saves that had been acknowledged before the next change. */
   acknowledged: number;
 }
 
-/** One run of the workload. */
+/** A call of `saved()`. */
+export interface Save {
+  readonly value: unknown;
+  readonly changes: number;
+  /** The disk at that moment, if the run keeps it. */
+  readonly point: CrashPoint | undefined;
+  /** Whether other calls of the program were under way. */
+  readonly busy: boolean;
+}
+
+/** One run of a program. */
 export interface Recording {
   readonly calls: readonly RecordedCall[];
   readonly points: readonly CrashPoint[];
-  /** The saved values, in order. */
-  readonly saved: readonly unknown[];
+  readonly saves: readonly Save[];
   readonly outcome: Outcome;
   readonly incarnation: SimulatedProcess;
+  /** In a run with a fault, the disk just before it struck; undefined if it never did. */
+  readonly beforeFault: Volume | undefined;
+  /** Whether calls were under way when the program ended. */
+  readonly busy: boolean;
+  /** The disk's count of changes at the end. */
+  readonly changes: number;
 }
 
-/** Makes everything on a disk durable, and returns its content. */
-function settled({ volume }: SimulatedDisk): Volume {
-  settleEverything(volume);
-  return volume;
+/** How a fault strikes a run. */
+export interface FaultPlan {
+  readonly strikes: (call: DiskCall) => Strike | undefined;
+  /** About how many calls come before it. */
+  readonly after: number;
+  /** Whether the saves before it reach the disk, synced or not. */
+  readonly settles: boolean;
 }
 
-/** Runs the programs of a test, each on a disk of its own. */
-export class Stage {
-  readonly world: World = createWorld();
-  private readonly settings: Settings;
-  /** The folder before the workload. */
-  private start: Volume;
+/** At which moments a run keeps a copy of the disk. One with a fault keeps those that follow it. */
+export type Plan = FaultPlan | "every point" | "no points";
 
-  constructor(settings: Settings) {
-    this.settings = settings;
-    const disk = new SimulatedDisk(
-      this.world,
-      emptyVolume(this.world, settings.fileSystem === "ext4" ? "ordered" : "strict"),
-    );
-    disk.mkdir(ROOT);
-    disk.mkdir(FOLDER);
-    this.start = settled(disk);
+/** After a fault, crashes are tried at this many points while the library deals with it, and after this many saves. */
+const POINTS_AFTER_FAULT = 32;
+const SAVES_AFTER_FAULT = 3;
+/** A run with a fault looks up the lines of this many calls before and after it, which a message may show. */
+const TRACED_AROUND_FAULT = 64;
+
+/** Records the calls of a program, and keeps copies of the disk. */
+export class Recorder implements CallObserver {
+  readonly calls: RecordedCall[] = [];
+  private readonly points: CrashPoint[] = [];
+  private readonly saves: Save[] = [];
+  private readonly incarnation: SimulatedProcess;
+  private readonly plan: Plan;
+  private position: Position = { calls: 0, extra: 0 };
+  private beforeFault: Volume | undefined;
+  private savesBeforeFault = 0;
+  private isOver = false;
+
+  constructor(incarnation: SimulatedProcess, plan: Plan) {
+    this.incarnation = incarnation;
+    this.plan = plan;
+    incarnation.disk.observer = this;
+    if (plan === "every point") this.pointNow();
+    this.decideTracing();
   }
 
-  /** Prepares the folder. @returns what `setup` returned or threw */
-  async prepare(): Promise<Outcome> {
-    const disk = new SimulatedDisk(this.world, this.copy(this.start));
-    const outcome = await runProgram(
-      beginIncarnation(disk, false),
-      () => this.settings.setup({ folder: FOLDER }),
-      true,
-    );
-    this.start = settled(disk);
-    return outcome;
+  get hasStruck(): boolean {
+    return this.beforeFault !== undefined;
   }
 
-  /** Runs the workload. @param strikes returns the fault that strikes a call, given its number from 1 */
-  async record(strikes?: (call: DiskCall, number: number) => Strike | undefined): Promise<Recording> {
-    let strike: Strike | undefined;
-    const disk = new SimulatedDisk(this.world, this.copy(this.start));
-    const incarnation = beginIncarnation(disk, true);
-    const calls: RecordedCall[] = [];
-    const saved: unknown[] = [];
-    const points: CrashPoint[] = [{ calls: 0, volume: disk.snapshot(), acknowledged: 0 }];
-    let changes = 0;
-    const point = (): void => {
-      ({ changes } = disk);
-      points.push({ calls: calls.length, volume: disk.snapshot(), acknowledged: saved.length });
+  before(call: DiskCall): Strike | undefined {
+    const strike = typeof this.plan === "object" ? this.plan.strikes(call) : undefined;
+    if (strike !== undefined && !this.hasStruck) {
+      this.beforeFault = this.incarnation.disk.snapshot();
+      this.savesBeforeFault = this.saves.length;
+    }
+    return strike;
+  }
+
+  during(torn: number): void {
+    if (!this.wantsPoint()) return;
+    const { disk } = this.incarnation;
+    const place = { calls: this.position.calls + 1, extra: 0, torn, begun: this.calls.length + 1 };
+    this.points.push({
+      ...place,
+      volume: disk.snapshot(),
+      changes: disk.changes + 0.5,
+      acknowledged: this.saves.length,
+    });
+  }
+
+  after(call: DiskCall, strike: Strike | undefined): void {
+    const { calls, extra } = this.position;
+    this.position = isNumbered(call) ? { calls: calls + 1, extra: 0 } : { calls, extra: extra + 1 };
+    this.calls.push({ ...this.position, call, callers: this.incarnation.callers, strike, saved: this.saves.length });
+    if (!onlyReads(call) && call.kind !== "close" && this.wantsPoint()) this.pointNow();
+    this.decideTracing();
+  }
+
+  /** Notes that the library has acknowledged a save. */
+  saved(value: unknown): void {
+    if (this.isOver) return;
+    const { plan, saves, incarnation } = this;
+    const { disk } = incarnation;
+    if (typeof plan === "object" && plan.settles && !this.hasStruck) settled(disk.volume);
+    const isKept =
+      plan === "every point" || (this.hasStruck && saves.length < this.savesBeforeFault + SAVES_AFTER_FAULT);
+    const point = isKept || this.points.at(-1)?.changes === disk.changes ? this.pointNow() : undefined;
+    saves.push({ value: keep(value), changes: disk.changes, point, busy: incarnation.pending > 0 });
+    if (point !== undefined) point.acknowledged = saves.length;
+  }
+
+  end(outcome: Outcome): Recording {
+    const { calls, points, saves, incarnation, beforeFault } = this;
+    if (this.plan !== "no points") this.pointNow();
+    this.isOver = true;
+    incarnation.disk.observer = undefined;
+    incarnation.traced = false;
+    const { changes } = incarnation.disk;
+    return { calls, points, saves, outcome, incarnation, beforeFault, busy: incarnation.pending > 0, changes };
+  }
+
+  private wantsPoint(): boolean {
+    if (typeof this.plan !== "object") return this.plan === "every point";
+    return this.hasStruck && this.saves.length === this.savesBeforeFault && this.points.length < POINTS_AFTER_FAULT;
+  }
+
+  private pointNow(): CrashPoint {
+    const { disk } = this.incarnation;
+    const last = this.points.at(-1);
+    if (last?.changes === disk.changes) return last;
+    const point = {
+      ...this.position,
+      torn: undefined,
+      begun: this.calls.length,
+      volume: disk.snapshot(),
+      changes: disk.changes,
+      acknowledged: this.saves.length,
     };
-    disk.strikes = (call) => {
-      strike = strikes?.(call, calls.length + 1);
-      if (strike !== undefined && "error" in strike)
-        calls.push({ call, caller: incarnation.caller, strike, saved: saved.length });
-      return strike;
-    };
-    disk.onCall = (call) => {
-      calls.push({ call, caller: incarnation.caller, strike, saved: saved.length });
-      if (strikes === undefined) point();
-    };
-    let running = true;
-    const context = {
-      folder: FOLDER,
-      saved: (value: unknown) => {
-        if (!running) return;
-        saved.push(keep(value));
-        // Closing a file may write its data to the disk, but is not recorded as a call.
-        if (disk.changes !== changes) point();
-        else (points.at(-1) as CrashPoint).acknowledged = saved.length;
-      },
-    };
-    const outcome = await runProgram(incarnation, () => this.settings.workload(context), strikes === undefined);
-    running = false;
-    disk.onCall = undefined;
-    disk.strikes = undefined;
-    if (strikes !== undefined) point();
-    return { calls, points, saved, outcome, incarnation };
+    this.points.push(point);
+    return point;
   }
 
-  /** Opens the library on a disk, which it may change. */
-  async check(volume: Volume): Promise<{ readonly outcome: Outcome; readonly incarnation: SimulatedProcess }> {
-    const incarnation = beginIncarnation(new SimulatedDisk(this.world, volume), false);
-    return { outcome: await this.open(incarnation), incarnation };
+  private decideTracing(): void {
+    const { plan, incarnation } = this;
+    if (typeof plan !== "object") incarnation.traced = plan === "every point";
+    else incarnation.traced = Math.abs(this.calls.length - plan.after) <= TRACED_AROUND_FAULT;
   }
+}
 
-  /** Opens the library on the untouched folder. */
-  async checkUntouched(): Promise<Outcome> {
-    return (await this.check(this.copy(this.start))).outcome;
-  }
+/** Returns the disk as a recorded program has left it. */
+export function endOf({ points }: Recording): CrashPoint {
+  return points.at(-1) as CrashPoint;
+}
 
-  /** Like {@link check}, but also returns the moments at which the library changed something. */
-  async recordCheck(volume: Volume): Promise<readonly CrashPoint[]> {
-    const disk = new SimulatedDisk(this.world, volume);
-    const points: CrashPoint[] = [];
-    disk.onCall = () => points.push({ calls: points.length + 1, volume: disk.snapshot(), acknowledged: 0 });
-    await this.open(beginIncarnation(disk, false));
-    disk.onCall = undefined;
-    return points;
-  }
-
-  private async open(incarnation: SimulatedProcess): Promise<Outcome> {
-    const outcome = await runProgram(incarnation, () => this.settings.check({ folder: FOLDER }));
-    return "value" in outcome ? { value: keep(outcome.value) } : outcome;
-  }
-
-  copy(volume: Volume): Volume {
-    return copyVolume(volume, this.world.kernel);
-  }
+/** Counts the calls that changed or synced contents or names. */
+export function numberedCalls({ calls }: Recording): number {
+  return calls.at(-1)?.calls ?? 0;
 }

@@ -1,5 +1,5 @@
 import { clearInterval, setInterval } from "node:timers";
-import { currentIncarnation, live, type SimulatedProcess } from "./node-fs/scope.ts";
+import { currentIncarnation, live, nextEventLoopRound, type SimulatedProcess } from "./node-fs/scope.ts";
 import type { Outcome } from "./outcome.ts";
 
 // Fake timers must not stop the clock that notices a hanging program.
@@ -18,29 +18,29 @@ export class HangingError extends Error {
 type Listener = (error: unknown) => void;
 const EVENTS = ["unhandledRejection", "uncaughtException"] as const;
 
-const failed = new WeakMap<SimulatedProcess, Listener>();
-
 /**
  * Runs a program until it ends, as a process of its own would: an error that nobody handles ends it too.
  *
- * @param patient whether the program may take as long as it likes
+ * @param extra the milliseconds that the program may take beyond the usual limit
  */
-export async function runProgram(
-  incarnation: SimulatedProcess,
-  program: () => unknown,
-  patient = false,
-): Promise<Outcome> {
+export async function runProgram(incarnation: SimulatedProcess, program: () => unknown, extra = 0): Promise<Outcome> {
   let clock: NodeJS.Timeout | undefined;
   const ended = new Promise<Outcome>((resolve) => {
-    failed.set(incarnation, (error) => {
+    incarnation.fail = (error) => {
       resolve({ error });
-    });
-    if (patient) return;
+    };
+  });
+  const giveUp = (): void => {
+    void nextEventLoopRound().then(() => incarnation.fail(new HangingError("it never ends")));
+  };
+  // Without a clock, Node would end in silence when nothing is left that the program could be waiting for.
+  if (extra === Infinity) process.once("beforeExit", giveUp);
+  else {
     let ticks = 0;
     clock = startClock(() => {
-      if (++ticks === MAX_TICKS) resolve({ error: new HangingError("it never ends") });
+      if (++ticks >= MAX_TICKS + extra / TICK_MILLISECONDS) giveUp();
     }, TICK_MILLISECONDS);
-  });
+  }
   const run = async (): Promise<Outcome> => {
     try {
       return { value: await live(incarnation, async () => program()) };
@@ -50,6 +50,7 @@ export async function runProgram(
   };
   const outcome = await Promise.race([run(), ended]);
   stopClock(clock);
+  process.off("beforeExit", giveUp);
   return outcome;
 }
 
@@ -60,9 +61,11 @@ export function catchUnhandled(): () => void {
     process.removeAllListeners(event);
     const own = (error: unknown, ...rest: readonly unknown[]): void => {
       const incarnation = currentIncarnation();
-      if (incarnation !== undefined) failed.get(incarnation)?.(error);
-      // No program is running, so the error comes from elsewhere.
-      else for (const listener of before) Reflect.apply(listener, process, [error, ...rest]);
+      // The failure of an earlier test that nobody awaited must not vanish in a program of this one.
+      const isVerdict = (error as Partial<Error> | undefined)?.name === "CrashTestError";
+      if (incarnation !== undefined && !isVerdict) incarnation.fail(error);
+      else if (before.length > 0) for (const listener of before) Reflect.apply(listener, process, [error, ...rest]);
+      else throw error;
     };
     process.on(event, own);
     return () => {

@@ -1,9 +1,8 @@
-import { crashChoices } from "../../sim/fs/crash-choice.ts";
-import type { Volume } from "../../sim/fs/volume.ts";
-import { afterPowerLoss, type Failure } from "./explorer.ts";
-import { eventsOf, type FailureEvent } from "./failure-events.ts";
+import { afterPowerLoss } from "./disk/power-loss.ts";
+import { eventsOf, type FailureEvent } from "./explain/failure-events.ts";
+import type { Failure } from "./failure.ts";
 import { filesOf } from "./folder-content.ts";
-import type { Stage } from "./recording.ts";
+import type { Stage } from "./stage.ts";
 
 /** A file at one moment. */
 export interface FileState {
@@ -31,8 +30,12 @@ type Files = ReadonlyMap<string, Uint8Array | undefined>;
 export function describeTimeline(failure: Failure, stage: Stage): Timeline {
   const events = eventsOf(failure);
   const moments = events.map(({ call }) => {
-    const volume = failure.recording.points.find(({ calls }) => calls === call)?.volume;
-    return volume && { live: filesOf(volume), durable: filesOf(withoutUnsynced(stage.copy(volume))) };
+    const { point, recording, where } = failure;
+    if (where.fault !== undefined) return undefined;
+    const isLast = call === point.calls;
+    const volume = (isLast ? point : recording.points.find(({ calls, torn }) => calls === call && torn === undefined))
+      ?.volume;
+    return volume && { live: filesOf(volume), durable: filesOf(afterPowerLoss(stage.copy(volume), [])) };
   });
   const found = filesOf(failure.found());
   const first = events.find(({ kind }) => kind === "call")?.call ?? 1;
@@ -55,14 +58,6 @@ export function describeTimeline(failure: Failure, stage: Stage): Timeline {
     }),
     found: files.map((name) => found.get(name)?.length),
   };
-}
-
-/** Cuts the power at the worst moment: of what is not synced, nothing has reached the disk. */
-function withoutUnsynced(volume: Volume): Volume {
-  return afterPowerLoss(
-    volume,
-    crashChoices(volume).map(() => 0),
-  );
 }
 
 /** Returns the names of the files that are not the same at all moments, in order of their first change. */

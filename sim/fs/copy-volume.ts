@@ -25,6 +25,7 @@ export function copyVolume(original: Volume, kernel: Kernel): Volume {
     target.durableLinks = inode.durableLinks;
     target.modified = inode.modified;
     target.change = inode.change;
+    target.attributes = inode.attributes;
     copy.inodes.set(target.number, target);
     if (inode.type === "directory") {
       copyDirectory(inode, target as DirectoryInode, copyOf);

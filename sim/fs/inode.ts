@@ -18,6 +18,8 @@ export abstract class Inode {
   changedBy = 0;
   /** Whether the inode is unused: it has no name, no handle and nothing durable. */
   removed = false;
+  /** What the volume's user keeps with the inode, such as permissions. Copies of the volume share it: never change it. */
+  attributes: object | undefined;
 
   constructor(number: number) {
     this.number = number;

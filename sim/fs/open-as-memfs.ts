@@ -5,22 +5,18 @@ import { crashChoices } from "./crash-choice.ts";
 import type { AnyInode } from "./inode.ts";
 import type { Volume } from "./volume.ts";
 
-const NO_LINKS: ReadonlySet<number> = new Set();
-
 /**
  * Returns a copy of a disk's current files, as the running system reads them, with the interface of `node:fs`. Use it
  * only after the run or outside of it: memfs reads the host's clock, which simulated code must not do.
- *
- * @param links the inode numbers of files that stand for symbolic links: each contains the path that its link leads to
  */
-export function openAsMemfs(volume: Volume, links: ReadonlySet<number> = NO_LINKS): IFs {
+export function openAsMemfs(volume: Volume): IFs {
   const { guard } = volume.kernel;
   const { active } = guard;
   guard.active = false;
   try {
     const copy = new Memfs();
     const paths = new Map<AnyInode, string>();
-    copyInto(copy, volume, volume.root, "", paths, links);
+    copyInto(copy, volume, volume.root, "", paths);
     // Set the times last, because adding a name changes the time of its directory.
     for (const [{ modified }, path] of paths) copy.lutimesSync(path, modified / 1e6, modified / 1e6);
     return createFsFromVolume(copy);
@@ -42,14 +38,7 @@ export function openDurableAsMemfs(volume: Volume): IFs {
   return openAsMemfs(copy);
 }
 
-function copyInto(
-  target: Memfs,
-  volume: Volume,
-  inode: AnyInode,
-  path: string,
-  paths: Map<AnyInode, string>,
-  links: ReadonlySet<number>,
-): void {
+function copyInto(target: Memfs, volume: Volume, inode: AnyInode, path: string, paths: Map<AnyInode, string>): void {
   const known = paths.get(inode);
   if (known !== undefined) {
     target.linkSync(known, path);
@@ -59,10 +48,9 @@ function copyInto(
   if (inode.type === "file") {
     const content = new Uint8Array(inode.size);
     volume.read(inode, content, 0, inode.size, 0);
-    if (links.has(inode.number)) target.symlinkSync(new TextDecoder().decode(content), path);
-    else target.writeFileSync(path, content);
+    target.writeFileSync(path, content);
     return;
   }
   if (path !== "") target.mkdirSync(path);
-  for (const [name, entry] of inode.entries) copyInto(target, volume, entry.inode, `${path}/${name}`, paths, links);
+  for (const [name, entry] of inode.entries) copyInto(target, volume, entry.inode, `${path}/${name}`, paths);
 }

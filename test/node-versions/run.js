@@ -1,4 +1,7 @@
-/** Compares the fingerprints of seeds under this version of Node with those under the other supported versions. */
+/**
+ * Compares the fingerprints of seeds under this version of Node with those under the other supported versions, and the file
+ * system of `crashTest` with the real one under each.
+ */
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -42,6 +45,8 @@ try {
     const equal = compareFingerprints(expected.name, expected.fingerprints, name, fingerprints);
     if (!equal) process.exitCode = 1;
   }
+  const comparison = await bundleForNode(join(import.meta.dirname, "same-as-node.ts"), join(folder, "same-as-node"));
+  for (const node of [process.execPath, ...nodes]) process.stdout.write(await run(node, [comparison]));
 } finally {
   rmSync(folder, { recursive: true });
 }

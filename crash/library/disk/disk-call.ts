@@ -1,8 +1,10 @@
 import { msg, type Translatable } from "../../../checkers/translatable.ts";
 
-/** A system call that changes the disk. */
+/** A system call that changes the disk, or that a fault of the disk can strike. */
 export type DiskCall =
   | { readonly kind: "create" | "unlink" | "mkdir" | "rmdir" | "sync"; readonly path: string }
+  | { readonly kind: "open" | "read" | "list" | "close"; readonly path: string }
+  | { readonly kind: "chmod"; readonly path: string; readonly mode: number }
   | { readonly kind: "rename" | "link" | "symlink"; readonly path: string; readonly to: string }
   | { readonly kind: "truncate"; readonly path: string; readonly size: number }
   | {
@@ -14,6 +16,16 @@ export type DiskCall =
       readonly allocated: number;
     };
 
+/** Whether a call only looks at the disk. */
+export function onlyReads({ kind }: DiskCall): boolean {
+  return kind === "open" || kind === "read" || kind === "list";
+}
+
+/** Whether messages and reports count a call: it changes or syncs contents or names. */
+export function isNumbered(call: DiskCall): boolean {
+  return !onlyReads(call) && call.kind !== "close" && call.kind !== "chmod";
+}
+
 /** A fault that strikes a call: it fails with an error, or a write takes fewer bytes than it was given. */
 export type Strike = { readonly error: "EIO" | "ENOSPC" } | { readonly most: number };
 
@@ -23,6 +35,15 @@ export function describeCall(call: DiskCall, name: (path: string) => string | Tr
   switch (call.kind) {
     case "create":
       return msg`create ${path}`;
+    case "open":
+      return msg`open ${path}`;
+    case "read":
+    case "list":
+      return msg`read ${path}`;
+    case "close":
+      return msg`close ${path}`;
+    case "chmod":
+      return msg`set the mode of ${path} to ${call.mode.toString(8)}`;
     case "unlink":
       return msg`delete ${path}`;
     case "mkdir":

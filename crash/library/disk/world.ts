@@ -7,15 +7,17 @@ import { Kernel } from "../../../sim/kernel.ts";
 export interface World {
   readonly kernel: Kernel;
   readonly slabs: SlabPool;
-  /** Numbers of the files that stand for symbolic links: each holds the path that its link leads to. */
-  readonly links: Set<number>;
+  /** Limits at how many places a long write is cut; see page-cuts.ts. */
+  readonly cutBudget: number;
+  /** Whether a write had more page boundaries than that. */
+  hasSampledCuts: boolean;
 }
 
 const GIBIBYTE = 2 ** 30;
 
-export function createWorld(): World {
+export function createWorld(cutBudget: number): World {
   const kernel = new Kernel({ seed: "crash-test", scheduler: EVEN_SCHEDULER });
-  return { kernel, slabs: new SlabPool(), links: new Set() };
+  return { kernel, slabs: new SlabPool(), cutBudget, hasSampledCuts: false };
 }
 
 export function emptyVolume({ kernel, slabs }: World, crashModel: CrashModel): Volume {

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
-import { resolve } from "node:path";
 import { fileURLToPath, URL } from "node:url";
+import { nodeError } from "../disk/system-error.ts";
 
 /** Options as Node's functions accept them: an object, or the name of the encoding. */
 export interface FileOptions {
@@ -8,12 +8,17 @@ export interface FileOptions {
   readonly flag?: string | number;
   readonly mode?: number | string;
   readonly flush?: boolean;
+  readonly signal?: AbortSignal;
+  readonly recursive?: boolean;
+  readonly withFileTypes?: boolean;
+  readonly bigint?: boolean;
+  readonly throwIfNoEntry?: boolean;
 }
 
-/** Returns the absolute path that a value names, or undefined if it is no path. */
+/** Returns the path that a value names, or undefined if it is no path. */
 export function pathOf(value: unknown): string | undefined {
-  if (typeof value === "string") return resolve(value);
-  if (Buffer.isBuffer(value)) return resolve(value.toString());
+  if (typeof value === "string") return value;
+  if (ArrayBuffer.isView(value)) return Buffer.from(bytesOf(value)).toString();
   // Test environments have a URL class of their own.
   if (value instanceof URL || Object.prototype.toString.call(value) === "[object URL]") {
     return (value as URL).protocol === "file:" ? fileURLToPath(String(value)) : undefined;
@@ -36,9 +41,26 @@ export function modeOf(mode: number | string | null | undefined, otherwise: numb
 export function bytesOf(data: unknown, encoding: FileOptions["encoding"] = "utf8"): Uint8Array {
   if (typeof data === "string") return Buffer.from(data, encoding === "buffer" ? "utf8" : (encoding ?? "utf8"));
   if (ArrayBuffer.isView(data)) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
-  throw Object.assign(new TypeError(`The data to write must be text or bytes. Received ${typeof data}`), {
-    code: "ERR_INVALID_ARG_TYPE",
-  });
+  const message = `The data to write must be text or bytes. Received ${typeof data}`;
+  throw nodeError("ERR_INVALID_ARG_TYPE", message, TypeError);
+}
+
+/** Returns a name or a path in the encoding that the options ask for. */
+export function encoded(name: string, given: unknown): string | Buffer {
+  const encoding = optionsOf(given).encoding ?? "utf8";
+  return encoding === "buffer" ? Buffer.from(name) : Buffer.from(name).toString(encoding);
+}
+
+/** Converts a date, or seconds as a number or as text, to milliseconds. */
+export function timeOf(time: unknown): number {
+  return typeof time === "object" ? Number(time) : Number(time) * 1_000;
+}
+
+/** @throws Error as Node's functions do if their signal has been aborted */
+export function checkSignal(signal: AbortSignal | undefined): void {
+  if (signal?.aborted !== true) return;
+  const error = new Error("The operation was aborted", { cause: signal.reason });
+  throw Object.assign(error, { name: "AbortError", code: "ABORT_ERR" });
 }
 
 /** A range of a buffer, and the position in the file. */
@@ -66,12 +88,8 @@ export function transferOf(first: unknown, second?: unknown, length?: unknown, p
   const offset = range.offset ?? 0;
   const count = typeof range.length === "number" ? range.length : whole.length - offset;
   if (offset < 0 || count < 0 || offset + count > whole.length) {
-    throw Object.assign(
-      new RangeError(`The range ${offset}+${count} is outside of a buffer of ${whole.length} bytes`),
-      {
-        code: "ERR_OUT_OF_RANGE",
-      },
-    );
+    const message = `The range ${offset}+${count} is outside of a buffer of ${whole.length} bytes`;
+    throw nodeError("ERR_OUT_OF_RANGE", message, RangeError);
   }
   return { bytes: whole.subarray(offset, offset + count), position: positionOf(range.position), given };
 }

@@ -12,25 +12,47 @@ const TOOLS = /[\\/]node_modules[\\/](@?jest|@?vitest|vite|@babel|@swc|esbuild|t
 
 const OWN_FOLDER = dirname(placeOf(new Error("for its stack").stack?.split("\n")[1] ?? "")?.[1] ?? "/?");
 
-/** Returns `FILE:LINE` of the library that makes a call; undefined if only Node and this package are on the stack. */
-export function callSite(): string | undefined {
-  const places = placesOnStack();
-  return places.find((place) => !WRAPPERS.test(place)) ?? places[0];
+/** Returns `FILE:LINE` of the lines that made a call, innermost first. Source maps make this slow, so it is done on demand. */
+export type Callers = () => readonly string[];
+
+export const UNKNOWN_CALLERS: Callers = () => [];
+
+/** Remembers who makes the current call. @param otherwise is used if only Node and this package are on the stack */
+export function callersNow(otherwise = UNKNOWN_CALLERS): Callers {
+  const trace = stackNow();
+  let found: readonly string[] | undefined;
+  const find = (): readonly string[] => {
+    const places = placesOf(trace);
+    const own = places.filter((place) => !WRAPPERS.test(place));
+    return own.length > 0 ? own : places.length > 0 ? places : otherwise();
+  };
+  return () => (found ??= find());
 }
 
 /** Whether a test runner or a compiler makes the current call, for example to fill its cache. */
 export function comesFromTools(): boolean {
-  const places = placesOnStack();
+  const places = placesOf(stackNow());
   // The test runner also called the test itself, so look only at the calls below the test.
   const own = places.findIndex((place) => !INSTALLED.test(place));
   return places.slice(0, own === -1 ? places.length : own).some((place) => TOOLS.test(place));
 }
 
-function placesOnStack(): string[] {
+/** Whether Node itself has called a function that is running now. */
+export function isCalledByNode(running: (...args: never[]) => unknown): boolean {
+  const trace: { stack?: string } = {};
+  Error.captureStackTrace(trace, running);
+  return placeOf(trace.stack?.split("\n")[1] ?? "")?.[1]?.startsWith("node:") === true;
+}
+
+function stackNow(): Error {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 30;
-  const { stack = "" } = new Error("for its stack");
+  const trace = new Error("for its stack");
   Error.stackTraceLimit = stackTraceLimit;
+  return trace;
+}
+
+function placesOf({ stack = "" }: Error): string[] {
   return stack.split("\n").flatMap((line) => {
     const [, file = "node:", number = ""] = placeOf(line) ?? [];
     return file.startsWith("node:") || file.startsWith(OWN_FOLDER) ? [] : [`${file}:${number}`];

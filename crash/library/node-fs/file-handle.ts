@@ -2,6 +2,7 @@ import { EventEmitter } from "node:events";
 import fs from "node:fs";
 import { createInterface, type Interface } from "node:readline";
 import { Readable } from "node:stream";
+import { nodeError } from "../disk/system-error.ts";
 import { transferOf } from "./arguments.ts";
 
 /** Performs an operation by name; see operations.ts. */
@@ -9,14 +10,16 @@ export type Perform = (name: string, ...args: readonly unknown[]) => Promise<unk
 
 /** An open file as `fs.promises.open` returns it. */
 export class SimulatedFileHandle extends EventEmitter {
-  readonly fd: number;
-  private readonly perform: Perform;
+  /** -1 once the file is being closed. */
+  fd: number;
+  private readonly performNow: Perform;
+  private readonly pending = new Set<Promise<unknown>>();
   private closing: Promise<void> | undefined;
 
   constructor(fd: number, perform: Perform) {
     super();
     this.fd = fd;
-    this.perform = perform;
+    this.performNow = perform;
   }
 
   appendFile(data: unknown, options?: unknown): Promise<unknown> {
@@ -32,7 +35,14 @@ export class SimulatedFileHandle extends EventEmitter {
   }
 
   close(): Promise<void> {
-    this.closing ??= this.perform("close", this.fd).then(() => void this.emit("close"));
+    if (this.fd === -1) return this.closing ?? Promise.resolve();
+    const { fd } = this;
+    this.fd = -1;
+    // Node lets the calls that are under way end first.
+    const close = (): Promise<unknown> => this.performNow("close", fd);
+    const closed = this.pending.size === 0 ? close() : Promise.allSettled(this.pending).then(close);
+    this.closing = closed.then(() => undefined).finally(() => (this.closing = undefined));
+    this.emit("close");
     return this.closing;
   }
 
@@ -91,6 +101,13 @@ export class SimulatedFileHandle extends EventEmitter {
 
   writeFile(data: unknown, options?: unknown): Promise<unknown> {
     return this.perform("writeFile", this.fd, data, options);
+  }
+
+  private perform(name: string, ...args: readonly unknown[]): Promise<unknown> {
+    if (this.fd === -1) return Promise.reject(Object.assign(nodeError("EBADF", "file closed"), { syscall: name }));
+    const result = this.performNow(name, ...args).finally(() => this.pending.delete(result));
+    this.pending.add(result);
+    return result;
   }
 
   /** Streams end by closing the handle, which its owner may close again. */

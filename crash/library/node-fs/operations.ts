@@ -1,178 +1,40 @@
-import fs, { constants } from "node:fs";
-import { dirname, join } from "node:path";
-import type { SimulatedDisk } from "../disk/simulated-disk.ts";
+import { PAGE_BYTES } from "../../../sim/fs/page.ts";
 import { openFlags } from "../disk/open-flags.ts";
-import { codeOf, systemError } from "../disk/system-error.ts";
-import { bytesOf, modeOf, optionsOf, positionOf, transferOf, type FileOptions } from "./arguments.ts";
+import type { Target } from "../disk/simulated-disk.ts";
+import {
+  bytesOf,
+  encoded,
+  modeOf,
+  optionsOf,
+  pathOf,
+  positionOf,
+  timeOf,
+  transferOf,
+  type FileOptions,
+} from "./arguments.ts";
+import { cp } from "./copy-tree.ts";
+import { mkdir, mkdtemp, readdir, rm, rmdir, SimulatedDir, unlessMissing } from "./folders.ts";
+import type { Context } from "./sequence.ts";
+import { unwatchFile, watch, watchFile } from "./watchers.ts";
+import { copyFile, readFile, sync, truncate, writeFile } from "./whole-files.ts";
 
-/** A function of Node that makes several system calls, and pauses between them. */
-export type Sequence<T = unknown> = Generator<undefined, T>;
+/** What statfs(2) calls EXT4_SUPER_MAGIC. */
+const EXT4 = 0xef53;
 
-/** Node writes files in pieces of at most this many bytes. */
-const MAX_BYTES = 524_288;
-
-type Target = string | number;
-
-function* writeFile(disk: SimulatedDisk, target: Target, data: unknown, given: unknown, flag = "w"): Sequence<void> {
-  const options = optionsOf(given);
-  const bytes = bytesOf(data, options.encoding);
-  const flags = openFlags(options.flag ?? flag);
-  const fd = typeof target === "number" ? target : disk.open(target, flags, modeOf(options.mode, 0o666));
-  try {
-    yield;
-    for (let at = 0; at < bytes.length;) {
-      at += disk.write(fd, bytes.subarray(at, at + MAX_BYTES));
-      yield;
-    }
-    if (options.flush === true) {
-      disk.sync(fd, "fsync");
-      yield;
-    }
-  } finally {
-    if (typeof target !== "number") disk.close(fd);
-  }
+function write({ disk }: Context, fd: number, ...data: [unknown, unknown?, unknown?, unknown?]): number {
+  const [first, position, encoding] = data;
+  // Also refuses what is neither text nor bytes.
+  const whole = bytesOf(first, typeof encoding === "string" ? (encoding as FileOptions["encoding"]) : undefined);
+  if (typeof first === "string") return disk.files.write(fd, whole, positionOf(position));
+  const { bytes, position: at } = transferOf(...data);
+  return disk.files.write(fd, bytes, at);
 }
 
-function readFile(disk: SimulatedDisk, target: Target, given: unknown): unknown {
-  if (typeof target !== "number") return disk.files.readFileSync(target, given as string);
-  const pieces: Uint8Array[] = [];
-  for (;;) {
-    const piece = Buffer.alloc(65_536);
-    const count = disk.read(target, piece);
-    if (count === 0) break;
-    pieces.push(piece.subarray(0, count));
-  }
-  const { encoding } = optionsOf(given);
-  const whole = Buffer.concat(pieces);
-  return typeof encoding === "string" && encoding !== "buffer" ? whole.toString(encoding) : whole;
-}
-
-function* truncate(disk: SimulatedDisk, path: string, size = 0): Sequence<void> {
-  const fd = disk.open(path, openFlags("r+"));
-  try {
-    yield;
-    disk.truncate(fd, size);
-  } finally {
-    disk.close(fd);
-  }
-}
-
-/** The source may be on the real disk: Node's own functions, once replaced, read from either. */
-function* copyFile(disk: SimulatedDisk, from: string, to: string, mode = 0): Sequence<void> {
-  const content = fs.readFileSync(from);
-  const flag = (mode & constants.COPYFILE_EXCL) === 0 ? "w" : "wx";
-  yield* writeFile(disk, to, content, { flag, mode: fs.statSync(from).mode & 0o777 });
-}
-
-interface CopyOptions {
-  readonly recursive?: boolean;
-  readonly force?: boolean;
-  readonly errorOnExist?: boolean;
-  readonly dereference?: boolean;
-  readonly filter?: (from: string, to: string) => unknown;
-}
-
-function* cp(disk: SimulatedDisk, from: string, to: string, options: CopyOptions = {}): Sequence<void> {
-  if (options.filter !== undefined && options.filter(from, to) === false) return;
-  const source = options.dereference === true ? fs.statSync(from) : fs.lstatSync(from);
-  const there = disk.files.existsSync(to);
-  if (source.isDirectory()) {
-    if (options.recursive !== true) throw systemError("EISDIR", "cp", from, to);
-    if (!there) {
-      disk.mkdir(to);
-      yield;
-    }
-    for (const name of fs.readdirSync(from)) yield* cp(disk, join(from, name), join(to, name), options);
-    return;
-  }
-  if (there && options.force === false) {
-    if (options.errorOnExist === true) throw systemError("EEXIST", "cp", from, to);
-    return;
-  }
-  if (source.isSymbolicLink()) {
-    if (there) disk.unlink(to);
-    disk.symlink(fs.readlinkSync(from), to);
-  } else {
-    yield* copyFile(disk, from, to);
-  }
-}
-
-function* mkdir(disk: SimulatedDisk, path: string, given?: unknown): Sequence<string | undefined> {
-  const options: { recursive?: boolean; mode?: number | string } =
-    typeof given === "object" && given !== null ? given : { mode: given as number };
-  const mode = modeOf(options.mode, 0o777);
-  if (options.recursive !== true) {
-    disk.mkdir(path, mode);
-    return undefined;
-  }
-  const missing: string[] = [];
-  for (let at = path; !disk.files.existsSync(at); at = dirname(at)) missing.unshift(at);
-  if (missing.length === 0 && !disk.files.statSync(path).isDirectory()) throw systemError("EEXIST", "mkdir", path);
-  for (const each of missing) {
-    try {
-      disk.mkdir(each, mode);
-    } catch (error) {
-      // Another call may have made the folder in the meantime, or a link leads nowhere.
-      if (codeOf(error) !== "EEXIST" || !disk.files.statSync(each).isDirectory()) throw error;
-    }
-    yield;
-  }
-  return missing[0];
-}
-
-/** Real names are random. These are not, so that runs can be compared. */
-function mkdtemp(disk: SimulatedDisk, prefix: string): string {
-  for (let number = 1; ; number++) {
-    const path = `${prefix}${number.toString(36).padStart(6, "0")}`;
-    if (disk.files.existsSync(path)) continue;
-    disk.mkdir(path, 0o700);
-    return path;
-  }
-}
-
-function* rm(
-  disk: SimulatedDisk,
-  path: string,
-  options: { recursive?: boolean; force?: boolean } = {},
-): Sequence<void> {
-  const found = disk.files.lstatSync(path, { throwIfNoEntry: false });
-  if (found === undefined) {
-    if (options.force === true) return;
-    throw systemError("ENOENT", "rm", path);
-  }
-  if (!found.isDirectory()) {
-    disk.unlink(path);
-    return;
-  }
-  if (options.recursive !== true) {
-    throw Object.assign(new Error(`Path is a directory: rm returned EISDIR (is a directory) ${path}`), {
-      code: "ERR_FS_EISDIR",
-      syscall: "rm",
-      path,
-    });
-  }
-  yield* removeFolder(disk, path);
-}
-
-function* removeFolder(disk: SimulatedDisk, path: string): Sequence<void> {
-  for (const name of disk.files.readdirSync(path) as readonly string[]) {
-    yield* rm(disk, join(path, name), { recursive: true, force: true });
-    yield;
-  }
-  disk.rmdir(path);
-}
-
-function writev(disk: SimulatedDisk, fd: number, buffers: readonly ArrayBufferView[], at?: unknown): number {
-  // One call takes all buffers.
-  const whole = Buffer.concat(buffers.map((buffer) => bytesOf(buffer)));
-  return disk.write(fd, whole, positionOf(at));
-}
-
-function readv(disk: SimulatedDisk, fd: number, buffers: readonly ArrayBufferView[], at?: unknown): number {
+function readv({ disk }: Context, fd: number, buffers: readonly ArrayBufferView[], at?: unknown): number {
   let position = positionOf(at);
   let total = 0;
   for (const buffer of buffers) {
-    const count = disk.read(fd, bytesOf(buffer), position);
+    const count = disk.files.read(fd, bytesOf(buffer), position);
     total += count;
     if (position !== undefined) position += count;
     if (count < buffer.byteLength) break;
@@ -180,87 +42,86 @@ function readv(disk: SimulatedDisk, fd: number, buffers: readonly ArrayBufferVie
   return total;
 }
 
-/** An operation that memfs performs, because it does not change the disk. */
-function byMemfs(
-  name: string,
-  own = `${name}Sync`,
-): [string, (disk: SimulatedDisk, ...args: readonly unknown[]) => unknown] {
-  return [
-    name,
-    ({ files }, ...args) => {
-      const functions = files as unknown as Readonly<Record<string, (...args: readonly unknown[]) => unknown>>;
-      return functions[own]?.(...args);
-    },
-  ];
+function statfs({ disk }: Context, path: string, given?: unknown): object {
+  disk.stat(path, "statfs");
+  const { totalBytes, freeBytes } = disk.volume.statfs();
+  const [blocks, free] = [totalBytes / PAGE_BYTES, freeBytes / PAGE_BYTES];
+  const numbers = { type: EXT4, bsize: PAGE_BYTES, blocks, bfree: free, bavail: free, files: blocks, ffree: free };
+  if (optionsOf(given).bigint !== true) return numbers;
+  return Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, BigInt(value)]));
 }
+
+const stat = (syscall: string) => (context: Context, target: Target, given?: unknown) => {
+  const { bigint, throwIfNoEntry } = optionsOf(given);
+  const look = () => context.disk.stat(target, syscall, bigint);
+  return throwIfNoEntry === false && context.style === "sync" ? unlessMissing(look, syscall) : look();
+};
+
+const chmod = (syscall: string) => (context: Context, target: Target, mode: number | string) =>
+  context.disk.chmod(target, syscall, modeOf(mode, 0));
+
+const chown = (syscall: string) => (context: Context, target: Target, uid: number, gid: number) =>
+  context.disk.chown(target, syscall, uid, gid);
+
+const utimes = (syscall: string) => (context: Context, target: Target, accessed: unknown, modified: unknown) =>
+  context.disk.utimes(target, syscall, timeOf(accessed), timeOf(modified));
 
 /**
  * Node's functions by name. Each operation serves the synchronous function and those with callbacks and promises. Paths
- * are absolute. Between the system calls of a {@link Sequence}, other operations may run, and the power may fail.
+ * are absolute. One that makes several system calls returns a sequence; see sequence.ts.
  */
-export const OPERATIONS = {
-  open: (disk: SimulatedDisk, path: string, flags?: unknown, mode?: number | string) =>
-    disk.open(path, openFlags(flags), modeOf(mode, 0o666)),
-  close: (disk: SimulatedDisk, fd: number) => {
-    disk.close(fd);
+export const OPERATIONS: Readonly<Record<string, (context: Context, ...args: never[]) => unknown>> = {
+  open: ({ disk }, path: string, flags?: unknown, mode?: number | string) =>
+    disk.files.open(path, openFlags(flags), modeOf(mode, 0o666)),
+  close: ({ disk }, fd: number) => disk.files.close(fd),
+  read: ({ disk }, fd: number, ...range: unknown[]) => {
+    const { bytes, position } = transferOf(...(range as [unknown]));
+    return disk.files.read(fd, bytes, position);
   },
-  read: (disk: SimulatedDisk, fd: number, ...range: [unknown]) => {
-    const { bytes, position } = transferOf(...range);
-    return disk.read(fd, bytes, position);
-  },
-  write: (disk: SimulatedDisk, fd: number, ...data: [unknown, unknown?, unknown?, unknown?]) => {
-    const [text, position, encoding] = data;
-    if (typeof text === "string") {
-      return disk.write(fd, bytesOf(text, encoding as FileOptions["encoding"]), positionOf(position));
-    }
-    const { bytes, position: at } = transferOf(...data);
-    return disk.write(fd, bytes, at);
-  },
+  write: (context, fd: number, ...data: unknown[]) => write(context, fd, ...(data as [unknown])),
   readv,
-  writev,
-  ftruncate: (disk: SimulatedDisk, fd: number, size = 0) => {
-    disk.truncate(fd, size);
-  },
-  fsync: (disk: SimulatedDisk, fd: number) => {
-    disk.sync(fd, "fsync");
-  },
-  fdatasync: (disk: SimulatedDisk, fd: number) => {
-    disk.sync(fd, "fdatasync");
-  },
+  // One call takes all buffers.
+  writev: ({ disk }, fd: number, buffers: readonly ArrayBufferView[], at?: unknown) =>
+    disk.files.write(fd, Buffer.concat(buffers.map((buffer) => bytesOf(buffer))), positionOf(at)),
+  ftruncate: ({ disk }, fd: number, size?: number) => disk.files.truncate(fd, Math.max(0, size ?? 0)),
+  fsync: (context, fd: number) => sync(context, fd, "fsync"),
+  fdatasync: (context, fd: number) => sync(context, fd, "fdatasync"),
   readFile,
-  writeFile: (disk: SimulatedDisk, target: Target, data: unknown, options?: unknown) =>
-    writeFile(disk, target, data, options),
-  appendFile: (disk: SimulatedDisk, target: Target, data: unknown, options?: unknown) =>
-    writeFile(disk, target, data, options, "a"),
+  writeFile: (context, target: Target, data: unknown, options?: unknown) => writeFile(context, target, data, options),
+  appendFile: (context, target: Target, data: unknown, options?: unknown) =>
+    writeFile(context, target, data, options, "a"),
   truncate,
   copyFile,
   cp,
-  rename: (disk: SimulatedDisk, from: string, to: string) => {
-    disk.rename(from, to);
-  },
-  link: (disk: SimulatedDisk, existing: string, created: string) => {
-    disk.link(existing, created);
-  },
-  symlink: (disk: SimulatedDisk, leadsTo: string, path: string) => {
-    disk.symlink(leadsTo, path);
-  },
-  unlink: (disk: SimulatedDisk, path: string) => {
-    disk.unlink(path);
-  },
+  rename: ({ disk }, from: string, to: string) => disk.rename(from, to),
+  link: ({ disk }, existing: string, created: string) => disk.link(existing, created),
+  symlink: ({ disk }, leadsTo: unknown, path: string) => disk.symlink(pathOf(leadsTo) ?? "", path),
+  unlink: ({ disk }, path: string) => disk.unlink(path),
   mkdir,
-  mkdtemp,
-  rmdir: (disk: SimulatedDisk, path: string, options?: { recursive?: boolean }) =>
-    options?.recursive === true ? removeFolder(disk, path) : disk.rmdir(path),
+  mkdtemp: (context, prefix: string, options?: unknown) => encoded(mkdtemp(context, prefix), options),
+  mkdtempDisposable: mkdtemp,
+  rmdir,
   rm,
-  ...Object.fromEntries(
-    ["access", "exists", "fstat", "lstat", "opendir", "readdir", "readlink", "realpath", "stat", "statfs"].map((name) =>
-      byMemfs(name),
-    ),
-  ),
-  ...Object.fromEntries(
-    ["chmod", "chown", "fchmod", "fchown", "futimes", "lchmod", "lchown", "lutimes", "utimes"].map((name) =>
-      byMemfs(name),
-    ),
-  ),
-  ...Object.fromEntries(["watch", "watchFile", "unwatchFile"].map((name) => byMemfs(name, name))),
-} as const;
+  readdir: (context, path: string, options?: unknown) => readdir(context, path, options),
+  opendir: (context, path: string, options?: unknown) => new SimulatedDir(context, path, options),
+  readlink: ({ disk }, path: string, options?: unknown) => encoded(disk.readlink(path), options),
+  realpath: ({ disk }, path: string, options?: unknown) => encoded(disk.realpath(path), options),
+  access: ({ disk }, path: string, mode?: number) => disk.access(path, mode ?? 0),
+  exists: ({ disk }, path: string) => disk.find(path) !== undefined,
+  statfs,
+  stat: stat("stat"),
+  lstat: stat("lstat"),
+  fstat: stat("fstat"),
+  chmod: chmod("chmod"),
+  lchmod: chmod("lchmod"),
+  fchmod: chmod("fchmod"),
+  chown: chown("chown"),
+  lchown: chown("lchown"),
+  fchown: chown("fchown"),
+  utimes: utimes("utime"),
+  lutimes: utimes("lutime"),
+  futimes: utimes("futime"),
+  watch,
+  watchFile,
+  unwatchFile,
+};

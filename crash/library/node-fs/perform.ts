@@ -1,94 +1,88 @@
-import type { SimulatedDisk } from "../disk/simulated-disk.ts";
-import { bytesOf, optionsOf } from "./arguments.ts";
-import { callSite } from "./call-site.ts";
+import { callersNow, type Callers } from "./call-site.ts";
 import { SimulatedFileHandle } from "./file-handle.ts";
-import { OPERATIONS, type Sequence } from "./operations.ts";
+import { OPERATIONS } from "./operations.ts";
 import { nextTurn, type SimulatedProcess } from "./scope.ts";
+import type { Context, Sequence, Style } from "./sequence.ts";
 
-/** A library called a function that no simulated disk has. */
-export class NotSimulatedError extends Error {
-  override readonly name = "NotSimulatedError";
-
-  constructor(name: string) {
-    super(`fs.${name}() is not simulated in a crash test; use another function, or ask for it`);
-  }
-}
-
-type Operation = (disk: SimulatedDisk, ...args: readonly unknown[]) => unknown;
+type Operation = (context: Context, ...args: readonly unknown[]) => unknown;
 
 /** A call of one of Node's functions by a library. */
 export interface Call {
   readonly incarnation: SimulatedProcess;
   /** The name of the function without "Sync". */
   readonly name: string;
+  readonly style: Style;
   readonly args: readonly unknown[];
   /** Where the library makes the call, if that is recorded. */
-  readonly caller: string | undefined;
+  readonly callers: Callers;
 }
 
 /** Performs a call without pausing. */
 export function performSync(call: Call): unknown {
-  const result = begin(call);
-  if (!isSequence(result)) return result;
-  for (;;) {
-    const { done, value } = result.next();
-    if (done === true) return value;
+  const { incarnation } = call;
+  // Operations that copy make calls of their own.
+  const { callers } = incarnation;
+  incarnation.callers = call.callers;
+  try {
+    const steps = stepsOf(call);
+    let step = steps.next();
+    while (step.done !== true) step = steps.next();
+    if (call.name !== "mkdtempDisposable") return step.value;
+    return disposable(step.value, "dispose", () => performSync(removalOf(call, step.value)));
+  } finally {
+    incarnation.callers = callers;
   }
 }
 
 /** Performs a call. Other calls may run between its system calls. */
 export async function perform(call: Call): Promise<unknown> {
-  const { incarnation, caller } = call;
-  await nextTurn(incarnation);
-  const result = begin(call);
-  if (!isSequence(result)) return result;
-  for (;;) {
-    incarnation.caller = caller;
-    const { done, value } = result.next();
-    if (done === true) return value;
-    await nextTurn(incarnation);
+  const { incarnation, name, callers } = call;
+  const steps = stepsOf(call);
+  let resume = (): IteratorResult<unknown> => steps.next();
+  incarnation.pending++;
+  try {
+    // A sync begins at once: it must not cover a write that the program has begun and not waited for.
+    if (name !== "fsync" && name !== "fdatasync") await nextTurn(incarnation);
+    for (;;) {
+      incarnation.callers = callers;
+      const step = resume();
+      if (step.done === true) return step.value;
+      try {
+        const result: unknown = step.value === undefined ? undefined : await Promise.resolve(step.value);
+        resume = () => steps.next(result);
+      } catch (error) {
+        resume = () => steps.throw(error);
+      }
+      await nextTurn(incarnation);
+    }
+  } finally {
+    incarnation.pending--;
   }
 }
 
 /** Performs a call as the functions of `fs.promises` do. */
 export async function performPromised(call: Call): Promise<unknown> {
-  const { incarnation, name, args, caller } = call;
-  if (name === "writeFile" || name === "appendFile") {
-    const [target, data, options] = args;
-    return perform({ ...call, args: [target, await gathered(data, options), options] });
-  }
+  const { incarnation, name, callers } = call;
   const result = await perform(call);
+  if (name === "mkdtempDisposable") return disposable(result, "asyncDispose", () => perform(removalOf(call, result)));
   if (name !== "open") return result;
-  return new SimulatedFileHandle(result as number, (own, ...rest) =>
-    // Node's streams pass the number of the file instead of the handle. They also call without the library on the stack: then
-    // the line that opened the file tells most.
-    performPromised({
-      incarnation,
-      name: own,
-      args: rest,
-      caller: incarnation.traced ? (callSite() ?? caller) : undefined,
-    }),
-  );
+  return new SimulatedFileHandle(result as number, (own, ...args) => {
+    // Node's streams call without the library on the stack: then the line that opened the file tells most.
+    return performPromised({ ...call, name: own, args, callers: incarnation.traced ? callersNow(callers) : callers });
+  });
 }
 
-/** Functions that return promises also accept data from an iterable or a stream. */
-async function gathered(data: unknown, options: unknown): Promise<unknown> {
-  if (typeof data !== "object" || data === null || ArrayBuffer.isView(data)) return data;
-  if (!(Symbol.asyncIterator in data) && !(Symbol.iterator in data)) return data;
-  const pieces: Uint8Array[] = [];
-  for await (const piece of data as AsyncIterable<unknown>) pieces.push(bytesOf(piece, optionsOf(options).encoding));
-  return Buffer.concat(pieces);
+function* stepsOf({ incarnation: { disk }, name, style, args }: Call): Sequence {
+  const result = (OPERATIONS[name] as Operation)({ disk, style }, ...args);
+  const isSequence = Object.prototype.toString.call(result) === "[object Generator]";
+  return isSequence ? yield* result as Sequence : result;
 }
 
-function begin({ incarnation, name, args, caller }: Call): unknown {
-  const operation = (OPERATIONS as Readonly<Record<string, unknown>>)[name] as Operation | undefined;
-  if (operation === undefined) throw new NotSimulatedError(name);
-  incarnation.caller = caller;
-  return operation(incarnation.disk, ...args);
+function removalOf(call: Call, path: unknown): Call {
+  return { ...call, name: "rm", args: [path, { recursive: true, force: true }] };
 }
 
-function isSequence(result: unknown): result is Sequence {
-  return (
-    typeof result === "object" && result !== null && Object.prototype.toString.call(result) === "[object Generator]"
-  );
+/** Returns a temporary folder as `mkdtempDisposable` does. */
+function disposable(path: unknown, symbol: "dispose" | "asyncDispose", remove: () => unknown): object {
+  return { path, remove, [Symbol[symbol]]: remove };
 }

@@ -2,23 +2,37 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers";
 import { formatMessage, type Translatable } from "../../../checkers/translatable.ts";
 import type { SimulatedDisk } from "../disk/simulated-disk.ts";
+import { UNKNOWN_CALLERS, type Callers } from "./call-site.ts";
 
-/** One life of a program: what it did to its disk, and what it did elsewhere. */
+/** Something that a program did beyond the reach of the simulation. */
+export interface Escape {
+  readonly text: Translatable;
+  /** Whether it is known to concern the test's folder. The test then proves nothing. */
+  readonly concernsFolder: boolean;
+}
+
+/** One run of a program, from its start to its end or its crash. */
 export interface SimulatedProcess {
   readonly disk: SimulatedDisk;
-  /** Where the library makes the current call, if the calls are recorded. */
-  caller: string | undefined;
+  /** The lines of the library that make the current call, if it is traced. */
+  callers: Callers;
   /** Whether to find out where calls come from, which takes longer than most of them. */
-  readonly traced: boolean;
-  /** Attempts to change something outside the test's folder, and threads and programs that were started, by their English text. */
-  readonly escapes: Map<string, Translatable>;
+  traced: boolean;
+  /** By their English text. The processes of a test share them. */
+  readonly escapes: Map<string, Escape>;
   /** The number of calls so far, which decides when timers and the network get a turn. */
   turns: number;
+  /** The number of asynchronous calls that have begun and not ended. */
+  pending: number;
+  /** The working directory, if the program has changed it to a simulated folder. */
+  cwd: string | undefined;
+  /** Ends the program with an error. */
+  fail: (error: unknown) => void;
 }
 
 interface Scope {
-  readonly incarnations: AsyncLocalStorage<SimulatedProcess>;
-  /** The life that began last. Node runs some callbacks without their context, and these belong to it. */
+  readonly incarnations: AsyncLocalStorage<SimulatedProcess | undefined>;
+  /** The process that began last. Node runs some callbacks without their context, and these belong to it. */
   latest: SimulatedProcess | undefined;
 }
 
@@ -29,7 +43,7 @@ const SCOPE = Symbol.for("faultline.scope");
  * functions of either copy.
  */
 const scope: Scope = ((globalThis as { [SCOPE]?: Scope })[SCOPE] ??= {
-  incarnations: new AsyncLocalStorage<SimulatedProcess>(),
+  incarnations: new AsyncLocalStorage<SimulatedProcess | undefined>(),
   latest: undefined,
 });
 
@@ -40,31 +54,51 @@ const MAX_TURNS = 256;
 const nextTick = process.nextTick.bind(process);
 const nextRound = setImmediate;
 
-export function beginIncarnation(disk: SimulatedDisk, traced: boolean): SimulatedProcess {
-  return { disk, caller: undefined, traced, escapes: new Map(), turns: 0 };
+export function beginIncarnation(disk: SimulatedDisk, escapes = new Map<string, Escape>()): SimulatedProcess {
+  return {
+    disk,
+    callers: UNKNOWN_CALLERS,
+    traced: false,
+    escapes,
+    turns: 0,
+    pending: 0,
+    cwd: undefined,
+    fail: () => undefined,
+  };
 }
 
-export function noteEscape(incarnation: SimulatedProcess | undefined, escape: Translatable): void {
-  incarnation?.escapes.set(formatMessage(escape), escape);
+export function noteEscape(
+  incarnation: SimulatedProcess | undefined,
+  text: Translatable,
+  concernsFolder = false,
+): void {
+  const key = formatMessage(text);
+  if (concernsFolder || incarnation?.escapes.has(key) === false)
+    incarnation?.escapes.set(key, { text, concernsFolder });
 }
 
-/** Runs a program. All its file system calls go to the disk of the given life, also those that it makes later. */
+/** Runs a program. All its file system calls go to the disk of the given process, also those that it makes later. */
 export function live<T>(incarnation: SimulatedProcess, program: () => T): T {
   scope.latest = incarnation;
   return scope.incarnations.run(incarnation, program);
 }
 
-/** Returns the life that the caller belongs to. */
+/** Like {@link callingProcess}, but takes a call that has lost its context for one of the latest process. */
 export function currentIncarnation(): SimulatedProcess | undefined {
   return scope.incarnations.getStore() ?? scope.latest;
 }
 
-/** Returns the life that the caller certainly belongs to. Undefined for other tests and the test runner. */
+/** Returns the simulated process that made this call; undefined outside a crash test. */
 export function callingProcess(): SimulatedProcess | undefined {
   return scope.incarnations.getStore();
 }
 
-/** Call this after a test. From then on, calls without a context belong to no life. */
+/** Runs something whose callbacks must not belong to the calling process, because they outlive it. */
+export function outsideOfProcesses(action: () => void): void {
+  scope.incarnations.run(undefined, action);
+}
+
+/** Call this after a test. From then on, calls without a context belong to no process. */
 export function endIncarnations(): void {
   scope.latest = undefined;
 }
@@ -79,4 +113,9 @@ export function nextTurn(incarnation: SimulatedProcess): Promise<void> {
     if (++incarnation.turns % MAX_TURNS === 0) nextRound(resolve);
     else nextTick(resolve);
   });
+}
+
+/** Resolves when all that is ready to run has run, including timers that are due. */
+export function nextEventLoopRound(): Promise<void> {
+  return new Promise((resolve) => nextRound(resolve));
 }

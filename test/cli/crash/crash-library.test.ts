@@ -16,7 +16,7 @@ const careless = "test/cli/fixtures/crash/careless.mjs";
 test("a library that keeps its data passes", async () => {
   const { code, out, err } = await answer(`crash ${careful}`);
   expect(err).toBe("");
-  expect(out).toMatch(/careful\.mjs\n {2}saved data survived: 10 calls, \d+ disk states ✔\n$/);
+  expect(out).toMatch(/careful\.mjs\n {2}saved data survived: 10 calls, \d+ disk states, \d+ faults ✔\n$/);
   expect(code).toBe(0);
   expect((await answer(`crash ${careful} --lang zh-CN`)).out).toContain("已保存的数据均未丢失：10 次调用");
 });
@@ -40,6 +40,22 @@ test("a workload may import the package although none is installed near it", asy
   expect(err).not.toContain("error");
   expect(out).toContain("saved data survived");
   expect(code).toBe(0);
+});
+
+test("a pass says what was not tried", async () => {
+  const { code, out } = await answer(`crash ${careless} --only 1:kill`);
+  expect(out).toContain('✔\n  - only the case "1:kill" was tried');
+  expect(code).toBe(0);
+});
+
+test.each([
+  ["ends the process while it is loaded", "process.exit(0);", 254],
+  ["ends the process in its workload", "export const check = () => 0, workload = () => process.exit(0);", 1],
+  ["waits for nothing", "export const check = () => 0, workload = () => new Promise(() => {});", 1],
+])("a file that %s does not pass", async (name, source, expected) => {
+  const path = join(results, `${name.replaceAll(" ", "-")}.mjs`);
+  writeFileSync(path, source);
+  expect((await faultline(`crash ${path}`)).code).toBe(expected);
 });
 
 test("both results are in a JUnit file", async () => {

@@ -84,8 +84,8 @@ describe("a store of one JSON file", () => {
     expect(message).toMatch(/^after an I\/O error and a power loss, data is damaged/);
     expect(message).toContain("sync db.json.tmp ← fails with an I/O error");
     expect(message).toContain("To fix this, let the save fail if a sync fails");
-    // The second save replaces what the first has damaged.
-    expect(only).toBe("8:io-error");
+    // Although the second save replaces what the first has damaged.
+    expect(only).toBe("3:io-error");
     expect((await failureOf({ ...storeThat(ways.ignoresFailedSyncs), only })).only).toBe(only);
   });
 });
@@ -96,8 +96,9 @@ test("the code in a failure's message repeats only that case", async () => {
     const again = await failureOf({ ...storeThat(way), only: first.only });
     expect(again.only).toBe(first.only);
     expect(again.message.split("\n(")[0]).toBe(first.message.split("\n(")[0]);
-    expect((await crashTest({ ...storeThat(ways.syncsAll), only: "3:kill" })).checks).toBe(0);
   }
+  const report = await crashTest({ ...storeThat(ways.syncsAll), only: "3:kill" });
+  expect(report).toMatchObject({ checks: 1, notes: ['only the case "3:kill" was tried'] });
 });
 
 describe("a test that proves nothing fails", () => {
@@ -109,6 +110,10 @@ describe("a test that proves nothing fails", () => {
     ["ended with saved(2), but check returned 7", { ...storeThat(ways.syncsAll), check: () => 7 }],
     ["the setup failed: Error: no", { ...nothing, setup: () => Promise.reject(new Error("no")) }],
     ['only: "9:kill" does not exist', { ...storeThat(ways.writesInPlace), only: "9:kill" }],
+    ['only: "99:io-error" does not exist', { ...storeThat(ways.syncsAll), only: "99:io-error" }],
+    ['only: "1:short-write" does not exist', { ...storeThat(ways.syncsAll), only: "1:short-write" }],
+    ['only: "9:kill" does not', { ...storeThat(ways.writesInPlace), promise: "whole" as const, only: "9:kill" }],
+    [`'faults' must be true, false or "only"`, { ...nothing, faults: "none" as "only" }],
     ['only: "what" is no case', { ...storeThat(ways.writesInPlace), only: "what" }],
     ["unknown option 'promises'", { ...nothing, promises: "whole" }],
     [`'promise' must be "durable" or "whole"`, { ...nothing, promise: "safe" as "whole" }],

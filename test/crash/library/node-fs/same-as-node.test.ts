@@ -1,46 +1,20 @@
 import fs from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { SimulatedDisk } from "../../../../crash/library/disk/simulated-disk.ts";
-import { createWorld, emptyVolume } from "../../../../crash/library/disk/world.ts";
-import { replaceFunctions, ROOT } from "../../../../crash/library/node-fs/replace-functions.ts";
-import { beginIncarnation, live } from "../../../../crash/library/node-fs/scope.ts";
-import { contentOf, perform, steps } from "../support/steps.ts";
+import { expect, test } from "vitest";
+import { onBothDisks, sameAsNode } from "../support/compare-with-node.ts";
+import { probes } from "../support/probes.ts";
 
-let real = "";
+// `npm run test:node-versions` makes the same comparisons under every supported version of Node.
 
-beforeAll(() => {
-  replaceFunctions();
-  real = fs.mkdtempSync(join(tmpdir(), "faultline-same-"));
+test("random calls give the same results, errors and files as on a real disk", async () => {
+  await expect(fc.assert(sameAsNode, { numRuns: 200 })).resolves.toBeUndefined();
 });
 
-afterAll(() => {
-  fs.rmSync(real, { recursive: true });
-});
-
-const newDisk = () => {
-  const world = createWorld();
-  const disk = new SimulatedDisk(world, emptyVolume(world, "ordered"));
-  disk.mkdir(ROOT);
-  return disk;
-};
-
-test("random calls give the same results, errors and files as on a real disk", () => {
-  let run = 0;
-  fc.assert(
-    fc.property(steps, (drawn) => {
-      const folder = join(real, String(++run));
-      fs.mkdirSync(folder);
-      const onRealDisk = drawn.map((step) => perform(folder, step));
-      live(beginIncarnation(newDisk(), false), () => {
-        expect(drawn.map((step) => perform(ROOT, step))).toEqual(onRealDisk);
-        expect(contentOf(ROOT)).toEqual(contentOf(folder));
-      });
-    }),
-    { numRuns: 200 },
-  );
+// Vitest answers import() itself.
+test.each(Object.entries(probes).filter(([name]) => name !== "import()"))("as on a real disk: %s", async (_, probe) => {
+  const { real, simulated } = await onBothDisks(probe);
+  expect(simulated).toEqual(real);
 });
 
 test("read() passes the buffer to its callback, also one that Node creates or that is among options", async () => {
@@ -62,8 +36,6 @@ test("read() passes the buffer to its callback, also one that Node creates or th
     fs.closeSync(fd);
     return found;
   };
-  const onRealDisk = await readInAllWays(join(real, "read"));
-  await live(beginIncarnation(newDisk(), false), async () => {
-    expect(await readInAllWays(join(ROOT, "read"))).toEqual(onRealDisk);
-  });
+  const { real, simulated } = await onBothDisks((folder) => readInAllWays(join(folder, "read")));
+  expect(simulated).toEqual(real);
 });

@@ -69,10 +69,45 @@ export const ways = {
 
 /** Returns the failure of a test that must fail. */
 export async function failureOf<T>(options: CrashTestOptions<T>): Promise<CrashTestError> {
+  const report = await crashTest(options).catch((error: unknown) => ({ error: error as CrashTestError }));
+  if ("error" in report) return report.error;
+  throw new Error(`the test passed: ${JSON.stringify(report)}`);
+}
+
+/** Returns the message of a test that must fail, after making sure that the code in it repeats the failure. */
+export async function messageOf<T>(options: CrashTestOptions<T>): Promise<string> {
+  const { message, only } = await failureOf(options);
+  const again = await failureOf({ ...options, only });
+  if (only === undefined || again.only !== only) throw new Error(`${message}\nis not repeated:\n${again.message}`);
+  return message;
+}
+
+/** Returns the text of a file, or undefined if it does not exist. */
+export function textOf(path: string): Promise<string | undefined> {
+  return readFile(path, "utf8").catch((error: unknown) => {
+    if (codeOf(error) === "ENOENT") return undefined;
+    throw error;
+  });
+}
+
+/** Reads JSON like a store of settings that starts afresh if its file is missing or damaged. */
+export async function leniently<T>(path: string, otherwise: T): Promise<T> {
   try {
-    const report = await crashTest(options);
-    throw new Error(`the test passed: ${JSON.stringify(report)}`);
-  } catch (error) {
-    return error as CrashTestError;
+    return JSON.parse(await readFile(path, "utf8")) as T;
+  } catch {
+    return otherwise;
   }
+}
+
+/** Tests a lenient store that saves the given values in one JSON file. */
+export function settingsThat<T>(write: Write, values: readonly T[], otherwise: T): CrashTestOptions<T> {
+  return {
+    workload: async ({ folder, saved }) => {
+      for (const value of values) {
+        await write(join(folder, "db.json"), JSON.stringify(value));
+        saved(value);
+      }
+    },
+    check: ({ folder }) => leniently(join(folder, "db.json"), otherwise),
+  };
 }

@@ -1,11 +1,12 @@
-import { msg, type Translatable } from "../../checkers/translatable.ts";
-import { describeOutcome } from "../states/describe-outcome.ts";
-import { crashChoices } from "../../sim/fs/crash-choice.ts";
-import type { FileInode } from "../../sim/fs/inode.ts";
-import { pathOfInode } from "../../sim/fs/path-of.ts";
-import type { Volume } from "../../sim/fs/volume.ts";
-import type { Piece } from "./crash-test-error.ts";
-import { contentOf, nameOf } from "./folder-content.ts";
+import { msg, type Translatable } from "../../../checkers/translatable.ts";
+import { describeOutcome } from "../../states/describe-outcome.ts";
+import { crashChoices } from "../../../sim/fs/crash-choice.ts";
+import type { FileInode } from "../../../sim/fs/inode.ts";
+import { pathOfInode } from "../../../sim/fs/path-of.ts";
+import type { Volume } from "../../../sim/fs/volume.ts";
+import type { Piece } from "../crash-test-error.ts";
+import { attributesOf, modesAfterPowerLoss } from "../disk/attributes.ts";
+import { contentOf, nameOf } from "../folder-content.ts";
 
 /** The unsynced changes that a power loss undid, and those that had reached the disk, one line each. */
 export interface Remains {
@@ -25,6 +26,10 @@ export function remainsOf(before: Volume, after: Volume, state: readonly number[
     const left = after.inodes.get(file.number);
     const difference = left?.type === "file" ? differenceOf(before, file, after, left) : undefined;
     if (difference !== undefined) lost.push(msg`${nameOf(pathOfInode(before, file))}: ${difference}`);
+  }
+  for (const [inode, mode] of modesAfterPowerLoss(before, state)) {
+    if (mode === attributesOf(inode).mode) continue;
+    lost.push(msg`${nameOf(pathOfInode(before, inode))}: ${msg`still has the mode ${mode.toString(8)}`}`);
   }
   crashChoices(before).forEach((choice, at) => {
     // What became of the data depends on several choices together, so it was compared above.

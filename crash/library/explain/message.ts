@@ -1,12 +1,12 @@
-import { msg, type Translatable } from "../../checkers/translatable.ts";
+import { msg, type Translatable } from "../../../checkers/translatable.ts";
 import { adviceFor } from "./advice.ts";
-import { caseCode } from "./case-code.ts";
-import type { Line, Piece } from "./crash-test-error.ts";
-import type { Failure } from "./explorer.ts";
+import { caseCode } from "../case-code.ts";
+import type { Line, Piece } from "../crash-test-error.ts";
+import type { Failure } from "../failure.ts";
 import { eventsOf } from "./failure-events.ts";
-import { filesOf } from "./folder-content.ts";
+import { filesOf } from "../folder-content.ts";
 import { remainsOf } from "./lost-changes.ts";
-import type { CrashTestReport } from "./options.ts";
+import type { CrashTestReport } from "../options.ts";
 
 const MAX_LINES = 16;
 const MAX_KEPT = 4;
@@ -23,7 +23,7 @@ export function describeFailure(failure: Failure, report: CrashTestReport): Line
     [],
     ...eventLines(failure),
     [],
-    ...(last?.state === undefined ? [] : remainsLines(failure, last.state)),
+    ...(last?.state === undefined || where.resumed === true ? [] : remainsLines(failure, last.state)),
     [msg`The library found:`],
     ...shortened(fileLines(failure)),
     [],
@@ -33,12 +33,13 @@ export function describeFailure(failure: Failure, report: CrashTestReport): Line
   ];
 }
 
-function causeOf({ where: { crashes, fault }, powerLost }: Failure): Translatable {
+function causeOf({ where: { crashes, fault }, afterFault }: Failure): Translatable {
   if (fault === undefined) {
     return crashes.at(-1)?.state === undefined ? msg`the process was killed` : msg`a power loss`;
   }
   const struck = fault.name === "io-error" ? msg`an I/O error` : msg`the disk was full`;
-  return powerLost === true ? msg`${struck} and a power loss` : struck;
+  if (afterFault === undefined) return struck;
+  return afterFault === "kill" ? msg`${struck} and the process was killed` : msg`${struck} and a power loss`;
 }
 
 function fileLines({ found }: Failure): Line[] {
@@ -50,7 +51,7 @@ function fileLines({ found }: Failure): Line[] {
 /** Lists the calls up to the crash below the line of the library that makes them. */
 function eventLines(failure: Failure): Line[] {
   return eventsOf(failure).map(({ kind, text, call }) => {
-    if (kind === "call") return [`  ${String(call).padStart(3)}  `, ...text];
+    if (kind === "call") return [`  ${String(call ?? "").padStart(3)}  `, ...text];
     if (kind === "saved") return ["       ", ...text];
     return kind === "crash" ? ["    →  ", ...text] : text;
   });
@@ -59,6 +60,7 @@ function eventLines(failure: Failure): Line[] {
 /** Lists what a power loss left of the unsynced changes, starting with what is missing, because that explains the failure. */
 function remainsLines({ before, found }: Failure, state: readonly number[]): Line[] {
   const { lost, kept } = remainsOf(before, found(), state);
+  if (lost.length + kept.length === 0) return [];
   const more = kept.length - MAX_KEPT;
   const pieces: Piece[] = [...lost, ...kept.slice(-MAX_KEPT), ...(more > 0 ? [msg`kept: ${more} more`] : [])];
   return [[msg`Of what was not synced, the disk had:`], ...shortened(pieces.map((piece) => ["  ", piece])), []];

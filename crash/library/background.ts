@@ -1,0 +1,56 @@
+import { createHook, type AsyncHook } from "node:async_hooks";
+import { setTimeout } from "node:timers";
+import { callingProcess, nextEventLoopRound, type SimulatedProcess } from "./node-fs/scope.ts";
+
+// Fake timers must not stop the wait.
+const startTimer = setTimeout;
+
+/** The test waits this long for what a workload has left running. */
+const MAX_MILLISECONDS = 1_000;
+const POLL_MILLISECONDS = 2;
+
+/** Node has no public way to ask a timer for its state. */
+interface Timer {
+  readonly _destroyed?: boolean;
+  readonly _repeat?: number | null;
+  readonly _idleTimeout?: number;
+  hasRef(): boolean;
+}
+
+/**
+ * What a program has begun and not waited for, such as a compaction after its last save. A real process would live until
+ * that is done, and could crash in the middle of it.
+ */
+export class Background {
+  private readonly incarnation: SimulatedProcess;
+  private readonly timers: Timer[] = [];
+  private readonly hook: AsyncHook;
+
+  /** @param watchesTimers costs time for each promise of the program */
+  constructor(incarnation: SimulatedProcess, watchesTimers: boolean) {
+    this.incarnation = incarnation;
+    this.hook = createHook({
+      init: (_id, type, _trigger, resource) => {
+        if (type === "Timeout" && callingProcess() === incarnation) this.timers.push(resource as Timer);
+      },
+    });
+    if (watchesTimers) this.hook.enable();
+  }
+
+  /** Waits until the program is idle. @returns false if it has calls or timers that last too long to wait for */
+  async finish(): Promise<boolean> {
+    for (let waited = 0; ; waited += POLL_MILLISECONDS) {
+      await nextEventLoopRound();
+      const waiting = this.timers.filter((timer) => timer._destroyed !== true && timer.hasRef() && !timer._repeat);
+      const isBusy = this.incarnation.pending > 0;
+      if (!isBusy && waiting.length === 0) return true;
+      const endsSoon = isBusy || waiting.some(({ _idleTimeout = 0 }) => _idleTimeout <= MAX_MILLISECONDS);
+      if (!endsSoon || waited > MAX_MILLISECONDS) return false;
+      await new Promise((resolve) => startTimer(resolve, POLL_MILLISECONDS));
+    }
+  }
+
+  stop(): void {
+    this.hook.disable();
+  }
+}

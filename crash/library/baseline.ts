@@ -1,0 +1,43 @@
+import type { Checks } from "./checks.ts";
+import { Judge } from "./judge.ts";
+import type { Settings } from "./options.ts";
+import type { Outcome } from "./outcome.ts";
+import type { CrashPoint, Recording } from "./recording.ts";
+import type { Stage } from "./stage.ts";
+
+/** The run of the workload without faults, with which every case is compared. */
+export class Baseline {
+  readonly stage: Stage;
+  readonly settings: Settings;
+  readonly checks: Checks;
+  readonly recording: Recording;
+  readonly untouched: Outcome;
+  readonly judge: Judge;
+  private readonly shown = new Map<CrashPoint, number>();
+  private latest = 0;
+
+  constructor(stage: Stage, settings: Settings, checks: Checks, recording: Recording, untouched: Outcome) {
+    this.stage = stage;
+    this.settings = settings;
+    this.checks = checks;
+    this.recording = recording;
+    this.untouched = untouched;
+    this.judge = new Judge(settings.promise, untouched, recording.saves, checks);
+  }
+
+  /**
+   * Returns the latest acknowledged save that the files have held up to a point, synced or not. Going through all points
+   * in order tells apart saves that have the same value.
+   */
+  async written(point: CrashPoint | undefined): Promise<number> {
+    if (point === undefined) return 0;
+    const { points } = this.recording;
+    while (!this.shown.has(point)) {
+      const next = points[this.shown.size] as CrashPoint;
+      const found = this.judge.find(await this.checks.peek(next.volume), this.latest);
+      if (found !== undefined) this.latest = Math.min(found, next.acknowledged);
+      this.shown.set(next, this.latest);
+    }
+    return this.shown.get(point) as number;
+  }
+}

@@ -1,0 +1,79 @@
+import { crashChoices } from "../../../sim/fs/crash-choice.ts";
+import type { AnyInode } from "../../../sim/fs/inode.ts";
+import type { Volume } from "../../../sim/fs/volume.ts";
+
+/** What a file has besides its content and its names. */
+export interface Attributes {
+  /** The permissions, without the bits of the file's type. */
+  readonly mode: number;
+  /** Whether the file stands for a symbolic link: it then holds the path that the link leads to. */
+  readonly isLink: boolean;
+  readonly uid: number;
+  readonly gid: number;
+  /** Milliseconds since the Unix epoch. */
+  readonly accessed: number;
+  readonly changed: number;
+  readonly born: number;
+  /** The changes of the mode that are not synced, oldest first, each with its place among the changes of names. */
+  readonly unsyncedModes: readonly { readonly before: number; readonly order: number }[];
+}
+
+const USER = process.geteuid?.() ?? 0;
+const GROUP = process.getegid?.() ?? 0;
+
+/** The bits of one user's permissions. */
+export const Access = { READ: 4, WRITE: 2, ENTER: 1 } as const;
+
+/** Returns the permissions that a new file or folder gets. */
+export function masked(mode: number): number {
+  // oxlint-disable-next-line typescript/no-deprecated -- Node has no other way to ask, and a library may have changed it.
+  return mode & ~process.umask() & 0o7777;
+}
+
+export function newAttributes(mode: number, isLink = false): Attributes {
+  const now = Date.now();
+  return { mode, isLink, uid: USER, gid: GROUP, accessed: now, changed: now, born: now, unsyncedModes: [] };
+}
+
+/** The root of a volume is the only inode that no call has made. */
+const OF_ROOT = newAttributes(0o755);
+
+export function attributesOf(inode: AnyInode): Attributes {
+  return (inode.attributes as Attributes | undefined) ?? OF_ROOT;
+}
+
+export function setAttributes(inode: AnyInode, changes: Partial<Attributes>): void {
+  inode.attributes = { ...attributesOf(inode), ...changes };
+}
+
+/** Whether the user who runs the test, and owns all files, has these permissions. Root needs none, except to run a file. */
+export function permits(inode: AnyInode, access: number): boolean {
+  const { mode } = attributesOf(inode);
+  if (USER !== 0) return ((mode >> 6) & access) === access;
+  return inode.type === "directory" || (access & Access.ENTER) === 0 || (mode & 0o111) !== 0;
+}
+
+/** Makes the modes of these inodes durable. */
+export function settleModes(inodes: Iterable<AnyInode>): void {
+  for (const inode of inodes) {
+    if (attributesOf(inode).unsyncedModes.length > 0) setAttributes(inode, { unsyncedModes: [] });
+  }
+}
+
+/**
+ * Returns the mode of each inode after a power loss. An unsynced change is lost, unless ext4's journal has kept a later
+ * change of a name. The opposite case, in which every change is kept, is what the end of a process leaves.
+ */
+export function modesAfterPowerLoss(volume: Volume, state: readonly number[]): ReadonlyMap<AnyInode, number> {
+  let kept: number | undefined;
+  const lastKept = (): number => {
+    const [first] = crashChoices(volume);
+    return first?.kind === "journal" ? (first.orders[(state[0] ?? 0) - 1] ?? -1) : -1;
+  };
+  return new Map(
+    [...volume.inodes.values()].map((inode) => {
+      const { mode, unsyncedModes } = attributesOf(inode);
+      return [inode, unsyncedModes.find(({ order }) => order > (kept ??= lastKept()))?.before ?? mode];
+    }),
+  );
+}

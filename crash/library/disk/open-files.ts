@@ -1,0 +1,217 @@
+import { constants } from "node:fs";
+import type { WriteFate } from "../../../sim/fs/data-entry.ts";
+import type { AnyInode, FileInode } from "../../../sim/fs/inode.ts";
+import { PAGE_BYTES, pagesOf } from "../../../sim/fs/page.ts";
+import { Access, attributesOf, masked, newAttributes, permits, settleModes } from "./attributes.ts";
+import { findPlace, inodeAt, type Place } from "./find-place.ts";
+import { mayRead, mayWrite } from "./open-flags.ts";
+import { pageCuts } from "./page-cuts.ts";
+import { stamp, type SystemCalls } from "./system-calls.ts";
+import { Refusal, systemCall } from "./system-error.ts";
+
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_SYNC, O_TRUNC } = constants;
+
+/** Simulated files have numbers from here on, which no system reaches. */
+export const MIN_DESCRIPTOR = 2 ** 30;
+
+export interface OpenFile {
+  readonly inode: AnyInode;
+  /** The path when the file was opened. */
+  readonly path: string;
+  readonly flags: number;
+  position: number;
+}
+
+/** The system calls on open files. */
+export class OpenFiles {
+  private readonly calls: SystemCalls;
+  private readonly opened = new Map<number, OpenFile>();
+
+  constructor(calls: SystemCalls) {
+    this.calls = calls;
+  }
+
+  /** @throws Error EBADF */
+  get(fd: number, syscall: string): OpenFile {
+    return systemCall(syscall, [], () => {
+      const file = this.opened.get(fd);
+      if (file === undefined) throw new Refusal("EBADF");
+      return file;
+    });
+  }
+
+  open(path: string, flags: number, mode = 0o666): number {
+    const { volume } = this.calls;
+    const creates = (flags & O_CREAT) !== 0;
+    const exclusive = creates && (flags & O_EXCL) !== 0;
+    return systemCall("open", [path], () => {
+      if (creates && findPlace(volume, path, false).wantsFolder) throw new Refusal("EISDIR");
+      const place = findPlace(volume, path, !exclusive && (flags & O_NOFOLLOW) === 0);
+      if (place.inode !== undefined && exclusive) throw new Refusal("EEXIST");
+      const inode = place.inode === undefined && creates ? this.create(place, mode) : this.find(place, flags);
+      // Like the system, give out the lowest free number: a program that uses a closed file may then hit another.
+      let fd = MIN_DESCRIPTOR;
+      while (this.opened.has(fd)) fd++;
+      volume.hold(inode);
+      this.opened.set(fd, { inode, path: place.path, flags, position: 0 });
+      return fd;
+    });
+  }
+
+  close(fd: number): void {
+    const { inode, flags, path } = this.get(fd, "close");
+    const { calls } = this;
+    // The number is free again even if the call fails.
+    this.opened.delete(fd);
+    if (inode.type === "directory" || !mayWrite(flags)) {
+      calls.volume.letGo(inode);
+      return;
+    }
+    const release = (): void => {
+      const before = inode.unsynced.rewrites;
+      calls.volume.close(inode);
+      if (inode.unsynced.rewrites !== before) calls.changes++;
+    };
+    // Some file systems, such as NFS, report a failed write-back here (close(2)).
+    const failed = (): void => {
+      calls.volume.misplaceFile(inode, inode.unsynced.end, lostOnTheWay(inode));
+      release();
+    };
+    systemCall("close", [], () => calls.perform({ kind: "close", path }, release, failed));
+  }
+
+  /** @param position undefined to continue where the last call ended */
+  read(fd: number, buffer: Uint8Array, position?: number): number {
+    const file = this.get(fd, "read");
+    const { inode, flags, path } = file;
+    return systemCall("read", [], () => {
+      if (!mayRead(flags)) throw new Refusal("EBADF");
+      if (inode.type === "directory") throw new Refusal("EISDIR");
+      const at = position ?? file.position;
+      // The end of a file is known without asking the disk.
+      if (at >= inode.size || buffer.length === 0) return 0;
+      const read = (): number => this.calls.volume.read(inode, buffer, 0, buffer.length, at);
+      const count = this.calls.perform({ kind: "read", path }, read);
+      if (position === undefined) file.position += count;
+      return count;
+    });
+  }
+
+  /** @returns the number of bytes written, which can be fewer than given */
+  write(fd: number, buffer: Uint8Array, position?: number): number {
+    const file = this.get(fd, "write");
+    const { inode, flags, path } = file;
+    return systemCall("write", [], () => {
+      if (!mayWrite(flags) || inode.type === "directory") throw new Refusal("EBADF");
+      if (buffer.length === 0) return 0;
+      const at = (flags & O_APPEND) === 0 ? (position ?? file.position) : inode.size;
+      const bytes = buffer.length;
+      const allocated = Math.max(0, Math.min(bytes, pagesOf(inode.size) * PAGE_BYTES - at));
+      return this.calls.perform({ kind: "write", path, position: at, bytes, allocated }, (max) => {
+        const count = this.writePages(inode, buffer.subarray(0, Math.min(bytes, max)), at);
+        if (position === undefined) file.position = at + count;
+        const { volume } = this.calls;
+        if ((flags & (O_SYNC | O_DSYNC)) !== 0) volume.syncFile(inode, inode.unsynced.end, volume.order);
+        return count;
+      });
+    });
+  }
+
+  truncate(fd: number, size: number): void {
+    const { inode, flags, path } = this.get(fd, "ftruncate");
+    systemCall("ftruncate", [], () => {
+      if (!mayWrite(flags) || inode.type === "directory") throw new Refusal("EINVAL");
+      this.resize(inode, path, size);
+    });
+  }
+
+  /**
+   * Begins a sync, which covers only what has been written by now.
+   *
+   * @returns a function that completes it. Until then, nothing is safe.
+   */
+  beginSync(fd: number, syscall: "fsync" | "fdatasync"): () => void {
+    const { inode, path } = this.get(fd, syscall);
+    const { volume } = this.calls;
+    const { order } = volume;
+    const end = inode.type === "file" ? inode.unsynced.end : 0;
+    volume.hold(inode);
+    const sync = (): void => {
+      if (inode.type === "directory") volume.syncDirectory(inode, order);
+      else volume.syncFile(inode, end, order);
+      // ext4 commits its whole journal, with the modes of all files.
+      settleModes(volume.options.crashModel === "ordered" ? volume.inodes.values() : [inode]);
+    };
+    // Linux reports a failed write-back only once and then considers the data written, so a second sync succeeds without
+    // writing it.
+    const failed = (): void => {
+      if (inode.type === "file") volume.misplaceFile(inode, end, lostOnTheWay(inode));
+    };
+    return () => {
+      try {
+        systemCall(syscall, [], () => this.calls.perform({ kind: "sync", path }, sync, failed));
+      } finally {
+        volume.letGo(inode);
+      }
+    };
+  }
+
+  private create({ directory, name, path, wantsFolder }: Place, mode: number): FileInode {
+    if (wantsFolder) throw new Refusal("EISDIR");
+    if (!permits(directory, Access.WRITE)) throw new Refusal("EACCES");
+    return this.calls.perform({ kind: "create", path }, () => {
+      const file = this.calls.volume.create(directory, name);
+      file.attributes = newAttributes(masked(mode));
+      stamp(file, directory);
+      return file;
+    });
+  }
+
+  /** Returns an existing file or folder that may be opened like this, and empties it if the flags say so. */
+  private find(place: Place, flags: number): AnyInode {
+    const inode = inodeAt(place);
+    const empties = (flags & O_TRUNC) !== 0;
+    const writes = mayWrite(flags) || empties;
+    if (inode.type === "file" && (flags & O_DIRECTORY) !== 0) throw new Refusal("ENOTDIR");
+    if (attributesOf(inode).isLink) throw new Refusal("ELOOP");
+    if (inode.type === "directory" && (writes || (flags & O_CREAT) !== 0)) throw new Refusal("EISDIR");
+    if (!permits(inode, (mayRead(flags) ? Access.READ : 0) | (writes ? Access.WRITE : 0))) throw new Refusal("EACCES");
+    if (inode.type === "directory") return inode;
+    if (empties && inode.size > 0) this.resize(inode, place.path, 0);
+    else this.calls.perform({ kind: "open", path: place.path }, () => undefined);
+    return inode;
+  }
+
+  private resize(file: FileInode, path: string, size: number): void {
+    if (size === file.size) return;
+    this.calls.perform({ kind: "truncate", path, size }, () => {
+      this.calls.volume.truncate(file, size);
+      stamp(file);
+    });
+  }
+
+  /** Gives the volume a write in pieces, so that a crash can keep the first ones only. */
+  private writePages(file: FileInode, bytes: Uint8Array, position: number): number {
+    const { volume, world, observer } = this.calls;
+    const { cuts, isSample } = pageCuts(position, bytes.length, world.cutBudget);
+    world.hasSampledCuts ||= isSample;
+    let done = 0;
+    for (const end of [...cuts, bytes.length]) {
+      if (done > 0) observer?.during(done);
+      const slab = volume.slabs.copy(bytes, done, end - done);
+      done += volume.write(file, slab, volume.slabs.start, end - done, position + done, false);
+      stamp(file);
+      if (done < end) break;
+    }
+    return done;
+  }
+}
+
+/** The fate of data that the system considers written although it never reached the disk. */
+function lostOnTheWay({ number }: FileInode): WriteFate {
+  return {
+    applyTo(image, entry) {
+      image.lose(entry, "lost-write", number, 0);
+    },
+  };
+}

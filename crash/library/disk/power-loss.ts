@@ -1,0 +1,49 @@
+import { applyCrash, settleEverything } from "../../../sim/fs/crash.ts";
+import { crashChoices } from "../../../sim/fs/crash-choice.ts";
+import type { Volume } from "../../../sim/fs/volume.ts";
+import { attributesOf, modesAfterPowerLoss, setAttributes, settleModes } from "./attributes.ts";
+import { findPlace } from "./find-place.ts";
+import { TEMPORARY } from "./root.ts";
+
+/** Cuts the power of a disk. @param state one option for each of its choices; missing ones lose the change */
+export function afterPowerLoss(volume: Volume, state: readonly number[]): Volume {
+  for (const [inode, mode] of modesAfterPowerLoss(volume, state)) {
+    if (attributesOf(inode).unsyncedModes.length > 0) setAttributes(inode, { mode, unsyncedModes: [] });
+  }
+  applyCrash(volume, crashChoices(volume), state);
+  const { inode: temporary } = findPlace(volume, TEMPORARY, true);
+  if (temporary?.type === "directory") {
+    temporary.entries.clear();
+    temporary.durable.clear();
+  }
+  return volume;
+}
+
+/** Lets everything reach the disk, as the system does within a minute. */
+export function settled(volume: Volume): Volume {
+  settleEverything(volume);
+  settleModes(volume.inodes.values());
+  return volume;
+}
+
+/** Lets those changes reach the disk that an earlier copy of it has too. Later ones stay unsynced. */
+export function settledUpTo(volume: Volume, earlier: Volume): Volume {
+  for (const file of [...volume.dirtyFiles]) {
+    const then = earlier.inodes.get(file.number);
+    if (then?.type === "file") volume.settleFile(file, then.unsynced.end);
+  }
+  for (const directory of [...volume.dirtyDirectories]) volume.settleDirectory(directory, earlier.order);
+  for (const then of earlier.inodes.values()) {
+    const inode = volume.inodes.get(then.number);
+    const { unsyncedModes: old } = attributesOf(then);
+    if (inode === undefined || old.length === 0) continue;
+    setAttributes(inode, { unsyncedModes: attributesOf(inode).unsyncedModes.filter((each) => !old.includes(each)) });
+  }
+  return volume;
+}
+
+/** Whether a power loss would change nothing. */
+export function isSettled({ dirtyFiles, dirtyDirectories, inodes }: Volume): boolean {
+  if (dirtyFiles.size > 0 || dirtyDirectories.size > 0) return false;
+  return [...inodes.values()].every((inode) => attributesOf(inode).unsyncedModes.length === 0);
+}

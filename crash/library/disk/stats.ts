@@ -1,0 +1,58 @@
+import fs, { constants, type Dirent, type Stats } from "node:fs";
+import type { AnyInode } from "../../../sim/fs/inode.ts";
+import { PAGE_BYTES, pagesOf } from "../../../sim/fs/page.ts";
+import { attributesOf } from "./attributes.ts";
+
+/** Node does not export the class of results with big integers, and has deprecated the constructor of the other. */
+const PLAIN = Object.getPrototypeOf(fs.statSync("/")) as object;
+const BIG = Object.getPrototypeOf(fs.statSync("/", { bigint: true })) as object;
+
+const SECTORS_A_PAGE = 8;
+
+/** Returns what `fs.stat` does. @param inode undefined for the zeros that `fs.watchFile` reports for a missing file */
+export function statsOf(inode: AnyInode | undefined, device: number, bigint = false): Stats {
+  const { mode = 0, uid = 0, gid = 0, accessed = 0, changed = 0, born = 0 } = inode ? attributesOf(inode) : {};
+  const size = inode?.type === "directory" ? PAGE_BYTES : (inode?.size ?? 0);
+  const numbers = {
+    dev: device,
+    mode: inode === undefined ? 0 : mode | typeOf(inode),
+    nlink: inode === undefined ? 0 : linksOf(inode),
+    uid,
+    gid,
+    rdev: 0,
+    blksize: PAGE_BYTES,
+    ino: inode?.number ?? 0,
+    size,
+    blocks: pagesOf(size) * SECTORS_A_PAGE,
+  };
+  const stats = Object.create(bigint ? BIG : PLAIN) as Record<string, unknown>;
+  for (const [name, value] of Object.entries(numbers)) stats[name] = bigint ? BigInt(value) : value;
+  const times = { atime: accessed, mtime: (inode?.modified ?? 0) / 1_000, ctime: changed, birthtime: born };
+  for (const [name, time] of Object.entries(times)) {
+    stats[`${name}Ms`] = bigint ? BigInt(Math.floor(time)) : time;
+    if (bigint) stats[`${name}Ns`] = BigInt(Math.round(time * 1_000)) * 1_000n;
+    // Newer versions of Node derive the dates when they are read.
+    if (!(name in stats)) stats[name] = new Date(Math.round(time));
+  }
+  return stats as unknown as Stats;
+}
+
+function typeOf(inode: AnyInode): number {
+  if (inode.type === "directory") return constants.S_IFDIR;
+  return attributesOf(inode).isLink ? constants.S_IFLNK : constants.S_IFREG;
+}
+
+/** A folder is also named by its own "." and by the ".." of each folder in it. */
+function linksOf(inode: AnyInode): number {
+  if (inode.type === "file" || inode.links === 0) return inode.links;
+  return 2 + [...inode.entries.values()].filter((entry) => entry.inode.type === "directory").length;
+}
+
+/** libuv's numbers for the types of entries. */
+const ENTRY_TYPES = { file: 1, directory: 2, link: 3 } as const;
+
+/** Returns what `fs.readdir` does for one name with the option `withFileTypes`. */
+export function direntOf(name: string | Buffer, inode: AnyInode, parent: string): Dirent {
+  const type = ENTRY_TYPES[attributesOf(inode).isLink ? "link" : inode.type];
+  return Reflect.construct(fs.Dirent, [name, type, parent]) as Dirent;
+}

@@ -1,0 +1,19 @@
+import type { Volume } from "../../sim/fs/volume.ts";
+import type { CrashCase } from "./case-code.ts";
+import type { Problem } from "./judge.ts";
+import type { CrashPoint, Recording } from "./recording.ts";
+
+/** A case in which a library did not keep its promise. */
+export interface Failure {
+  readonly where: CrashCase;
+  readonly problem: Problem;
+  readonly recording: Recording;
+  /** How far the recorded program had come. */
+  readonly point: CrashPoint;
+  /** The disk at the last crash, with all that was not synced. */
+  readonly before: Volume;
+  /** Returns the disk that the library found. */
+  readonly found: () => Volume;
+  /** What followed a fault of the disk; undefined if the library was simply opened again. */
+  readonly afterFault?: "kill" | "power loss" | undefined;
+}

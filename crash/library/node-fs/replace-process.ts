@@ -1,0 +1,31 @@
+import { resolve } from "node:path";
+import { systemError } from "../disk/system-error.ts";
+import { replace } from "./replace.ts";
+import { callingProcess } from "./scope.ts";
+import { onSimulatedDisk } from "./simulated-paths.ts";
+
+/** Gives each simulated process its own working directory and its own end. */
+export function replaceProcess(): void {
+  replace(process, "cwd", (original) => () => callingProcess()?.cwd ?? original.call(process));
+  replace(process, "chdir", (original) => (folder) => {
+    const incarnation = callingProcess();
+    if (incarnation === undefined) return original.call(process, folder);
+    const path = onSimulatedDisk(folder);
+    if (typeof path === "string") {
+      if (!incarnation.disk.stat(path, "chdir").isDirectory()) throw systemError("ENOTDIR", "chdir", path);
+      incarnation.cwd = incarnation.disk.realpath(path);
+      return undefined;
+    }
+    original.call(process, typeof folder === "string" ? resolve(folder) : folder);
+    incarnation.cwd = undefined;
+    return undefined;
+  });
+  // A library that gives up on damaged data must not end the test, perhaps with the code 0.
+  replace(process, "exit", (original) => (...args) => {
+    const incarnation = callingProcess();
+    if (incarnation === undefined) return original.apply(process, [...args]);
+    const error = new Error(`process.exit(${args.map(String).join()}) was called`);
+    incarnation.fail(error);
+    throw error;
+  });
+}

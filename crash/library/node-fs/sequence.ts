@@ -1,0 +1,16 @@
+import type { SimulatedDisk } from "../disk/simulated-disk.ts";
+
+/** How a function of Node returns its result. */
+export type Style = "sync" | "callback" | "promise";
+
+/** What an operation works on, and which of Node's three functions of its name was called. */
+export interface Context {
+  readonly disk: SimulatedDisk;
+  readonly style: Style;
+}
+
+/**
+ * A function of Node that makes several system calls, and pauses between them: other operations may run then. It can
+ * yield a promise to wait for its result.
+ */
+export type Sequence<T = unknown> = Generator<unknown, T, unknown>;

@@ -1,0 +1,39 @@
+import fs from "node:fs";
+import { isAbsolute, relative, resolve } from "node:path";
+import { MIN_DESCRIPTOR } from "../disk/open-files.ts";
+import { isWithin, ROOT, TEMPORARY } from "../disk/root.ts";
+import { pathOf } from "./arguments.ts";
+import { comesFromTools } from "./call-site.ts";
+import { SimulatedFileHandle } from "./file-handle.ts";
+import { originalOf } from "./replace.ts";
+import { callingProcess } from "./scope.ts";
+
+/** Returns the absolute path that a value names, or undefined if it is no path. */
+export function absolute(value: unknown): string | undefined {
+  const path = pathOf(value);
+  // Only the disk can resolve "..", because the name before it may be a symbolic link.
+  if (path === undefined || isAbsolute(path)) return path;
+  return path === "" ? undefined : `${callingProcess()?.cwd ?? process.cwd()}/${path}`;
+}
+
+/**
+ * Returns what the simulated disk calls a path, an open file or a handle; undefined if it belongs to the real one.
+ *
+ * @param suffix what the call appends to the path, as mkdtemp() does
+ */
+export function onSimulatedDisk(value: unknown, suffix = ""): string | number | undefined {
+  if (typeof value === "number") return value >= MIN_DESCRIPTOR ? value : undefined;
+  if (value instanceof SimulatedFileHandle) return value.fd;
+  const path = absolute(value);
+  if (path === undefined) return undefined;
+  const plain = resolve(path + suffix);
+  if (isWithin(plain, ROOT)) return isWithin(path, ROOT) ? path : resolve(path);
+  return isNewTemporary(plain) ? path : undefined;
+}
+
+/** Whether a library means something in the temporary folder that the real one does not have. */
+function isNewTemporary(path: string): boolean {
+  if (callingProcess() === undefined || path === TEMPORARY || !isWithin(path, TEMPORARY)) return false;
+  const [name = ""] = relative(TEMPORARY, path).split("/");
+  return !originalOf(fs.existsSync)(`${TEMPORARY}/${name}`) && !comesFromTools();
+}

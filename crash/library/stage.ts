@@ -1,0 +1,139 @@
+import { copyVolume } from "../../sim/fs/copy-volume.ts";
+import { PAGE_BYTES } from "../../sim/fs/page.ts";
+import type { Volume } from "../../sim/fs/volume.ts";
+import { Background } from "./background.ts";
+import { settled } from "./disk/power-loss.ts";
+import { FOLDER, ROOT, TEMPORARY } from "./disk/root.ts";
+import { SimulatedDisk } from "./disk/simulated-disk.ts";
+import { createWorld, emptyVolume, type World } from "./disk/world.ts";
+import { beginIncarnation, type Escape, type SimulatedProcess } from "./node-fs/scope.ts";
+import type { Settings } from "./options.ts";
+import { keep } from "./outcome.ts";
+import { Recorder, type Plan, type Recording } from "./recording.ts";
+import { runProgram } from "./run-program.ts";
+
+/** Numbers the folders that no program has seen yet. */
+let freshFolders = 0;
+
+/** Returns a disk with an empty folder for the test. */
+export function emptyDisk(world: World, fileSystem: Settings["fileSystem"]): SimulatedDisk {
+  const disk = new SimulatedDisk(world, emptyVolume(world, fileSystem === "ext4" ? "ordered" : "strict"));
+  for (const path of [FOLDER, TEMPORARY]) {
+    let folder = "";
+    for (const name of path.split("/").slice(1))
+      if (disk.find((folder += `/${name}`)) === undefined) disk.mkdir(folder);
+  }
+  settled(disk.volume);
+  return disk;
+}
+
+/** Runs the programs of a test, each as a process of its own on a disk of its own. */
+export class Stage {
+  readonly world: World;
+  /** What any of the programs did beyond the simulation. */
+  readonly escapes = new Map<string, Escape>();
+  /** Whether the workload left a timer that the test did not wait for. */
+  leftTimer = false;
+  private readonly settings: Settings;
+  /** The disk before the workload. */
+  private start: Volume;
+  /** How long the workload takes without faults, and whether it goes on working after it has returned. */
+  private usual = { milliseconds: 0, lingers: false };
+
+  constructor(settings: Settings) {
+    this.settings = settings;
+    this.world = createWorld(settings.states * PAGE_BYTES);
+    this.start = this.empty();
+  }
+
+  empty(): Volume {
+    return emptyDisk(this.world, this.settings.fileSystem).volume;
+  }
+
+  untouched(): Volume {
+    return this.copy(this.start);
+  }
+
+  copy(volume: Volume): Volume {
+    return copyVolume(volume, this.world.kernel);
+  }
+
+  /** Prepares the folder. */
+  async prepare(): Promise<Recording> {
+    const { start, recording } = await this.setUp(this.start, FOLDER);
+    this.start = start;
+    return recording;
+  }
+
+  /** Runs the workload without faults, and lets it finish what it does in the background. */
+  async record(): Promise<Recording> {
+    const begun = process.uptime();
+    const { recorder, incarnation } = this.begin(this.untouched(), "every point");
+    const background = new Background(incarnation, true);
+    let returnedAfter = 0;
+    const program = async (): Promise<void> => {
+      await this.workload(recorder, FOLDER);
+      returnedAfter = recorder.calls.length;
+      this.leftTimer = !(await background.finish());
+    };
+    const recording = recorder.end(await runProgram(incarnation, program, Infinity));
+    background.stop();
+    this.usual = { milliseconds: (process.uptime() - begun) * 1_000, lingers: recording.calls.length > returnedAfter };
+    return recording;
+  }
+
+  /** Runs the workload again, with a fault or on a disk that a crash has left. */
+  async repeat(plan: Plan, volume = this.untouched(), folder = FOLDER): Promise<Recording> {
+    const { recorder, incarnation } = this.begin(volume, plan);
+    const background = new Background(incarnation, this.usual.lingers);
+    const program = async (): Promise<void> => {
+      await this.workload(recorder, folder);
+      if (this.usual.lingers) await background.finish();
+    };
+    const outcome = await runProgram(incarnation, program, this.usual.milliseconds * 2);
+    background.stop();
+    return recorder.end(outcome);
+  }
+
+  /** Opens the library on a disk, which it may change. */
+  async check(volume: Volume, plan: Plan = "no points", folder = FOLDER): Promise<Recording> {
+    const { recorder, incarnation } = this.begin(volume, plan);
+    const outcome = await runProgram(incarnation, () => this.settings.check({ folder }));
+    return recorder.end("value" in outcome ? { value: keep(outcome.value) } : outcome);
+  }
+
+  /** Like {@link check}, but at a path for which the library can have kept nothing in memory. */
+  checkElsewhere(volume: Volume): Promise<Recording> {
+    return this.check(volume, "no points", this.moveFolder(volume));
+  }
+
+  /** The same for the setup and the workload. */
+  async recordElsewhere(): Promise<Recording> {
+    const volume = this.empty();
+    const folder = this.moveFolder(volume);
+    return this.repeat("every point", (await this.setUp(volume, folder)).start, folder);
+  }
+
+  private moveFolder(volume: Volume): string {
+    const folder = `${ROOT}/folder-${++freshFolders}`;
+    const disk = new SimulatedDisk(this.world, volume);
+    if (disk.find(FOLDER) !== undefined) disk.rename(FOLDER, folder);
+    return folder;
+  }
+
+  private async setUp(volume: Volume, folder: string): Promise<{ start: Volume; recording: Recording }> {
+    const { recorder, incarnation } = this.begin(this.copy(volume), "no points");
+    const outcome = await runProgram(incarnation, () => this.settings.setup({ folder }), Infinity);
+    return { start: settled(incarnation.disk.snapshot()), recording: recorder.end(outcome) };
+  }
+
+  private workload(recorder: Recorder, folder: string): unknown {
+    return this.settings.workload({ folder, saved: (value) => recorder.saved(value) });
+  }
+
+  private begin(volume: Volume, plan: Plan): { recorder: Recorder; incarnation: SimulatedProcess } {
+    this.settings.signal?.throwIfAborted();
+    const incarnation = beginIncarnation(new SimulatedDisk(this.world, volume), this.escapes);
+    return { incarnation, recorder: new Recorder(incarnation, plan) };
+  }
+}

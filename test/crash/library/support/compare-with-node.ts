@@ -1,0 +1,37 @@
+import { deepStrictEqual } from "node:assert";
+import fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+// Replaces Node's functions.
+import "../../../../crash/library/index.ts";
+import { FOLDER } from "../../../../crash/library/disk/root.ts";
+import { createWorld } from "../../../../crash/library/disk/world.ts";
+import { beginIncarnation, endIncarnations, live } from "../../../../crash/library/node-fs/scope.ts";
+import { emptyDisk } from "../../../../crash/library/stage.ts";
+import { contentOf, perform, steps } from "./steps.ts";
+
+/** Runs a program in a real folder and in a simulated one. @returns what it returned and left in each */
+export async function onBothDisks(
+  program: (folder: string) => unknown,
+): Promise<{ real: unknown; simulated: unknown }> {
+  const run = async (folder: string): Promise<unknown> => [await program(folder), contentOf(folder)];
+  const folder = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "faultline-same-")));
+  try {
+    const real = await run(folder);
+    return { real, simulated: await live(beginIncarnation(emptyDisk(createWorld(0), "ext4")), () => run(FOLDER)) };
+  } finally {
+    endIncarnations();
+    fs.rmSync(folder, { recursive: true });
+  }
+}
+
+/** Holds if random calls give the same results, errors and files on both disks. */
+export const sameAsNode = fc.asyncProperty(steps, async (drawn) => {
+  const { real, simulated } = await onBothDisks(async (folder) => {
+    const results: unknown[] = [];
+    for (const step of drawn) results.push(await perform(folder, step));
+    return results;
+  });
+  deepStrictEqual(simulated, real);
+});
