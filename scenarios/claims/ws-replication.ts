@@ -90,7 +90,8 @@ function lag(load: string): Observation {
     topology: ASYNC,
     seeds: 20,
     measure: { of: "ratio", ratio: "stale-replica-read-share" },
-    baseline: SINGLE,
+    // A single node has no replica that could be cut off, so it runs the same load without the fault.
+    baseline: load === "cut-off" ? { ...SINGLE, scenario: "replication-lag-calm" } : SINGLE,
     threshold: { is: "above", than: { times: 1 } },
   };
 }

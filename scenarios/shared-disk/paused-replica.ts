@@ -22,7 +22,6 @@ export const pausedReplica: Scenario = {
     ["shared-disk:as-written+pinned-descriptors", expectFinding("table-stale", "SD-25", 100)],
     ["shared-disk:as-written+hard-links", expectFinding("read-refused", "SD-20", 40)],
     ["shared-disk:careful", { kind: "holds" }],
-    ["single", { kind: "holds" }],
   ]),
   plan: (random) => ({
     ...busyCompaction(random),

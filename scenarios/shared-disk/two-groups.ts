@@ -71,6 +71,8 @@ function groupLoad({ name, summary, clients, steps, bytes, reads, engine }: Grou
           weights: { read: reads, write: 1, delete: 0 },
           readFrom: "replica",
         }),
+        // Where clients only write, the final reads are all that shows whether their data is there.
+        ...(reads === 0 ? { healing: { after: 100 * SECOND, core: 0 } } : {}),
         limit: 300 * SECOND,
       };
     },

@@ -3,7 +3,7 @@ import { FOR_GOOD } from "../../runs/faults/fault.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { hold } from "../expectations.ts";
 import { machines } from "../machines.ts";
-import { registerClients } from "../workloads/register.ts";
+import { reader, registerClients } from "../workloads/register.ts";
 import { ALONE, COMMON, divergedPrimary, PRIMARY } from "./diverged-primary.ts";
 import { CAREFUL } from "./expectations.ts";
 
@@ -41,6 +41,8 @@ export const longerLog: Scenario = {
           pause: [100 * MILLISECOND, 300 * MILLISECOND],
           weights: { read: 1, write: 2, delete: 0 },
         }).map((client) => ({ ...client, patience: 200 * MILLISECOND })),
+        // A mode that waits for all replicas serves nobody between the cut and the healing.
+        reader("reader", random("reader"), { ...COMMON, steps: 4, pause: [0, 10 * MILLISECOND] }),
       ],
       faults: [
         ...old.faults,

@@ -11,7 +11,7 @@ export const replicaLost: Scenario = {
   name: "replica-lost",
   summary: "one replica is lost for good; the primary and the other replica keep working",
   claims: ["WS-9", "WS-10"],
-  expectations: new Map(hold("single", ...CAREFUL)),
+  expectations: new Map(hold(...CAREFUL)),
 
   plan(random) {
     const limits = random("limits");

@@ -45,7 +45,8 @@ function replicationLagOf({ name, summary, pause, cutOff }: LagOptions): Scenari
     name,
     summary,
     claims: ["WS-5"],
-    expectations: new Map(hold("single", ...CAREFUL)),
+    // A single node has no replica that could be cut off.
+    expectations: new Map(hold(...(cutOff === 0 ? ["single"] : []), ...CAREFUL)),
 
     plan(random) {
       const limits = random("limits");
