@@ -51,6 +51,7 @@ function summary(seed: number, report: RunReport): Omit<SeedResult, "seconds"> {
     verdict,
     findings,
     faults: activationsOf(report.faults),
+    tested: failure === undefined ? report.tested : undefined,
     metrics,
     marks,
     failure,

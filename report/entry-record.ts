@@ -108,11 +108,14 @@ export class EntryRecord {
   /** @param whole whether the entry has all runs, rather than a shard's share */
   finish(whole: boolean): SuiteReportEntry {
     const { scenario, topology, case: file, expectation, firstSeed, planned } = this.subject;
-    const { seeds, verdicts, findings, faults } = this.tally.counts;
+    const { counts } = this.tally;
+    const { seeds, verdicts, findings, faults } = counts;
     const { metrics } = this.metrics;
     const marks = this.marks.counts;
     const judged = judgeCounts(
-      { seeds, verdicts, findings, faults },
+      // A saved case shows that one failure is gone, and to refuse its few operations may be the cure. Whether the design
+      // was tested is decided by the seeds of its mode, which run with it.
+      file === null ? counts : { seeds, verdicts, findings, faults },
       {
         expectation,
         firstSeed,
@@ -127,7 +130,7 @@ export class EntryRecord {
       expectation: expectation.kind === "holds" ? expectation : { ...expectation, also: [...expectation.also] },
       firstSeed,
       planned,
-      counts: { seeds, verdicts, findings: [...findings], faults: [...faults] },
+      counts: { ...counts, findings: [...findings], faults: [...faults] },
       agreement: judged.agreement,
       problems: [...judged.problems],
       unexpected: this.unexpected,

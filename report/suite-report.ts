@@ -9,6 +9,7 @@ import { Distribution, DistributionError } from "../runs/metrics/distribution.ts
 import type { MetricSummary, RatioSummary } from "../runs/metrics/metrics-tally.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
 import type { FindingKind } from "../runs/scenario.ts";
+import { MISS_REASONS, PROMISE_STATUSES, type Tested } from "../runs/tested.ts";
 
 /** The version of the format of `report.json`. Increase it whenever this build would misread an older report. */
 export const REPORT_SCHEMA = 2;
@@ -38,6 +39,25 @@ const expectation = v.variant("kind", [
   }),
 ]);
 
+const rows = <Entries extends v.ObjectEntries>(entries: Entries) =>
+  v.pipe(v.array(v.strictObject(entries)), v.readonly());
+const missReason = v.picklist(MISS_REASONS);
+
+/** The evidence for a verdict; see runs/tested.ts. */
+const tested = v.strictObject({
+  promises: rows({
+    property: v.string(),
+    of: v.exactOptional(v.string()),
+    between: v.exactOptional(v.string()),
+    status: v.picklist(PROMISE_STATUSES),
+    runs: count,
+  }),
+  invariants: count,
+  operations: rows({ op: v.string(), readOnly: v.boolean(), attempted: count, succeeded: count, skipped: count }),
+  errors: rows({ code: v.string(), count }),
+  missedFaults: rows({ class: v.string(), reason: missReason, lacks: v.string(), count }),
+}) satisfies v.GenericSchema<unknown, Tested>;
+
 const counts = v.strictObject({
   seeds: count,
   verdicts: v.strictObject({ holds: count, violated: count, excused: count, unknown: count, failed: count }),
@@ -45,6 +65,8 @@ const counts = v.strictObject({
     v.strictObject({ kind: findingKind, claim, seeds: count, smallestSeed: count, fingerprint: v.string() }),
   ),
   faults: v.array(v.strictObject({ class: v.string(), planned: count, fired: count })),
+  /** Missing if no run was judged, and in reports of builds that did not record it. */
+  tested: v.exactOptional(tested),
 });
 
 const problem = v.variant("kind", [
@@ -57,7 +79,21 @@ const problem = v.variant("kind", [
     smallestSeed: count,
   }),
   v.strictObject({ kind: v.literal("not-found"), finding: findingKind, claim, withinSeeds: count }),
-  v.strictObject({ kind: v.literal("fault-never-fired"), class: v.string(), planned: count }),
+  v.strictObject({
+    kind: v.literal("nothing-succeeded"),
+    of: v.picklist(["operations", "reads", "changes"]),
+    attempted: count,
+    skipped: count,
+  }),
+  v.strictObject({ kind: v.literal("nothing-judged"), promises: count }),
+  v.strictObject({ kind: v.literal("never-verified"), property: v.string() }),
+  v.strictObject({
+    kind: v.literal("fault-never-fired"),
+    class: v.string(),
+    planned: count,
+    reason: v.exactOptional(missReason),
+    lacks: v.exactOptional(v.string()),
+  }),
   v.strictObject({ kind: v.literal("situation-missing"), metric: v.string(), runs: count, needed: count }),
   v.strictObject({ kind: v.literal("too-many-excused"), excused: count, seeds: count }),
   v.strictObject({ kind: v.literal("unknown-verdicts"), runs: count }),
@@ -187,6 +223,8 @@ const suiteReport = v.strictObject({
     time: v.nullable(seconds),
     bail: v.boolean(),
   }),
+  /** The user's scenario and designs, and all files that they import. Missing if there are none, and in older reports. */
+  sources: v.exactOptional(rows({ path: v.string(), hash: v.string() })),
   /** The shard that this report covers; null for the whole suite. */
   shard: v.nullable(v.strictObject({ index: count, of: count })),
   /** Why the run ended. */

@@ -1,7 +1,8 @@
+import { isGap } from "../runs/gaps.ts";
 import { selectFinding } from "../runs/scenario.ts";
 import type { SuiteReport, SuiteReportEntry } from "./suite-report.ts";
 
-/** The verdict that a cell shows: the worst of its runs. */
+/** The verdict that a cell shows: the worst of its runs, or "unknown" if they tested nothing. */
 export type MatrixVerdict = "holds" | "violated" | "unknown" | "failed" | "excused" | "not-run";
 
 /** One scenario, or one case, on one topology. */
@@ -47,11 +48,12 @@ export function buildMatrix({ entries }: Pick<SuiteReport, "entries">): VerdictM
 
 function cellOf(entry: SuiteReportEntry): MatrixCell {
   const { counts, expectation, firstSeed, unexpected, nondeterministic } = entry;
-  const verdict =
+  const worst =
     counts.seeds === 0
       ? "not-run"
       : ((["failed", "violated", "unknown", "excused"] as const).find((each) => counts.verdicts[each] > 0) ?? "holds");
-  const count = verdict === "not-run" ? 0 : counts.verdicts[verdict];
+  const count = worst === "not-run" ? 0 : counts.verdicts[worst];
+  const verdict = worst === "holds" && entry.problems.some(isGap) ? "unknown" : worst;
   const failed = unexpected.find((run) => run.verdict === "failed");
   const shown = nondeterministic[0]?.seed ?? failed?.seed ?? selectFinding(counts.findings, expectation)?.smallestSeed;
   return { entry, verdict, count, seed: shown ?? firstSeed, shows: shown !== undefined };

@@ -1,6 +1,8 @@
+import { gapsOf, type Gap } from "./gaps.ts";
 import { isForeseen, type Expectation, type FindingKind } from "./scenario.ts";
 import { ALMOST_CERTAIN, shareInterval } from "./metrics/interval.ts";
 import type { Counts, FaultActivation } from "./tally.ts";
+import { total } from "./tested.ts";
 
 /** Whether runs went as expected. "undecided": there is not enough evidence. */
 export type Agreement = "met" | "undecided" | "missed";
@@ -22,8 +24,8 @@ export type Problem =
       readonly claim?: string | undefined;
       readonly withinSeeds: number;
     }
-  /** No fault of any class struck, so the promise was not tested. There is one such problem for each class. */
-  | { readonly kind: "fault-never-fired"; readonly class: string; readonly planned: number }
+  /** The runs tested nothing. */
+  | Gap
   /** A situation that the mode must be tested in occurred in too few runs. */
   | { readonly kind: "situation-missing"; readonly metric: string; readonly runs: number; readonly needed: number }
   | { readonly kind: "too-many-excused"; readonly excused: number; readonly seeds: number }
@@ -112,7 +114,9 @@ function judgeEvidence(counts: Counts, whole: boolean): Problem[] {
   const problems: Problem[] = [];
   if (verdicts.unknown > 0) problems.push({ kind: "unknown-verdicts", runs: verdicts.unknown });
   const shared: Problem[] = untested(counts);
-  if (shareInterval(verdicts.excused, seeds, ALMOST_CERTAIN).low > EXCUSED_SHARE) {
+  // A small sample is judged leniently, but some run must hold.
+  const isAllExcused = seeds > 0 && verdicts.excused === seeds;
+  if (isAllExcused || shareInterval(verdicts.excused, seeds, ALMOST_CERTAIN).low > EXCUSED_SHARE) {
     shared.push({ kind: "too-many-excused", excused: verdicts.excused, seeds });
   }
   if (whole) problems.push(...shared);
@@ -120,16 +124,15 @@ function judgeEvidence(counts: Counts, whole: boolean): Problem[] {
   return problems;
 }
 
-/** Returns the problems if faults were planned and none struck. */
-function untested({ seeds, faults }: Counts): Problem[] {
-  const planned = faults.reduce((sum, fault) => sum + fault.planned, 0);
-  if (planned === 0 || faults.some(({ fired }) => fired > 0)) return [];
-  const idle = faults
-    .filter((fault) => fault.planned > 0)
-    .map((fault): Problem => ({ kind: "fault-never-fired", class: fault.class, planned: fault.planned }));
-  // Enough faults were planned, so more seeds would not help: the plan must change.
-  if (planned >= ENOUGH_PLANNED) return idle;
-  return [...idle, { kind: "too-few-seeds", seeds, needed: Math.ceil((seeds * ENOUGH_PLANNED) / planned) }];
+/** Returns the gaps in what was tested, and how many seeds may close them if faults did not strike by chance. */
+function untested(counts: Counts): Problem[] {
+  const { seeds, faults } = counts;
+  const gaps = gapsOf(counts);
+  const planned = total(faults, (fault) => fault.planned);
+  // If enough faults were planned, or none could strike, more seeds would not help: the plan must change.
+  const mayBeChance = planned > 0 && planned < ENOUGH_PLANNED && gaps.some(({ kind }) => kind === "fault-never-fired");
+  if (!mayBeChance) return gaps;
+  return [...gaps, { kind: "too-few-seeds", seeds, needed: Math.ceil((seeds * ENOUGH_PLANNED) / planned) }];
 }
 
 /** Returns the problem if an expected violation was not found in time. */

@@ -3,6 +3,7 @@ import type { Host } from "../host/host.ts";
 import { MILLISECOND } from "../host/time.ts";
 import { keysOf, type DataValue } from "../topologies/operation.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../topologies/topology.ts";
+import { lackOf } from "./incomplete-answer.ts";
 import type { Caller, OperationLog } from "./operation-log.ts";
 import {
   toClientOperation,
@@ -70,6 +71,8 @@ export async function carryOut(
   host.trace({ kind: "client-invoked", process, op, key, value: traceable(input) });
   try {
     const { value, node, position } = await client.execute(toClientOperation(operation), target, sync);
+    const lack = lackOf(operation, value);
+    if (lack !== undefined) throw new Error(`the answer of ${node} to ${op} lacks ${lack}`);
     const found = outputOf(operation, value);
     log.end(record, { outcome: "ok", value: found, node, position });
     host.trace({ kind: "client-answered", process, op, key, value: traceable(found), node });

@@ -8,7 +8,9 @@ import type { Scenario } from "./scenario.ts";
  */
 export function drawPlan(scenario: Scenario, topology: string, seed: number): Plan {
   const drawn = scenario.plan((purpose) => new NamedStream(`${seed}/plan/${scenario.name}/${purpose}`));
-  const plan: Plan = { schema: PLAN_SCHEMA, scenario: scenario.name, topology, seed, faults: [], ...drawn };
+  // A scenario made from a saved plan still names that plan's topology and seed. They must not replace those asked for.
+  const asked = { topology, seed };
+  const plan: Plan = { schema: PLAN_SCHEMA, scenario: scenario.name, ...asked, faults: [], ...drawn, ...asked };
   // Copy it, as if it came from a file: an object that a scenario uses twice must become two, or shrinking would remove
   // both.
   if (scenario.createsSteps !== true) return copyOf(plan) as Plan;

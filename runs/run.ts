@@ -8,6 +8,7 @@
  * 3. The simulation runs through its phases (`phases.ts`). Every operation is recorded (`operation-log.ts`).
  * 4. `judge/` compares what was recorded with what the topology promises, and `metrics/` measures it.
  * 5. {@link runPlanOn} returns all this as a {@link RunReport}. `tally.ts` counts the reports of many seeds.
+ * 6. `gaps.ts` decides whether the runs tested anything (`tested.ts`), and `agreement.ts` whether they went as expected.
  */
 
 import type { Message } from "../checkers/message.ts";
@@ -34,6 +35,7 @@ import { countersOf } from "./metrics/costs.ts";
 import type { RecordedOperation } from "./operation-log.ts";
 import { toClientOperation, type Plan } from "./plan.ts";
 import type { Finding } from "./scenario.ts";
+import { NOTHING_TESTED, testedBy, type Tested } from "./tested.ts";
 import { decodeOperation } from "../topologies/decode-operation.ts";
 import type { NodeState, Topology } from "../topologies/topology.ts";
 import { buildWorld } from "./world.ts";
@@ -85,7 +87,7 @@ export interface RunFailure {
 }
 
 /**
- * - `holds`: every promise that was checked held.
+ * - `holds`: every promise that was checked held. Whether that was anything is for `gaps.ts` to say.
  * - `violated`: a promise was broken.
  * - `excused`: a promise was broken, but some faults went beyond the declared fault model, and without them the same
  *   plan holds.
@@ -106,6 +108,8 @@ export interface RunReport {
    */
   readonly shownBy?: Plan;
   readonly failure: RunFailure | undefined;
+  /** The evidence for the verdict. */
+  readonly tested: Tested;
   /** The outcome of each planned fault. */
   readonly faults: readonly FaultReport[];
   /** True time from which the times of planned faults count; undefined for a plan without faults or healing. */
@@ -207,6 +211,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
     time,
     operations,
     marks,
+    tested: NOTHING_TESTED,
   };
   const failure = clientFailure(crashes, cluster) ?? runFailure(result);
   if (failure !== undefined) return { verdict: "failed", findings: [], undecided: [], failure, ...common, metrics: [] };
@@ -231,7 +236,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
       metrics: measureRun(remains, ANSWERS),
     };
   }
-  const { findings, undecided } = judge({
+  const { findings, undecided, promises } = judge({
     topology,
     unbounded: faults.some(({ beyond }) => beyond),
     operations,
@@ -258,7 +263,8 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
   });
   const verdict = findings.length > 0 ? "violated" : undecided.length > 0 ? "unknown" : "holds";
   const metrics = options.unmeasured === true ? [] : measureRun(remains);
-  return { verdict, findings, undecided, failure, ...common, metrics };
+  const tested = testedBy({ topology, plan, promises, operations, faults });
+  return { verdict, findings, undecided, failure, ...common, tested, metrics };
 }
 
 /** True time at which the first of these faults struck; Infinity if none did. */

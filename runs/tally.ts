@@ -1,5 +1,6 @@
 import type { Verdict } from "./run.ts";
 import { selectFinding, isForeseen, type Expectation, type FindingKind } from "./scenario.ts";
+import { addTested, NOTHING_TESTED, type Tested } from "./tested.ts";
 
 /** How many faults of a class were planned, and how many made a difference. */
 export interface FaultActivation {
@@ -14,6 +15,8 @@ export interface CountedRun {
   readonly verdict: Verdict;
   readonly findings: readonly { readonly kind: FindingKind; readonly claim?: string | undefined }[];
   readonly faults: readonly FaultActivation[];
+  /** Undefined if the run could not be judged. */
+  readonly tested?: Tested | undefined;
   /** Empty if the run ended without one. */
   readonly fingerprint: string;
 }
@@ -37,6 +40,8 @@ export interface Counts {
   readonly findings: readonly FindingCount[];
   /** In order of class. */
   readonly faults: readonly FaultActivation[];
+  /** Missing if no run was judged, and in older reports. */
+  readonly tested?: Tested;
 }
 
 /** Counts the results of many seeds. Their order does not matter, and memory does not grow with their number. */
@@ -45,14 +50,16 @@ export class Tally {
   private readonly verdicts = { holds: 0, violated: 0, excused: 0, unknown: 0, failed: 0 };
   private readonly found = new Map<string, FindingCount>();
   private readonly activations = new Map<string, FaultActivation>();
+  private tested: Tested | undefined;
 
-  add({ seed, verdict, findings, faults, fingerprint }: CountedRun): void {
+  add({ seed, verdict, findings, faults, tested, fingerprint }: CountedRun): void {
     this.seeds++;
     this.verdicts[verdict]++;
     // Findings of an excused run are attributed to its faults, not to the design.
     const certain = verdict === "violated" ? findings : [];
     for (const { kind, claim } of certain) this.count({ kind, claim, seeds: 1, smallestSeed: seed, fingerprint });
     for (const activation of faults) this.activate(activation);
+    this.include(tested);
   }
 
   /** Adds the counts of another tally, which must cover other seeds. */
@@ -61,6 +68,7 @@ export class Tally {
     for (const verdict of Object.keys(this.verdicts) as Verdict[]) this.verdicts[verdict] += counts.verdicts[verdict];
     for (const finding of counts.findings) this.count(finding);
     for (const activation of counts.faults) this.activate(activation);
+    this.include(counts.tested);
   }
 
   get counts(): Counts {
@@ -71,7 +79,12 @@ export class Tally {
         (a, b) => b.seeds - a.seeds || a.smallestSeed - b.smallestSeed || compare(nameOf(a), nameOf(b)),
       ),
       faults: [...this.activations.values()].sort((a, b) => compare(a.class, b.class)),
+      ...(this.tested === undefined ? {} : { tested: this.tested }),
     };
+  }
+
+  private include(tested: Tested | undefined): void {
+    if (tested !== undefined) this.tested = addTested(this.tested ?? NOTHING_TESTED, tested);
   }
 
   private count(finding: FindingCount): void {

@@ -6,17 +6,21 @@ import type { ClusterClient, ReplicaReport } from "../topologies/topology.ts";
 import { carryOut, type Recorder } from "./client.ts";
 import type { ClientPlan, PlannedOperation, WorkloadKind } from "./plan.ts";
 
-/** The register that only the verifier's probes write. */
+/** The key that only the verifier's probes change. */
 export const PROBE_KEY = "~probe";
 
 const POLL = 10 * MILLISECOND;
 const RETRY = 200 * MILLISECOND;
 /** The refusal of a design that cannot read several shards at once. */
 const CROSS_SHARD = "cross-shard";
+/** The refusal of an operation that a design does not have, if it has not declared its operations. */
+const UNSUPPORTED = "unsupported";
 
 export interface VerifierSurroundings extends Recorder {
   /** Returns the process number under which operations of a workload are recorded. */
   readonly processOf: (workload: WorkloadKind) => number;
+  /** The workload whose change shows that the cluster works again. */
+  readonly probed: WorkloadKind;
   /** The healed core; undefined before the healing. */
   readonly healed: () => readonly string[] | undefined;
   /** How long a change may take to succeed again, and then each read, on the host's clock. */
@@ -52,8 +56,10 @@ export interface Verification {
   converged: Duration | undefined;
   /** What the nodes of the core held when last asked. */
   replicas: readonly ReplicaReport[];
-  /** The final read that has not succeeded, and for how long it was tried; undefined if there is none. */
-  unread: { readonly keys: string; readonly tried: Duration } | undefined;
+  /** The final read that has not succeeded, for how long it was tried, and its last error; undefined if there is none. */
+  unread: { readonly keys: string; readonly tried: Duration; readonly code: string } | undefined;
+  /** Whether the cluster has been left alone to clean up. Default false. */
+  rested?: boolean;
   /** What had not been cleaned up when the verifier last looked. */
   leftovers: readonly TraceEvent[];
   /** How long the cluster has been left alone by then. */
@@ -61,7 +67,7 @@ export interface Verification {
 }
 
 /**
- * Waits until a core is healed, writes a register until that succeeds, and reads what clients wrote. These
+ * Waits until a core is healed, tries a change until that succeeds, and reads what clients wrote. These
  * operations are recorded like those of any client.
  */
 export async function verify(
@@ -79,8 +85,7 @@ export async function verify(
   while ((core = surroundings.healed()) === undefined) await clock.sleep(POLL);
   const since = clock.monotonic();
   for (let probe = 1; ; probe++) {
-    const operation: PlannedOperation = { op: "write", key: PROBE_KEY, value: `probe-${probe}`, bytes: 0 };
-    if ((await carry("register", operation)) === undefined) break;
+    if ((await carry(surroundings.probed, probeOf(surroundings, probe))) === undefined) break;
     if (clock.monotonic() - since > surroundings.within) return;
     await clock.sleep(RETRY);
   }
@@ -94,20 +99,46 @@ export async function verify(
     // The network may not have recovered yet, and the probe has shown only that one shard has.
     let refusal: string | undefined;
     while ((refusal = await carry(workload, operation)) !== undefined && refusal !== CROSS_SHARD) {
+      if (refusal === UNSUPPORTED && !hasSucceeded(workload, surroundings)) break;
       const tried = clock.monotonic() - asked;
-      result.unread = { keys: keysOf(operation).join(", "), tried };
+      result.unread = { keys: keysOf(operation).join(", "), tried, code: refusal };
       if (tried > surroundings.within) return;
       await clock.sleep(RETRY);
     }
     result.unread = undefined;
-    if (refusal !== undefined) waiting.unshift(...keysOf(operation).flatMap((key) => readsOf(workload, [key])));
+    if (refusal === CROSS_SHARD) waiting.unshift(...keysOf(operation).flatMap((key) => readsOf(workload, [key])));
   }
   await awaitCleanup(host, surroundings, result);
+}
+
+/** Returns a change that disturbs no checker. @param number counts the attempts, from 1 */
+function probeOf({ probed, used }: VerifierSurroundings, number: number): PlannedOperation {
+  switch (probed) {
+    case "register":
+      return { op: "write", key: PROBE_KEY, value: `probe-${number}`, bytes: 0 };
+    case "counter":
+      return { op: "increment", key: PROBE_KEY, delta: 1 };
+    case "set":
+      return { op: "add", key: PROBE_KEY, element: number };
+    case "bank": {
+      // With an account of its own, no read would include all accounts, and no total would be checked.
+      const [account = PROBE_KEY] = used().get("bank") ?? [];
+      return { op: "deposit", keys: [account], amount: 1 };
+    }
+    case "list-append":
+      return { op: "txn", steps: [["append", PROBE_KEY, number]] };
+  }
+}
+
+/** Whether the design has carried out an operation of a workload. If not, it has no such data that could be missing. */
+function hasSucceeded(workload: WorkloadKind, { log }: Recorder): boolean {
+  return log.operations.some((operation) => operation.workload === workload && operation.outcome === "ok");
 }
 
 /** Leaves the cluster alone until it has cleaned up, or time is up. */
 async function awaitCleanup({ clock }: Host, { cleanup }: VerifierSurroundings, result: Verification): Promise<void> {
   if (cleanup === undefined) return;
+  result.rested = true;
   const since = clock.monotonic();
   for (;;) {
     const leftovers = cleanup.leftovers();

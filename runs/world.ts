@@ -20,6 +20,7 @@ import { OperationLog, type RecordedOperation } from "./operation-log.ts";
 import { Phases, POLL } from "./phases.ts";
 import { clientsByMachine, WORKLOAD_KINDS, type Plan } from "./plan.ts";
 import { beginningOf } from "./shard-changes.ts";
+import { supportedPlan, supportedWorkloads } from "./supported-operations.ts";
 import { TraceWatch } from "./trace-watch.ts";
 import { keysOfSteps, verify, type Verification, type VerifierSurroundings } from "./verifier.ts";
 
@@ -61,7 +62,8 @@ export interface WorldOptions {
 }
 
 /** Builds the world that a plan describes. @throws PlanError for an unknown profile, or a name taken twice */
-export function buildWorld(topology: Topology, plan: Plan, options: WorldOptions): World {
+export function buildWorld(topology: Topology, planned: Plan, options: WorldOptions): World {
+  const plan = supportedPlan(planned, topology);
   const { trace, steps, prepared, effects = new EffectWatch() } = options;
   // Machines trace their start before there is a nemesis, but nothing that it waits for.
   const observe = (record: TraceRecord): void => {
@@ -138,6 +140,7 @@ export function buildWorld(topology: Topology, plan: Plan, options: WorldOptions
               ...recorder,
               processOf: (workload) =>
                 (load === undefined ? plan.clients : clients).length + WORKLOAD_KINDS.indexOf(workload),
+              probed: supportedWorkloads(topology)[0] ?? "register",
               healed: () => phases.healing?.core.filter((name) => cluster.machines.has(name)),
               within: progressBound(topology),
               convergence: convergenceBound(topology),

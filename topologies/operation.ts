@@ -38,6 +38,24 @@ export type ClientOperation =
   /** Returns at most `limit` registers in key order, starting at `from`: [[key, text], ...]. */
   | { readonly op: "scan"; readonly from: string; readonly limit: number };
 
+/** The names of all operations. */
+export const OPERATION_NAMES: readonly ClientOperation["op"][] = [
+  "read",
+  "write",
+  "write-many",
+  "delete",
+  "cas",
+  "scan",
+  "increment",
+  "read-counter",
+  "add",
+  "read-set",
+  "transfer",
+  "deposit",
+  "read-accounts",
+  "txn",
+];
+
 /** Reports whether an operation changes nothing, so that a replica may answer it. */
 export function isReadOnly(operation: ClientOperation): boolean {
   switch (operation.op) {

@@ -257,6 +257,12 @@ export interface Topology {
   /** One line for a list. */
   readonly summary: string;
   readonly promises: readonly ModePromise[];
+  /**
+   * The operations that the design carries out. Clients leave out all others, and a scenario of which nothing is left
+   * is refused. A workload runs only if a change and the read that shows it are both declared, such as "write" and
+   * "read". Default: all.
+   */
+  readonly operations?: readonly ClientOperation["op"][];
   readonly faultModel: FaultModel;
   readonly roles: readonly RoleRule[];
   readonly invariants: readonly StepInvariant[];

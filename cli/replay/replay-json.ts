@@ -1,6 +1,9 @@
 import type { Message } from "../../checkers/message.ts";
+import { gapMessage } from "../../report/describe-tested.ts";
 import { render, type Language } from "../../report/messages/render.ts";
 import type { Timeline } from "../../report/timeline/timeline.ts";
+import { activationsOf } from "../../runs/faults/fault-report.ts";
+import { conclusionOf } from "../../runs/gaps.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Shown } from "../../runs/scenario.ts";
@@ -23,7 +26,8 @@ export interface Replayed {
 export function replayJson({ plan, report, explanation, timeline }: Replayed, language: Language): string {
   const textOf = (message: Message): string => render(message, language);
   const { scenario, topology, seed } = plan;
-  const { verdict, fingerprint, time, findings } = report;
+  const { fingerprint, time, findings, undecided, faults, tested } = report;
+  const { verdict, gaps } = conclusionOf(report);
   return JSON.stringify(
     {
       schema: SCHEMA,
@@ -32,6 +36,9 @@ export function replayJson({ plan, report, explanation, timeline }: Replayed, la
       topology,
       seed,
       verdict,
+      undecided: [...undecided, ...gaps.map(gapMessage)].map(textOf),
+      tested,
+      faults: activationsOf(faults),
       fingerprint,
       time,
       findings: findings.map(({ kind, claim, host, time: at, message }) => ({

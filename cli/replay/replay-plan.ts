@@ -1,10 +1,13 @@
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { gapMessage } from "../../report/describe-tested.ts";
 import { formatMoment } from "../../report/format.ts";
 import { timeline as timelineOf, type Timeline } from "../../report/timeline/timeline.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { explain } from "../../scenarios/explain.ts";
 import type { Case } from "../../runs/case.ts";
+import { activationsOf } from "../../runs/faults/fault-report.ts";
+import { conclusionOf } from "../../runs/gaps.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunPlanOptions, RunReport, Verdict } from "../../runs/run.ts";
 import type { Expectation, Finding, Shown } from "../../runs/scenario.ts";
@@ -18,6 +21,7 @@ import { ExitCode } from "../terminal/exit-code.ts";
 import { exportHistory } from "./export-history.ts";
 import { printLoad } from "./print-load.ts";
 import { printLastEvents } from "../reporters/print-last-events.ts";
+import { printTested } from "../reporters/print-tested.ts";
 import { printTimeline } from "../reporters/print-timeline.ts";
 import { failureJson, replayJson } from "./replay-json.ts";
 import { mainFinding } from "./main-finding.ts";
@@ -61,7 +65,7 @@ export interface View {
   readonly json: boolean;
 }
 
-/** Replays a plan and prints the requested view. @returns 1 if it violates a promise, 0 if it holds or is excused */
+/** Replays a plan and prints the requested view. @returns the exit code for its verdict */
 export async function replayPlan(subject: Subject, view: View, context: CommandContext): Promise<number> {
   const { err, interrupted, namedLanguage = "en" } = context;
   // A program reads only the JSON at the end, so drop the text.
@@ -137,7 +141,7 @@ export async function replayPlan(subject: Subject, view: View, context: CommandC
     err.write(`  ${wordsOf(await describeDivergence(() => plan), err.language)}\n`);
     return ExitCode.INTERNAL;
   }
-  return EXIT_CODES[report.verdict];
+  return EXIT_CODES[conclusionOf(report).verdict];
 }
 
 function printPlan(out: Terminal, plan: Plan, lanes: readonly string[]): void {
@@ -256,9 +260,15 @@ function printVerdict(
     const more = report.findings.length - 1;
     if (more > 0) printOthers(out, counted("finding", more, out), report, finding);
   }
-  const { verdict: kind, fingerprint } = report;
+  const { fingerprint, faults, tested, undecided } = report;
+  const { verdict: kind, gaps } = conclusionOf(report);
+  // A violation is its own evidence.
+  if (kind !== "violated") printTested(out, { seeds: 1, faults: activationsOf(faults), tested }, "  ");
+  for (const reason of kind === "unknown" ? [...undecided, ...gaps.map(gapMessage)] : []) {
+    for (const line of wrap(`  ${out.render(reason)}`, out.width, "    ")) out.write(`${out.yellow(line)}\n`);
+  }
   const word = out.say(`run-is-${kind}`);
-  const paint = kind === "holds" ? out.green : kind === "excused" ? out.yellow : out.red;
+  const paint = kind === "holds" ? out.green : kind === "excused" || kind === "unknown" ? out.yellow : out.red;
   out.write(`  ${highlighted(out.say("replay-verdict", { verdict: word, fingerprint }), word, paint)}\n`);
 }
 

@@ -1,5 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
+import { testedText } from "../../report/describe-tested.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import { formatMomentCode } from "../../report/timeline/moment-code.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
@@ -149,13 +150,15 @@ function claimRows({ claims, shard }: SuiteReport, out: Terminal): string[] {
 /** Formats the job's summary page in GitHub's Markdown. */
 function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal): string {
   const { language } = out;
-  const heads = (["entry", "expected", "seeds", "found"] as const).map((head) => out.say(`github-head-${head}`));
+  const heads = (["entry", "expected", "seeds", "found", "tested"] as const).map((head) =>
+    out.say(`github-head-${head}`),
+  );
   const marks = { met: "✔", missed: "✘", undecided: "?" };
   const lines = [
     `### Faultline: ${report.suite ?? report.options.scenario ?? ""} ${verdictText(report, language)}`,
     "",
     row(["", ...heads]),
-    "|---|---|---|---|---|",
+    "|---|---|---|---|---|---|",
     ...report.entries.map((entry) => {
       const found = entry.counts.findings.map(({ kind, claim, seeds, smallestSeed: smallest }) => {
         const title = findingTitle(kind, claim, language);
@@ -166,6 +169,7 @@ function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal
         expectationText(entry.expectation, language),
         String(entry.counts.seeds),
         found.join("; "),
+        testedText(entry.counts, language).join("\n"),
       ];
       return row([marks[entry.agreement], ...cells.map(escapeCell)]);
     }),

@@ -1,4 +1,5 @@
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
+import { testedText } from "../../report/describe-tested.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "../../report/suite-report.ts";
 import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
@@ -48,13 +49,14 @@ export class JUnitReporter implements Reporter {
 
 function modeCase(report: SuiteReport, entry: SuiteReportEntry, time: number): TestCase {
   const seed = worstSeed(entry);
-  const { scenario, topology, case: file } = entry;
+  const { scenario, topology, case: file, counts } = entry;
+  const output = [...(seed === undefined ? [] : [replayOf(report, entry, seed)]), ...testedText(counts, "en")];
   return {
     classname: topology,
     name: file === null ? scenario : `${scenario} case ${file}`,
     time,
     outcome: modeOutcome(entry),
-    output: seed === undefined ? undefined : replayOf(report, entry, seed),
+    output: output.length === 0 ? undefined : output.join("\n"),
   };
 }
 

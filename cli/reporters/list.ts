@@ -1,17 +1,17 @@
 import { comparisonsOf } from "../../report/comparison/compare.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
+import { isGap } from "../../runs/gaps.ts";
 import { isForeseen } from "../../runs/scenario.ts";
 import { printClaims } from "./print-claims.ts";
 import { printComparison } from "./print-comparison.ts";
 import { printLastEvents } from "./print-last-events.ts";
 import { printTables } from "./print-tables.ts";
+import { countRow, printTested } from "./print-tested.ts";
 import { formatRate } from "../terminal/progress.ts";
 import { fit, wrap, type Terminal } from "../terminal/terminal.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import type { Reporter, RunTitle } from "./reporter.ts";
-import { faultName } from "../../report/messages/render.ts";
 import {
-  counted,
   entryName,
   expectationText,
   findingTitle,
@@ -50,13 +50,8 @@ export class ListReporter implements Reporter {
     const [only] = report.entries;
     const alone = report.entries.length === 1 && only !== undefined;
     if (alone) this.counts(only, "  ");
-    else for (const entry of report.entries) this.entry(entry, report.ended);
-    for (const { seed, failure } of this.failures) {
-      if (failure === undefined) continue;
-      const lines = wrap(`  ${out.say("run-not-judged", { seed, reason: failure.message })}`, out.width, "    ");
-      out.write(`\n${out.red(lines.join("\n"))}\n`);
-      if (failure.place.lastEvents.length > 0) printLastEvents(out, failure.place.lastEvents);
-    }
+    else for (const entry of report.entries) this.entry(entry, report);
+    this.notJudged(report);
     this.nondeterminism(report);
     this.figures(report);
     this.claims(report);
@@ -66,6 +61,19 @@ export class ListReporter implements Reporter {
     if (alone && report.ended !== "interrupted") this.problems(only, "    ");
     const next = nextCommand(report);
     if (next !== undefined) out.write(`\n${out.say("console-replay")}\n  ${out.cyan(next)}\n`);
+  }
+
+  /** Prints why runs failed. Of those from shards or from before a resumption, the report has no last events. */
+  private notJudged({ entries }: SuiteReport): void {
+    const { out } = this;
+    const failed = entries.flatMap(({ unexpected }) => unexpected.filter(({ verdict }) => verdict === "failed"));
+    for (const { seed, message } of failed.sort((a, b) => a.seed - b.seed).slice(0, FAILURES_SHOWN)) {
+      const lines = wrap(`  ${out.say("run-not-judged", { seed, reason: message ?? "" })}`, out.width, "    ");
+      out.write(`\n${out.red(lines.join("\n"))}\n`);
+      const seen = this.failures.find((result) => result.seed === seed && result.failure?.message === message);
+      const events = seen?.failure?.place.lastEvents ?? [];
+      if (events.length > 0) printLastEvents(out, events);
+    }
   }
 
   /** Prints the figures of the designs that a scenario ran on. Suites have tables of their own. */
@@ -130,48 +138,41 @@ export class ListReporter implements Reporter {
     }
   }
 
-  private entry(entry: SuiteReportEntry, ended: SuiteReport["ended"]): void {
+  private entry(entry: SuiteReportEntry, { ended, suite }: SuiteReport): void {
     const { out } = this;
     const cutShort = ended === "interrupted" && entry.agreement !== "missed";
     if (cutShort && entry.counts.seeds === 0) return;
     out.write(
       `\n${this.mark(entry.agreement)} ${out.bold(entryName(entry))} · ${expectationText(entry.expectation, out.language)}\n`,
     );
-    this.counts(entry, "    ");
+    this.counts(entry, "    ", suite !== null && entry.agreement === "met");
     if (!cutShort) this.problems(entry, "    ");
   }
 
-  private counts({ counts, expectation }: SuiteReportEntry, indent: string): void {
+  private counts({ counts, expectation, problems }: SuiteReportEntry, indent: string, brief = false): void {
     const { out } = this;
     let label = out.say("run-is-violated");
     const room = out.width - indent.length - 34;
     for (const { kind, claim, seeds, smallestSeed } of counts.findings) {
       const title = fit(findingTitle(kind, claim, out.language), Math.min(44, room));
       const paint = isForeseen(expectation, kind) ? out.yellow : out.red;
-      const line = `${paint(fit(label, 8))} ${number(seeds)}   ${title} ${out.say("run-smallest-seed", { seed: smallestSeed })}`;
+      const line = `${countRow(label, seeds, paint)}   ${title} ${out.say("run-smallest-seed", { seed: smallestSeed })}`;
       out.write(`${indent}${line}\n`);
       label = "";
     }
     const { holds, excused, unknown, failed } = counts.verdicts;
     const rows = [
-      ["holds", holds, out.green],
-      ["excused", excused, out.yellow],
-      ["unknown", unknown, out.yellow],
-      ["failed", failed, out.red],
+      problems.some(isGap)
+        ? (["tested-untested", holds, out.yellow] as const)
+        : (["run-is-holds", holds, out.green] as const),
+      ["run-is-excused", excused, out.yellow],
+      ["run-is-unknown", unknown, out.yellow],
+      ["run-is-failed", failed, out.red],
     ] as const;
     for (const [name, count, paint] of rows) {
-      if (count > 0) out.write(`${indent}${paint(fit(out.say(`run-is-${name}`), 8))} ${number(count)}\n`);
+      if (count > 0) out.write(`${indent}${countRow(out.say(name), count, paint)}\n`);
     }
-    const idle = counts.faults.filter(({ planned, fired }) => planned > 0 && fired === 0);
-    if (counts.faults.length > 0) {
-      const fired = counts.faults.reduce((sum, fault) => sum + fault.fired, 0);
-      const classes = counted("class", counts.faults.length, out);
-      const some = counts.faults.filter((fault) => fault.fired > 0).length;
-      const names = out.list(idle.map((fault) => faultName(fault.class, out.language)));
-      const struck = out.say(names === "" ? "run-faults-struck" : "run-faults-never", { classes, some, names });
-      const text = `${fit(out.say("run-title-faults"), 8)} ${number(fired)}   ${struck}`;
-      for (const line of wrap(indent + text, out.width, `${indent}${" ".repeat(18)}`)) out.write(`${out.dim(line)}\n`);
-    }
+    printTested(out, counts, indent, brief);
   }
 
   private problems(entry: SuiteReportEntry, indent: string): void {
@@ -243,8 +244,4 @@ export class ListReporter implements Reporter {
     const { out } = this;
     return { met: out.green("✔"), missed: out.red("✘"), undecided: out.yellow("?") }[agreement];
   }
-}
-
-function number(count: number): string {
-  return String(count).padStart(6);
 }

@@ -1,4 +1,5 @@
 import { expectedText, openText, verdictWord } from "../../report/describe-claim.ts";
+import { gapMessage } from "../../report/describe-tested.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, wordFor, type Language } from "../../report/messages/render.ts";
@@ -57,8 +58,12 @@ export function problemText(problem: Problem, language: Language = "en"): string
       const { excused, seeds } = problem;
       return say("problem-too-many-excused", { excused, runs: counted("run", seeds, words) }, language);
     }
-    case "situation-missing":
+    case "nothing-succeeded":
+    case "nothing-judged":
+    case "never-verified":
     case "fault-never-fired":
+      return render(gapMessage(problem), language);
+    case "situation-missing":
     case "too-few-seeds":
     case "one-shard-only":
       return say(`problem-${problem.kind}`, rest as Params, language);

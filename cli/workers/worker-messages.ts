@@ -5,6 +5,7 @@ import type { RunFailure, Verdict } from "../../runs/run.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import type { FromThread } from "./watched-thread.ts";
 import type { FaultActivation } from "../../runs/tally.ts";
+import type { Tested } from "../../runs/tested.ts";
 
 /** A job that runs one seed. */
 export interface SeedJob {
@@ -33,6 +34,8 @@ export interface SeedResult {
   /** The findings, one for each kind. */
   readonly findings: readonly { readonly kind: FindingKind; readonly claim: string | undefined }[];
   readonly faults: readonly FaultActivation[];
+  /** Undefined if the run could not be judged. */
+  readonly tested?: Tested | undefined;
   readonly metrics: RunMetrics;
   /** The names of the marks that the run reached. */
   readonly marks?: readonly string[];

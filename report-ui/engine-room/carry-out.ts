@@ -2,9 +2,11 @@ import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { Drain } from "../../host/drain.ts";
 import { causalGraph } from "../../report/timeline/causality.ts";
+import { gapMessage } from "../../report/describe-tested.ts";
 import { isMessageId } from "../../report/messages/english.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
+import { conclusionOf } from "../../runs/gaps.ts";
 import { completeScenario } from "../../scenarios/complete-scenario.ts";
 import { explain } from "../../scenarios/explain.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
@@ -48,16 +50,17 @@ export async function carryOut({ subject, wanted }: ToEngineRoom, around: Surrou
   // If the problem shows only when some of the faults are left out, show the run without them.
   const shown =
     report.shownBy === undefined || first.recording === undefined ? first : await run(report.shownBy, true, around);
+  const { verdict, gaps } = conclusionOf(report);
   return {
     build: around.build,
     plan,
-    verdict: report.verdict,
+    verdict,
     fingerprint: report.fingerprint,
     events: report.events,
     time: report.time,
     elapsed: around.now() - begun,
     findings: report.findings.map(inWords),
-    undecided: report.undecided,
+    undecided: [...report.undecided, ...gaps.map(gapMessage)],
     faults: report.faults,
     faultsFrom: report.faultsFrom ?? readyBefore(report.operations, plan),
     healedAt: report.healedAt,
@@ -81,8 +84,7 @@ export function planOf(subject: ToEngineRoom["subject"]): Plan {
   if ("plan" in subject) return subject.plan;
   if ("draft" in subject) {
     const { name, draft, topology, seed } = subject;
-    // The plan of a saved case names its own topology and seed.
-    return parsePlan({ ...drawPlan(completeScenario({ name, plan: draft }), topology, seed), topology, seed });
+    return parsePlan(drawPlan(completeScenario({ name, plan: draft }), topology, seed));
   }
   if (subject.drawn !== undefined) return { ...subject.drawn, topology: subject.topology };
   const scenario = scenarios.get(subject.scenario);

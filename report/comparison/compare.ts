@@ -1,8 +1,6 @@
 import type { Message } from "../../checkers/message.ts";
-import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { worstFinding } from "../../runs/tally.ts";
-import type { ModePromise } from "../../topologies/promises.ts";
-import type { MessageId } from "../messages/english.ts";
+import { judgedConsistency } from "../judged-consistency.ts";
 import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";
 import { COLUMNS, evaluate, type Column, type ColumnId, type MetricSource } from "./columns.ts";
 import { exposuresOf, type Exposure } from "./exposure.ts";
@@ -25,7 +23,7 @@ export interface Cell {
   readonly grade: Grade | undefined;
 }
 
-/** The consistency that a mode promises, and whether all runs kept it. */
+/** The consistency for which a mode was judged, and whether all runs kept it. */
 export interface Consistency {
   readonly promised: Message;
   /** Whether no run broke a promise, and the runs were enough to expect that a mode which breaks one would have shown it. */
@@ -118,7 +116,7 @@ function consistencyOf({ topology, counts, expectation, agreement }: SuiteReport
   const { holds, excused, violated } = counts.verdicts;
   const worst = worstFinding(counts, expectation);
   return {
-    promised: { id: promisedConsistency(topology), params: {} },
+    promised: judgedConsistency({ topology, counts }),
     held: violated === 0 && holds + excused > 0 && agreement !== "undecided",
     broken:
       worst === undefined
@@ -130,23 +128,4 @@ function consistencyOf({ topology, counts, expectation, agreement }: SuiteReport
           },
     grade: gradeOf(topology, "consistency"),
   };
-}
-
-/** Names the promised consistency of a mode as briefly as possible. */
-function promisedConsistency(topology: string): MessageId {
-  const promises = promisesOf(topology);
-  const linearizable = promises.find((promise) => promise.property === "linearizable");
-  if (linearizable === undefined) return "consistency-versions";
-  const { of, between } = linearizable;
-  if (of === "primary") return between === undefined ? "consistency-primary" : "consistency-primary-epoch";
-  return between === undefined ? "consistency-linearizable" : "consistency-epoch";
-}
-
-function promisesOf(topology: string): readonly ModePromise[] {
-  try {
-    return topologyNamed(topology)?.promises ?? [];
-  } catch {
-    // The report may come from another build with modes that this one does not know.
-    return [];
-  }
 }

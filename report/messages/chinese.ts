@@ -29,6 +29,7 @@ import { pageChinese } from "./page.ts";
 import { planChinese } from "./plan.ts";
 import { runScreensChinese } from "./run-screens.ts";
 import { tableClaimsChinese } from "./table-claims.ts";
+import { testedChinese } from "./tested.ts";
 import { traceChinese } from "./trace.ts";
 import { queuesChinese } from "./queues.ts";
 import { tracesChinese } from "./traces.ts";
@@ -73,7 +74,8 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "unknown-cut-short": "运行在故障解除后只持续了 {time:duration}，未满 {within:duration}",
   "finding-no-recovery": "核心节点于 {healed:duration} 恢复，此后 {within:duration} 内没有任何写入成功",
   "unknown-unread": "运行结束时，对 {keys} 的读取已有 {time:duration} 没有成功，未满 {within:duration}",
-  "finding-unread": "核心节点已恢复且可以写入，但 {within:duration} 内对 {keys} 的读取都没有成功",
+  "finding-unread":
+    "核心节点已恢复且可以写入，但 {within:duration} 内对 {keys} 的读取都没有成功；最后的错误码为 {code}",
   "finding-unserved-when-calm": "尚未注入任何故障，{f}({key}) 却没有在承诺的时间内成功：{waited:duration}，{code}",
   "finding-step-refused-when-calm": "{subject}：尚未发生任何故障，运维操作 {action} 却被拒绝或未完成：{code}，{reason}",
   "finding-answer-overdue": "{f}({key}) 的客户端等待了 {waited:duration} 仍没有结果；最多允许 {within:duration}",
@@ -212,6 +214,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...pageChinese,
   ...planChinese,
   ...runScreensChinese,
+  ...testedChinese,
   ...traceChinese,
   ...tracesChinese,
   ...queuesChinese,

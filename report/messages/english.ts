@@ -28,6 +28,7 @@ import { pageEnglish } from "./page.ts";
 import { planEnglish } from "./plan.ts";
 import { runScreensEnglish } from "./run-screens.ts";
 import { tableClaimsEnglish } from "./table-claims.ts";
+import { testedEnglish } from "./tested.ts";
 import { traceEnglish } from "./trace.ts";
 import { queuesEnglish } from "./queues.ts";
 import { tracesEnglish } from "./traces.ts";
@@ -79,7 +80,7 @@ const messages = {
   "unknown-unread":
     "the run ended when no read of {keys} had succeeded for {time:duration}, less than the {within:duration} allowed for recovery",
   "finding-unread":
-    "no read of {keys} succeeded within {within:duration}, although a working core of nodes was healed and could be written to",
+    "no read of {keys} succeeded within {within:duration}, although a working core of nodes was healed and could be written to; the last error was {code}",
   "finding-no-progress": "clients had not finished after {limit:duration}; {open} operations were still open",
 
   "finding-unserved-when-calm":
@@ -228,6 +229,7 @@ const messages = {
   ...pageEnglish,
   ...planEnglish,
   ...runScreensEnglish,
+  ...testedEnglish,
   ...traceEnglish,
   ...tracesEnglish,
   ...queuesEnglish,

@@ -85,10 +85,13 @@ export function missingRecovery(
   if (healing.recovered !== undefined && healing.recovered <= within) {
     const { unread } = healing;
     if (unread === undefined) return [];
-    const { keys, tried } = unread;
+    const { keys, tried, code } = unread;
     if (tried > within) {
       return [
-        { ...findingAt("no-recovery", "", time, {}), message: { id: "finding-unread", params: { keys, within } } },
+        {
+          ...findingAt("no-recovery", "", time, {}),
+          message: { id: "finding-unread", params: { keys, within, code } },
+        },
       ];
     }
     undecided.push({ id: "unknown-unread", params: { keys, time: tried, within } });

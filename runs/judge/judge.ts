@@ -11,6 +11,8 @@ import type { ModePromise } from "../../topologies/promises.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import { WORKLOAD_KINDS } from "../plan.ts";
 import type { Finding } from "../scenario.ts";
+import type { PromiseCount } from "../tested.ts";
+import { disorderedScans } from "./disordered-scans.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt, findingFrom, findingOf } from "./findings.ts";
 import { answersOfFormerPrimaries, CHANGES_OF_PRIMARY } from "./former-primaries.ts";
@@ -19,6 +21,7 @@ import { disorderKind, orderOf } from "./order.ts";
 import { givenUpData, GIVING_UP } from "./given-up-data.ts";
 import { neverCleanedUp } from "./leftovers.ts";
 import { messageOf } from "./message-of.ts";
+import { isBinding, promiseStatuses } from "./promise-status.ts";
 import { refusedReads } from "./refused-reads.ts";
 import { incompleteSteps, OPERATORS_EVENTS, refusedSteps } from "./refused-steps.ts";
 import { LEFT_BEHIND, overdueAnswers, unservedWhenCalm } from "./service.ts";
@@ -47,6 +50,8 @@ export interface Judgement {
   readonly findings: readonly Finding[];
   /** Checks that ended without an answer. When there are neither findings nor these, everything held. */
   readonly undecided: readonly Message[];
+  /** Which promises were judged, and why the others were not. */
+  readonly promises: readonly PromiseCount[];
 }
 
 /**
@@ -55,7 +60,7 @@ export interface Judgement {
  */
 export function judge(evidence: Evidence): Judgement {
   const { unbounded, topology, healing } = evidence;
-  const promises = topology.promises.filter(({ property }) => !unbounded || property === "values-written");
+  const promises = topology.promises.filter((promise) => isBinding(promise, evidence));
   const undecided: Message[] = [];
   const registers = registerHistory(evidence.operations);
   const findings = promises.flatMap((promise) => brokenPromise(promise, evidence, registers, undecided));
@@ -71,7 +76,7 @@ export function judge(evidence: Evidence): Judgement {
     if (!evidence.clientsFinished && !unrecovered) findings.push(unfinished(evidence));
   }
   findings.sort((a, b) => a.time - b.time || (a.operation ?? 0) - (b.operation ?? 0));
-  return { findings, undecided };
+  return { findings, undecided, promises: promiseStatuses(evidence) };
 }
 
 function unfinished({ operations, time, limit }: Evidence): Finding {
@@ -104,7 +109,9 @@ function brokenPromise(
         promise.between === undefined ? [...wrongRefusals(operations), ...wronglyOverdrawn(operations)] : [];
       return [
         ...groups.flatMap((group) => disorder(group, evidence, undecided)),
-        ...refused.map((violation) => findingFrom("nonlinearizable", violation, operations)),
+        ...[...refused, ...disorderedScans(covered)].map((violation) =>
+          findingFrom("nonlinearizable", violation, operations),
+        ),
       ];
     }
     case "durable":

@@ -1,0 +1,40 @@
+import type { Message } from "../checkers/message.ts";
+import type { PromiseCount } from "../runs/tested.ts";
+import { topologyNamed } from "../scenarios/catalogue.ts";
+import type { MessageId } from "./messages/english.ts";
+import type { SuiteReportEntry } from "./suite-report.ts";
+
+type Promised = Pick<PromiseCount, "property" | "of" | "between">;
+
+/** Names, as briefly as possible, the strongest consistency for which the runs of an entry were judged. */
+export function judgedConsistency({ topology, counts }: Pick<SuiteReportEntry, "topology" | "counts">): Message {
+  const promises = counts.tested === undefined ? promisesOf(topology) : judgedPromises(counts.tested.promises);
+  const named = (id: MessageId, params: Message["params"] = {}): Message => ({ id, params });
+  const linearizable = promises.find(({ property }) => property === "linearizable");
+  if (linearizable !== undefined) {
+    const { of, between } = linearizable;
+    if (of === "primary") return named(between === undefined ? "consistency-primary" : "consistency-primary-epoch");
+    return named(between === undefined ? "consistency-linearizable" : "consistency-epoch");
+  }
+  const names = [...new Set(promises.map(({ property }) => property))];
+  if (names.includes("version-current")) return named("consistency-versions");
+  if (names.length === 0) return named("consistency-unnamed");
+  const list = names.join(", ");
+  return list === "values-written" ? named("consistency-values-only") : named("consistency-others", { names: list });
+}
+
+/** Leaves out promises that some runs may have broken unnoticed, because their faults went beyond the fault model. */
+function judgedPromises(promises: readonly PromiseCount[]): Promised[] {
+  const lifted = new Set(promises.flatMap(({ property, status }) => (status === "beyond-model" ? [property] : [])));
+  return promises.filter(({ property, status }) => status === "judged" && !lifted.has(property));
+}
+
+/** An older report does not say what was judged, so the promises of the mode in this build stand for it. */
+function promisesOf(topology: string): readonly Promised[] {
+  try {
+    return topologyNamed(topology)?.promises ?? [];
+  } catch {
+    // The report may come from another build with modes that this one does not know.
+    return [];
+  }
+}

@@ -1,0 +1,91 @@
+import type { ModePromise } from "../../topologies/promises.ts";
+import type { RecordedOperation } from "../operation-log.ts";
+import type { PromiseCount, PromiseStatus } from "../tested.ts";
+import type { Evidence } from "./evidence.ts";
+
+/** Whether a promise binds a design in a run. Beyond its fault model, only foreign values count against it. */
+export function isBinding({ property }: ModePromise, { unbounded }: Pick<Evidence, "unbounded">): boolean {
+  return !unbounded || property === "values-written";
+}
+
+/** Says for each promise of a design whether a run gave its checker anything to judge. */
+export function promiseStatuses(evidence: Evidence): PromiseCount[] {
+  const rows = new Map<string, PromiseCount>();
+  for (const promise of evidence.topology.promises) {
+    const { property } = promise;
+    const { of = "all", between } = promise.property === "linearizable" ? promise : {};
+    const scope = { ...(of === "all" ? {} : { of }), ...(between === undefined ? {} : { between }) };
+    const status = isBinding(promise, evidence) ? statusOf(promise, evidence) : "beyond-model";
+    // A design may promise a property twice, with other bounds. It is still one run.
+    const key = `${property} ${of} ${between}`;
+    if (rows.get(key)?.status !== "judged") rows.set(key, { property, ...scope, status, runs: 1 });
+  }
+  return [...rows.values()];
+}
+
+function statusOf(promise: ModePromise, evidence: Evidence): PromiseStatus {
+  const { operations, observed, healing, calmUntil, clientsPaused } = evidence;
+  const judgedIf = (condition: boolean): PromiseStatus => (condition ? "judged" : "no-occasion");
+  const succeeded = (matches: (operation: RecordedOperation) => boolean): boolean =>
+    operations.some((operation) => operation.outcome === "ok" && operation.by !== "preparation" && matches(operation));
+  const isRegisterRead = ({ workload, readOnly }: RecordedOperation): boolean => workload === "register" && readOnly;
+  const isListed = ({ by, request }: RecordedOperation): boolean => by === "client" && request === undefined;
+  const byFinalReads = (hasOccasion: boolean): PromiseStatus => {
+    if (healing === undefined || !hasOccasion) return "no-occasion";
+    const isRead = healing.unread === undefined && succeeded(({ by, readOnly }) => by === "verifier" && readOnly);
+    return isRead ? "judged" : "no-final-reads";
+  };
+  switch (promise.property) {
+    case "reads-answered":
+      return judgedIf(operations.some(({ readOnly, node }) => readOnly && node !== undefined));
+    case "values-written":
+    case "staleness-bounded":
+      return judgedIf(succeeded(isRegisterRead));
+    case "version-current":
+    case "acknowledged-readable":
+      return judgedIf(succeeded(isRegisterRead) && observed.some(({ data }) => data.kind === "version-installed"));
+    case "linearizable":
+      return judgedIf(succeeded((operation) => showsOrder(operation, promise)));
+    case "durable":
+      return byFinalReads(succeeded(({ by, readOnly }) => by === "client" && !readOnly));
+    case "no-dirty-reads":
+      return byFinalReads(succeeded((operation) => operation.by === "client" && isRegisterRead(operation)));
+    case "session-reads":
+      return judgedIf(
+        succeeded((read) => isRegisterRead(read) && (read.fresh === "session" || promise.positions === "exact")),
+      );
+    case "fresh-as-asked":
+      return judgedIf(
+        succeeded((read) => isRegisterRead(read) && typeof read.fresh === "number" && read.position !== undefined),
+      );
+    case "answered-by-primary":
+      return judgedIf(succeeded(({ readOnly, role }) => !readOnly || role === "primary"));
+    case "reads-whole":
+      return judgedIf(succeeded(({ op }) => op === "scan"));
+    case "progress":
+      return judgedIf(healing !== undefined);
+    case "converges":
+      return healing !== undefined && healing.recovered === undefined
+        ? "no-final-reads"
+        : judgedIf(healing !== undefined);
+    case "cleans-up":
+      return judgedIf(healing?.rested === true);
+    case "serves-when-calm":
+      return judgedIf(operations.some((operation) => isListed(operation) && operation.invoked < calmUntil));
+    case "answers-in-time":
+      return judgedIf(!clientsPaused && operations.some(isListed));
+    case "sound-data-kept":
+    case "messages-understood":
+      return "judged";
+  }
+}
+
+/** Whether the answer to an operation could contradict the order that is promised. That of a blind write cannot. */
+function showsOrder(
+  { op, readOnly, role, position }: RecordedOperation,
+  { of, between }: Extract<ModePromise, { readonly property: "linearizable" }>,
+): boolean {
+  // An answer without a position belongs to no epoch, and no checker sees it.
+  if (between !== undefined && position === undefined) return false;
+  return readOnly ? of !== "primary" || role === "primary" : op === "cas" || op === "txn";
+}

@@ -1,0 +1,186 @@
+/**
+ * What runs really tested: the evidence that goes with every verdict. One run and the sum of many have the same form,
+ * so `gaps.ts` can apply one rule to both.
+ */
+
+import type { Topology } from "../topologies/topology.ts";
+import type { FaultReport } from "./faults/fault-report.ts";
+import type { RecordedOperation } from "./operation-log.ts";
+import type { Plan } from "./plan.ts";
+import { unsupportedSteps } from "./supported-operations.ts";
+
+/**
+ * - `judged`: a checker compared it with the run.
+ * - `no-occasion`: nothing happened that it covers, such as a scan for "reads-whole", or a healing for "progress".
+ * - `beyond-model`: faults went beyond the fault model, so the design promised only never to return foreign values.
+ * - `no-final-reads`: it is judged by reading all data after the healing, and the cluster did not answer.
+ */
+export const PROMISE_STATUSES = ["judged", "no-occasion", "beyond-model", "no-final-reads"] as const;
+
+export type PromiseStatus = (typeof PROMISE_STATUSES)[number];
+
+/** In how many runs a promise had a status. */
+export interface PromiseCount {
+  readonly property: string;
+  /** What narrows a promise of linearizability; see `ModePromise`. */
+  readonly of?: string;
+  readonly between?: string;
+  readonly status: PromiseStatus;
+  readonly runs: number;
+}
+
+/** The clients' operations of one kind. Those of the verifier do not count. */
+export interface OperationCount {
+  readonly op: string;
+  /** Tells transactions that only read from those that change something. */
+  readonly readOnly: boolean;
+  readonly attempted: number;
+  readonly succeeded: number;
+  /** Planned, but left out because the design does not declare the operation. */
+  readonly skipped: number;
+}
+
+/** How many operations of clients ended with an error code. */
+export interface ErrorCount {
+  readonly code: string;
+  readonly count: number;
+}
+
+/**
+ * Why a planned fault made no difference. The first three are its `FaultFate`. The others say what a design lacks
+ * to which it is inapplicable: the role, the operator's action, or the device.
+ */
+export const MISS_REASONS = ["vain", "not-due", "withheld", "no-role", "no-action", "no-target"] as const;
+
+export type MissReason = (typeof MISS_REASONS)[number];
+
+/** How many faults of a class made no difference for one reason. */
+export interface MissedFaults {
+  readonly class: string;
+  readonly reason: MissReason;
+  /** The role or action that the design lacks; otherwise "". */
+  readonly lacks: string;
+  readonly count: number;
+}
+
+/** Plain data. The faults that did strike are counted in `FaultActivation`. */
+export interface Tested {
+  readonly promises: readonly PromiseCount[];
+  /** The number of the design's invariants that were checked. */
+  readonly invariants: number;
+  readonly operations: readonly OperationCount[];
+  readonly errors: readonly ErrorCount[];
+  readonly missedFaults: readonly MissedFaults[];
+}
+
+/** The evidence of a run that was not judged. */
+export const NOTHING_TESTED: Tested = { promises: [], invariants: 0, operations: [], errors: [], missedFaults: [] };
+
+/** A design chooses its error codes, and may use a new one each time. Memory must not grow with the number of runs. */
+const MAX_ERROR_CODES = 30;
+
+/** What is known about a judged run. */
+export interface JudgedRun {
+  readonly topology: Topology;
+  readonly plan: Plan;
+  readonly promises: readonly PromiseCount[];
+  readonly operations: readonly RecordedOperation[];
+  readonly faults: readonly FaultReport[];
+}
+
+/** Collects what one run tested. */
+export function testedBy({ topology, plan, promises, operations, faults }: JudgedRun): Tested {
+  const [reads, changes] = [new Map<string, Attempts>(), new Map<string, Attempts>()];
+  const errors = new Map<string, number>();
+  for (const { by, op, readOnly, outcome, error } of operations) {
+    if (by !== "client") continue;
+    const kinds = readOnly ? reads : changes;
+    let attempts = kinds.get(op);
+    if (attempts === undefined) kinds.set(op, (attempts = { attempted: 0, succeeded: 0 }));
+    attempts.attempted++;
+    if (outcome === "ok") attempts.succeeded++;
+    else if (error !== undefined) errors.set(error, (errors.get(error) ?? 0) + 1);
+  }
+  return addTested(NOTHING_TESTED, {
+    promises,
+    invariants: faults.some(({ beyond }) => beyond) ? 0 : topology.invariants.length,
+    operations: [
+      ...[...reads].map(([op, attempts]) => ({ op, readOnly: true, ...attempts, skipped: 0 })),
+      ...[...changes].map(([op, attempts]) => ({ op, readOnly: false, ...attempts, skipped: 0 })),
+      ...unsupportedSteps(plan, topology).map((step) => ({ ...step, attempted: 0, succeeded: 0, skipped: 1 })),
+    ],
+    // A user's design is not type-checked, and reports must stay readable whatever it gave as a code.
+    errors: [...errors].map(([code, count]) => ({ code: String(code as unknown), count })),
+    missedFaults: faults.flatMap((fault) => missOf(fault, topology) ?? []),
+  });
+}
+
+interface Attempts {
+  attempted: number;
+  succeeded: number;
+}
+
+function missOf({ planned: { fault, on }, fate }: FaultReport, { roles, actions }: Topology): MissedFaults | undefined {
+  if (fate === "fired") return undefined;
+  const missed = (reason: MissReason, lacks = ""): MissedFaults => ({ class: fault.kind, reason, lacks, count: 1 });
+  if (fate !== "inapplicable") return missed(fate);
+  if (fault.kind === "operator" && !actions.some(({ name }) => name === fault.action)) {
+    return missed("no-action", fault.action);
+  }
+  const hasRole = on.role === "node" || on.role === "client" || roles.some(({ role }) => role === on.role);
+  return hasRole ? missed("no-target") : missed("no-role", on.role);
+}
+
+/** Adds the evidence of other runs. The sum does not depend on the order of runs, or on how they were grouped. */
+export function addTested(one: Tested, other: Tested): Tested {
+  return {
+    promises: summed(
+      [...one.promises, ...other.promises],
+      ({ property, of = "", between = "", status }) => `${property} ${of} ${between} ${status}`,
+      (a, b) => ({ ...a, runs: a.runs + b.runs }),
+    ),
+    invariants: Math.max(one.invariants, other.invariants),
+    operations: summed(
+      [...one.operations, ...other.operations],
+      ({ op, readOnly }) => `${op} ${readOnly}`,
+      (a, b) => ({
+        ...a,
+        attempted: a.attempted + b.attempted,
+        succeeded: a.succeeded + b.succeeded,
+        skipped: a.skipped + b.skipped,
+      }),
+    ),
+    // Keep the first codes by name: which are the most frequent would depend on the order of runs.
+    errors: summed([...one.errors, ...other.errors], ({ code }) => code, addCounts).slice(0, MAX_ERROR_CODES),
+    missedFaults: summed(
+      [...one.missedFaults, ...other.missedFaults],
+      (missed) => `${missed.class} ${missed.reason} ${missed.lacks}`,
+      addCounts,
+    ),
+  };
+}
+
+function addCounts<Row extends { readonly count: number }>(a: Row, b: Row): Row {
+  return { ...a, count: a.count + b.count };
+}
+
+/** Adds up rows with the same key, and sorts them by it. */
+function summed<Row>(rows: readonly Row[], keyOf: (row: Row) => string, add: (a: Row, b: Row) => Row): Row[] {
+  const sums = new Map<string, Row>();
+  for (const row of rows) {
+    const key = keyOf(row);
+    const known = sums.get(key);
+    sums.set(key, known === undefined ? row : add(known, row));
+  }
+  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
+}
+
+/** Adds up a number of each row. */
+export function total<Row>(rows: readonly Row[], numberOf: (row: Row) => number): number {
+  return rows.reduce((sum, row) => sum + numberOf(row), 0);
+}
+
+/** Returns the row with the highest count; of equal ones, the first. */
+export function mostFrequent<Row extends { readonly count: number }>(rows: readonly Row[]): Row | undefined {
+  return [...rows].sort((a, b) => b.count - a.count)[0];
+}
