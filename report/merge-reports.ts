@@ -1,4 +1,5 @@
 import { fillTable } from "../runs/comparison-table.ts";
+import { changedSource } from "./changed-source.ts";
 import { EntryRecord, withoutSamples } from "./entry-record.ts";
 import { judgeClaims } from "./judge-claims.ts";
 import { judgeSuite } from "./judge-suite.ts";
@@ -33,7 +34,7 @@ export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
   for (const part of parts) checkSame(first, part);
   checkShards(parts);
   const ordered = parts.map(({ report }) => report).sort((a, b) => (a.shard?.index ?? 1) - (b.shard?.index ?? 1));
-  const { options, entries, claims, tables } = first.report;
+  const { options, sources, entries, claims, tables } = first.report;
   const merged = entries.map((subject, index) => {
     const record = new EntryRecord({ ...subject, listed: subject.runs !== undefined });
     for (const report of ordered) {
@@ -53,6 +54,7 @@ export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
     build: first.report.build,
     suite: first.report.suite,
     options,
+    ...(sources === undefined ? {} : { sources }),
     shard: null,
     ended,
     verdict: judgeSuite(merged, judged, ended, marks),
@@ -77,6 +79,8 @@ function checkSame(first: NamedReport, other: NamedReport): void {
     const values = { a: String(left ?? "none"), b: String(right ?? "none") };
     throw new MergeError("merge-options-differ", { ...names, option, ...values });
   }
+  const path = changedSource(a.sources, b.sources);
+  if (path !== undefined) throw new MergeError("merge-source-differs", { ...names, path });
   if (subjects(a) !== subjects(b)) throw new MergeError("merge-entries-differ", names);
 }
 

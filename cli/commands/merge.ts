@@ -9,6 +9,7 @@ import { defineCommand } from "../terminal/command.ts";
 import { REPORTER_OPTION } from "../terminal/syntax.ts";
 import { extrasFor } from "../run/report-extras.ts";
 import { conclude } from "../run/run-and-report.ts";
+import { changedSince } from "../run/sources.ts";
 
 export const merge = defineCommand({
   name: "merge",
@@ -41,7 +42,12 @@ export const merge = defineCommand({
 
 function join(parts: readonly NamedReport[]): SuiteReport {
   try {
-    return mergeReports(parts);
+    const report = mergeReports(parts);
+    // The shards agree with each other, so one stands for all.
+    const [first] = parts as readonly [NamedReport];
+    const path = changedSince(first);
+    if (path !== undefined) throw new MergeError("merge-source-changed", { path, first: first.name });
+    return report;
   } catch (error) {
     if (error instanceof MergeError) throw new UsageError(text("error-merge", {}, { reason: error.said }));
     throw error;

@@ -26,7 +26,7 @@ export function topologyFound(topology: string, path: string): string {
 }
 
 /** Returns the path from this folder to a file that was named in another one, or the path as it is if there is no such file. */
-function findAgain(word: string, report: string, hash?: string): string {
+export function findAgain(word: string, report: string, hash?: string): string {
   if (isAbsolute(word)) return word;
   for (const folder of [process.cwd(), ...foldersAbove(resolve(report))]) {
     const file = resolve(folder, word);

@@ -1,9 +1,20 @@
+import { realpathSync } from "node:fs";
 import * as nodeModule from "node:module";
 import { resolve } from "node:path";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { MessageChannel, receiveMessageOnPort, type MessagePort } from "node:worker_threads";
 
-type Resolved = object;
-type Resolve = (specifier: string, context: object, next: (specifier: string, context: object) => Resolved) => Resolved;
+interface Resolved {
+  readonly url: string;
+}
+interface Context {
+  readonly parentURL?: string | undefined;
+}
+type Resolve = (
+  specifier: string,
+  context: Context,
+  next: (specifier: string, context: Context) => Resolved,
+) => Resolved;
 
 /** Since Node 22.15. It also covers require(). */
 const { registerHooks } = nodeModule as { readonly registerHooks?: (hooks: { readonly resolve: Resolve }) => void };
@@ -13,30 +24,45 @@ const OWN = "faultline/";
 
 /** For older versions of Node, which run hooks as a module on a thread of their own. */
 const HOOKS_THREAD = `
-let home;
-export const initialize = (url) => { home = url; };
+let home, port;
+export const initialize = (data) => { ({ home, port } = data); };
 export const resolve = async (specifier, context, next) => {
-  if (!specifier.startsWith("${OWN}")) return next(specifier, context);
-  try { return await next(specifier, context); } catch { return next(specifier, { ...context, parentURL: home }); }
+  if (specifier.startsWith("${OWN}")) {
+    try { return await next(specifier, context); } catch { return next(specifier, { ...context, parentURL: home }); }
+  }
+  const resolved = await next(specifier, context);
+  port.postMessage([context.parentURL, resolved.url]);
+  return resolved;
 };`;
 
 let ready = false;
+/** Where the thread of the hooks reports imports. */
+let reported: MessagePort | undefined;
+/** The files that each file imports, by their paths. The modules of this package are left out. */
+const imports = new Map<string, Set<string>>();
 
 /**
- * Lets users' files import this package wherever they are. Node looks for packages only in the folders above a file, so it
- * would not find one that is installed globally.
+ * Records what users' files import, and lets them import this package wherever they are. Node looks for packages only in the
+ * folders above a file, so it would not find one that is installed globally.
  */
-function shareOwnModules(): void {
+function registerResolver(): void {
   if (ready) return;
   ready = true;
   const home = import.meta.url;
   if (registerHooks === undefined) {
-    nodeModule.register(`data:text/javascript,${encodeURIComponent(HOOKS_THREAD)}`, { parentURL: home, data: home });
+    const { port1, port2: port } = new MessageChannel();
+    reported = port1;
+    const hooks = `data:text/javascript,${encodeURIComponent(HOOKS_THREAD)}`;
+    nodeModule.register(hooks, { parentURL: home, data: { home, port }, transferList: [port] });
     return;
   }
   registerHooks({
     resolve(specifier, context, next) {
-      if (!specifier.startsWith(OWN)) return next(specifier, context);
+      if (!specifier.startsWith(OWN)) {
+        const resolved = next(specifier, context);
+        recordImport(context.parentURL, resolved.url);
+        return resolved;
+      }
       try {
         return next(specifier, context);
       } catch {
@@ -46,13 +72,40 @@ function shareOwnModules(): void {
   });
 }
 
+function recordImport(parent: string | undefined, child: string): void {
+  if (parent?.startsWith("file:") !== true || !child.startsWith("file:")) return;
+  const importer = fileURLToPath(parent);
+  imports.set(importer, (imports.get(importer) ?? new Set<string>()).add(fileURLToPath(child)));
+}
+
 /**
  * Imports a user's module.
  *
  * @param query makes Node load a module again that it has already loaded
  */
 export async function importModule(path: string, query = ""): Promise<Record<string, unknown>> {
-  shareOwnModules();
+  registerResolver();
   const url = `${pathToFileURL(resolve(path)).href}${query}`;
   return (await import(/* @vite-ignore */ url)) as Record<string, unknown>;
+}
+
+/** Returns the real paths of a module that {@link importModule} has loaded, and of all files that it imports, directly or not. */
+export function filesOfModule(path: string): string[] {
+  for (let next; reported !== undefined && (next = receiveMessageOnPort(reported)) !== undefined;) {
+    recordImport(...(next.message as [string | undefined, string]));
+  }
+  const files = new Set([realpathSync(path)]);
+  for (const file of files) for (const child of [...(imports.get(file) ?? []), ...requiredBy(file)]) files.add(child);
+  return [...files];
+}
+
+/** Returns the files that a file has loaded with require(), which the thread of the hooks does not see. */
+function requiredBy(file: string): string[] {
+  if (reported === undefined) return [];
+  const { cache } = nodeModule.createRequire(file);
+  // An ES module that calls createRequire() is not in the cache itself. Only the modules that it required point to it.
+  const pointing = Object.values(cache).filter(
+    (module) => (module as { readonly parent?: NodeJS.Module | null }).parent?.filename === file,
+  );
+  return [...(cache[file]?.children ?? []), ...pointing].flatMap((module) => module?.filename ?? []);
 }

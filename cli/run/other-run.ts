@@ -1,3 +1,4 @@
+import { changedSource, type Sources } from "../../report/changed-source.ts";
 import type { EntrySubject } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Shard } from "../../runs/suite.ts";
@@ -18,6 +19,7 @@ export class OtherRunError extends Error {
 export interface AskedRun {
   readonly suite: string | undefined;
   readonly options: SuiteReport["options"];
+  readonly sources: Sources | undefined;
   readonly shard: Shard | undefined;
   readonly subjects: readonly EntrySubject[];
 }
@@ -26,7 +28,7 @@ export interface AskedRun {
  * Says why a run cannot continue a saved one; undefined if it can. It may have more seeds than the saved run, another time limit, and
  * more saved cases, which run first.
  */
-export function otherRun(saved: SuiteReport, { suite, options, shard, subjects }: AskedRun): Text | undefined {
+export function otherRun(saved: SuiteReport, { suite, options, sources, shard, subjects }: AskedRun): Text | undefined {
   const before = saved.options;
   const compared: readonly (readonly [option: string, then: string | null, now: string | null])[] = [
     ["--suite", saved.suite, suite ?? null],
@@ -39,6 +41,8 @@ export function otherRun(saved: SuiteReport, { suite, options, shard, subjects }
     if (then !== now) return text("saved-run-option", { option, then: then ?? "–", now: now ?? "–" });
   }
   if (before.scenarioHash !== options.scenarioHash) return text("saved-run-scenario-changed");
+  const path = changedSource(saved.sources, sources);
+  if (path !== undefined) return text("source-changed", { path });
   const places = new Map(subjects.map((subject) => [placeOf(subject), subject]));
   const modes = saved.entries.filter((entry) => entry.case === null);
   for (const mode of modes) {

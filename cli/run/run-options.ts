@@ -12,6 +12,7 @@ import { chooseAll, MAX_SEED, type Choice } from "../files/choose.ts";
 import { parseSeconds } from "../terminal/duration.ts";
 import { scenarioHash, scenarioReference } from "../files/load-scenario.ts";
 import { parseShard } from "./shard.ts";
+import { sourcesOf } from "./sources.ts";
 import { seedsToRun, type SuiteRequest } from "./suite-runner.ts";
 import { TRACE_OPTIONS } from "../files/trace-options.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
@@ -113,6 +114,10 @@ export async function requestScenario(
     claims: [],
     tables: [],
     options: { scenario: word, scenarioHash: (await scenarioHash(word)) ?? null, ...options },
+    sources: sourcesOf(
+      word,
+      modes.map(({ topology }) => topology),
+    ),
     shard,
     workers: availableParallelism(),
     // The same seeds are listed with and without a time limit, so that a saved run can be continued without it.

@@ -1,3 +1,4 @@
+import type { Sources } from "../../report/changed-source.ts";
 import { EntryRecord, withoutSamples, type EntrySubject } from "../../report/entry-record.ts";
 import { judgeClaims } from "../../report/judge-claims.ts";
 import { judgeSuite } from "../../report/judge-suite.ts";
@@ -27,6 +28,8 @@ export interface SuiteRequest {
   /** The marks that the runs must reach. Default none. */
   readonly marks?: MarkNeeds | undefined;
   readonly options: SuiteReport["options"];
+  /** The user's files. Default none. */
+  readonly sources?: Sources;
   readonly shard: Shard | undefined;
   readonly workers: number;
   /** Whether the report lists every run. */
@@ -145,8 +148,8 @@ export class SuiteRun {
    * @throws OtherRunError
    */
   private restore({ report, positions, repeats }: SavedRun, subjects: readonly EntrySubject[]): void {
-    const { options, shard, suite } = this.request;
-    const difference = otherRun(report, { suite, options, shard, subjects });
+    const { options, sources, shard, suite } = this.request;
+    const difference = otherRun(report, { suite, options, sources, shard, subjects });
     if (difference !== undefined) throw new OtherRunError(difference);
     const places = new Map(subjects.map((subject, place) => [placeOf(subject), place]));
     const found = report.entries.map((entry) => places.get(placeOf(entry)));
@@ -251,7 +254,7 @@ export class SuiteRun {
 
   /** @param whole whether the report has all runs, rather than a part that others are added to */
   private report(whole: boolean): SuiteReport {
-    const { suite, options, shard, workers } = this.request;
+    const { suite, options, sources = [], shard, workers } = this.request;
     const commit = currentCommit();
     const entries = this.records.map((record) => record.finish(whole));
     const claims = judgeClaims(this.request.claims, entries, whole);
@@ -264,6 +267,7 @@ export class SuiteRun {
       build,
       suite: suite ?? null,
       options,
+      ...(sources.length === 0 ? {} : { sources }),
       shard: shard === undefined ? null : { index: shard.index, of: shard.of },
       ended: this.ended,
       verdict: judgeSuite(entries, claims, this.ended, marks),

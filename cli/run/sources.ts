@@ -1,0 +1,37 @@
+import { readFileSync, statSync } from "node:fs";
+import { relative, sep } from "node:path";
+import type { Sources } from "../../report/changed-source.ts";
+import type { NamedReport } from "../../report/merge-reports.ts";
+import { findAgain } from "../files/found-again.ts";
+import { filesOfModule } from "../files/import-module.ts";
+import { contentHash } from "../files/load-scenario.ts";
+import { isTopologyFile } from "../files/load-topology.ts";
+import { isScenarioModule } from "../files/scenario-word.ts";
+import { splitTraceOptions } from "../files/trace-options.ts";
+
+/** Hashes a user's scenario and designs, which must have been loaded, and all files that they import. */
+export function sourcesOf(scenario: string, topologies: readonly string[]): Sources {
+  const modules = [...(isScenarioModule(scenario) ? [scenario] : []), ...topologies.filter(isTopologyFile)];
+  return [...new Set(modules.flatMap(filesOfModule))].sort().flatMap((file) => {
+    const hash = hashOf(file);
+    return hash === undefined ? [] : [{ path: relative(process.cwd(), file).replaceAll(sep, "/"), hash }];
+  });
+}
+
+/** Returns the path of a file that has changed since a shard ran. A machine that only merges need not have the files. */
+export function changedSince({ name, report: { options, sources = [] } }: NamedReport): string | undefined {
+  const { scenario, scenarioHash } = options;
+  // A recorded trace is no module, so it is not among the sources.
+  const own =
+    scenario === null || scenarioHash === null ? [] : [{ path: splitTraceOptions(scenario).path, hash: scenarioHash }];
+  return [...own, ...sources].find(({ path, hash }) => (hashOf(findAgain(path, name)) ?? hash) !== hash)?.path;
+}
+
+/** Returns undefined if there is no file that can be read. */
+function hashOf(path: string): string | undefined {
+  try {
+    return statSync(path).isFile() ? contentHash(readFileSync(path)) : undefined;
+  } catch {
+    return undefined;
+  }
+}
