@@ -1,7 +1,7 @@
 import { ExitCode } from "./terminal/exit-code.ts";
 import { languageOf } from "./terminal/language.ts";
 import { runCommand } from "./run-command.ts";
-import { terminal } from "./terminal/terminal.ts";
+import { labelled, terminal } from "./terminal/terminal.ts";
 
 /** A closed pipe must not change the exit code, but a failed write must. */
 function watchOutput(stream: NodeJS.WriteStream): void {
@@ -24,8 +24,17 @@ process.on("SIGINT", () => {
 });
 
 const language = languageOf(process.env);
-process.exitCode = await runCommand(process.argv.slice(2), {
+const err = terminal(process.stderr, language);
+let exitCode: number | undefined = undefined;
+// Users' modules run in this process. If one calls process.exit(), that must not pass for the command's success.
+process.on("exit", (code) => {
+  if (code !== ExitCode.AS_EXPECTED) return;
+  if (exitCode === undefined) err.write(`${labelled(err.say("error-label"), err.red, err.say("error-early-exit"))}\n`);
+  process.exitCode = exitCode ?? ExitCode.INTERNAL;
+});
+exitCode = await runCommand(process.argv.slice(2), {
   out: terminal(process.stdout, language),
-  err: terminal(process.stderr, language),
+  err,
   interrupted: interruption.signal,
 });
+process.exitCode = exitCode;

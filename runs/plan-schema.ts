@@ -185,8 +185,17 @@ export function parsePlan(input: unknown): Plan {
 export function planProblems(input: unknown): readonly PlanShapeError[] {
   checkVersion("plan", input, PLAN_SCHEMA);
   const result = v.safeParse(planSchema, input);
-  if (!result.success) return result.issues.map((issue) => new PlanShapeError(describeIssue(issue), mismatchOf(issue)));
+  if (!result.success) return result.issues.map(errorOf);
   return [...inconsistencies(result.output)].map((problem) => new PlanShapeError(problem));
+}
+
+/** Finds only the fields and values that a plan cannot have. */
+export function shapeProblems(input: unknown): readonly PlanShapeError[] {
+  return v.safeParse(planSchema, input).issues?.map(errorOf) ?? [];
+}
+
+function errorOf(issue: v.BaseIssue<unknown>): PlanShapeError {
+  return new PlanShapeError(describeIssue(issue), mismatchOf(issue));
 }
 
 /** Yields what no single field shows. */

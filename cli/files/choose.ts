@@ -6,6 +6,7 @@ import { didYouMean, oneOf, someScenarios } from "../terminal/arguments.ts";
 import { seedReplay } from "../../report/replay-command.ts";
 import { build } from "../build.ts";
 import { checkDeterminism } from "../run/check-determinism.ts";
+import { checkOperations, checkPlans } from "./check-fit.ts";
 import { loadTopology } from "./load-topology.ts";
 import { loadScenario } from "./load-scenario.ts";
 import { isDataFile, isScenarioModule } from "./scenario-word.ts";
@@ -64,6 +65,10 @@ export async function chooseAll(
   const scenario = await loadScenario(word);
   if (isScenarioModule(word)) await checkDeterminism(word, scenario);
   const [first = "", ...others] = given.length === 0 ? scenario.expectations.keys() : given;
+  const chosen = [first, ...others];
+  if (isScenarioModule(word)) {
+    checkPlans(word, scenario, [...new Set([...chosen, ...scenario.expectations.keys()])].map(findTopology));
+  }
   return [chooseTopology(scenario, word, first), ...others.map((each) => chooseTopology(scenario, word, each))];
 }
 
@@ -76,7 +81,7 @@ function named(command: string, name: string | undefined): string {
 }
 
 function chooseTopology(scenario: Scenario, word: string, topology: string): Choice {
-  findTopology(topology);
+  checkOperations(word, scenario, findTopology(topology));
   // Without an expectation of the scenario, a design is expected to keep its promises.
   const expectation = scenario.expectations.get(topology) ?? { kind: "holds" };
   return { scenario, word, topology, expectation };

@@ -6,7 +6,7 @@ import { scenarios } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { planProblems, type PlanShapeError } from "../../runs/plan-schema.ts";
 import type { Scenario } from "../../runs/scenario.ts";
-import { completeScenario, type ScenarioFile } from "../../scenarios/complete-scenario.ts";
+import { completeScenario, type PlanDraft, type ScenarioFile } from "../../scenarios/complete-scenario.ts";
 import { replayOf, type TraceScenario, type TraceScenarioOptions } from "../../scenarios/trace-scenario.ts";
 import { OperationTraceError, readOperationTrace } from "../../scenarios/traces/operation-trace.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
@@ -19,7 +19,7 @@ import { loadProblem } from "./load-problem.ts";
 import { isDataFile, isScenarioFile, looksLikePlan } from "./scenario-word.ts";
 import { thrownAt } from "./thrown-at.ts";
 import { parseTraceOptions, splitTraceOptions } from "./trace-options.ts";
-import { text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
+import { MessageError, text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
 import { readablePath } from "./user-file.ts";
 
 /**
@@ -57,13 +57,27 @@ export async function loadScenario(nameOrPath: string): Promise<Scenario> {
     .replaceAll(/[^\w.-]/g, "-");
   const problems = problemsOf(exported);
   if (typeof exported !== "object" || exported === null) throw notAScenario(nameOrPath, problems);
+  // Every field has a default, so anything else would run as a scenario without faults.
+  if (Array.isArray(exported)) throw notAScenario(nameOrPath, [text("scenario-export")]);
+  if (exported instanceof Promise)
+    throw notAScenario(nameOrPath, [text("scenario-promise", { place: "export default" })]);
+  if ("startNode" in exported) throw scenarioError(nameOrPath, text("scenario-is-design", { path: nameOrPath }));
   const file = exported as ScenarioFile;
   // Also check the plan if something else is wrong, so that users can correct everything at once.
   const { plan } = file;
-  const planAlone = typeof plan === "function" ? { plan: plan.bind(file) } : plan === undefined ? {} : { plan };
+  const planAlone: ScenarioFile = {
+    plan: (random) => awaitedAlready(typeof plan === "function" ? plan.call(file, random) : (plan ?? {})),
+  };
   const wrong = [...problems, ...problemsOfPlan(completeScenario(planAlone))];
   if (wrong.length > 0) throw notAScenario(nameOrPath, wrong);
   return completeScenario(file, name);
+}
+
+/** @throws MessageError for a promise, which would pass for a plan with nothing but defaults */
+function awaitedAlready(plan: PlanDraft): PlanDraft {
+  if (!(plan instanceof Promise)) return plan;
+  plan.catch(() => undefined);
+  throw new MessageError(text("scenario-promise", { place: "plan" }));
 }
 
 /** Builds a scenario whose clients repeat a recorded trace. @throws UsageError that names the invalid line */
@@ -146,6 +160,7 @@ function problemsOfPlan(scenario: Scenario): Sentence[] {
   try {
     plan = drawPlan(scenario, "single", 1);
   } catch (error) {
+    if (error instanceof MessageError) return [error.said];
     const reason = error instanceof Error ? error.message : String(error);
     const place = thrownAt(error);
     return [

@@ -1,8 +1,10 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import * as v from "valibot";
+import { supportedWorkloads } from "../../runs/supported-operations.ts";
 import { ownTopologies } from "../../scenarios/own-topologies.ts";
 import { FAULT_KINDS } from "../../topologies/fault-model.ts";
+import { OPERATION_NAMES } from "../../topologies/operation.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { isMessageId, type MessageId } from "../../report/messages/english.ts";
@@ -49,6 +51,8 @@ async function load(word: string): Promise<void> {
   if (!parsed.success) {
     throw refused(word, parsed.issues.map(problemOf).reduce(both), HINT);
   }
+  const mistyped = mistypedFields(parsed.output.promises, exported as object);
+  if (mistyped.length > 0) throw refused(word, mistyped.reduce(both), HINT);
   // Keep the exported object, since its methods may use private state, but let its path be its name.
   ownTopologies.add(word, Object.create(exported as Topology, { id: { value: word, enumerable: true } }) as Topology);
 }
@@ -61,6 +65,24 @@ function refused(path: string, reason: Text, hint: Sentence): UsageError {
 
 function both(first: Sentence, second: Sentence): Sentence {
   return text("two-problems", {}, { first, second });
+}
+
+/** Optional fields of a design whose absence no run would reveal. */
+const OPTIONAL: readonly (keyof Topology)[] = ["operations", "electorates", "leftovers", "idlePackets"];
+
+/** Finds fields that would silently have no effect. Others may be the design's own. */
+function mistypedFields(
+  promises: readonly { readonly property: ModePromise["property"] }[],
+  design: object,
+): Sentence[] {
+  const among = (given: object, known: readonly string[]): Sentence[] => {
+    const absent = known.filter((field) => !(field in given));
+    return Object.keys(given).flatMap((field) => {
+      const [meant] = known.includes(field) ? [] : didYouMean(field, absent);
+      return meant === undefined ? [] : [text("scenario-no-field", { field }, { meant })];
+    });
+  };
+  return [...among(design, OPTIONAL), ...promises.flatMap((each) => among(each, Object.keys(FIELDS[each.property])))];
 }
 
 /** Renders an issue, whose message is the id of a text or one of Valibot's own. */
@@ -81,42 +103,53 @@ function problemOf(issue: v.BaseIssue<unknown>): Sentence {
 const required = (id: MessageId): string => id;
 const method = v.function(required("topology-function"));
 
-/** The field of each promise that holds a duration, if it has one. Without it, the promise would mean nothing. */
-const DURATIONS: Readonly<Record<ModePromise["property"], "within" | "bound" | undefined>> = {
-  "reads-answered": undefined,
-  "values-written": undefined,
-  linearizable: undefined,
-  durable: undefined,
-  "no-dirty-reads": undefined,
-  "session-reads": undefined,
-  "answered-by-primary": undefined,
-  "fresh-as-asked": undefined,
-  converges: "within",
-  progress: "within",
-  "serves-when-calm": "within",
-  "answers-in-time": "within",
-  "staleness-bounded": "bound",
-  "cleans-up": "within",
-  "sound-data-kept": undefined,
-  "messages-understood": undefined,
-  "version-current": "bound",
-  "acknowledged-readable": "bound",
-  "reads-whole": undefined,
+const duration = v.pipe(v.number(), v.finite(), v.minValue(0));
+const syncMode = v.picklist(["async", "semi", "full"]);
+const oneOf = (...values: readonly string[]): v.GenericSchema => v.optional(v.picklist(values));
+
+/** The fields of each promise. With a mistyped value or without its duration, a promise would be weaker than it reads. */
+const FIELDS: Readonly<Record<ModePromise["property"], v.ObjectEntries>> = {
+  "reads-answered": {},
+  "values-written": {},
+  linearizable: { of: oneOf("all", "primary"), between: oneOf("failovers") },
+  durable: { except: oneOf("unreplicated-tail"), sync: v.optional(syncMode) },
+  "no-dirty-reads": { sync: v.optional(syncMode) },
+  "session-reads": { positions: oneOf("exact") },
+  "answered-by-primary": {},
+  "fresh-as-asked": {},
+  converges: { within: duration },
+  progress: { within: duration },
+  "serves-when-calm": { within: duration },
+  "answers-in-time": { within: duration },
+  "staleness-bounded": { bound: duration },
+  "cleans-up": { within: duration },
+  "sound-data-kept": {},
+  "messages-understood": {},
+  "version-current": { bound: duration },
+  "acknowledged-readable": { bound: duration },
+  "reads-whole": {},
 };
-const PROPERTIES = Object.keys(DURATIONS) as ModePromise["property"][];
+const PROPERTIES = Object.keys(FIELDS) as ModePromise["property"][];
 
 /** The valid names in a field, by the message about an unknown one. */
 const NAMES = new Map<string, readonly string[]>([
   ["topology-promise", PROPERTIES],
   ["topology-fault", FAULT_KINDS],
+  ["topology-operation", OPERATION_NAMES],
 ]);
 
 const promise = v.lazy((given) => {
   const property = v.picklist(PROPERTIES, required("topology-promise"));
   const named = v.safeParse(v.looseObject({ property }), given);
-  const duration = named.success ? DURATIONS[named.output.property] : undefined;
-  return v.looseObject({ property, ...(duration === undefined ? {} : { [duration]: v.number() }) });
+  return v.looseObject({ property, ...(named.success ? FIELDS[named.output.property] : {}) });
 });
+
+const operations = v.pipe(
+  v.array(v.picklist(OPERATION_NAMES, required("topology-operation")), required("topology-list")),
+  v.check((names) => supportedWorkloads({ operations: names }).length > 0, required("topology-no-workload")),
+);
+
+const faultLimit = v.union([v.picklist(["any", "minority"]), v.number()], required("topology-fault-limit"));
 
 /**
  * Checks what every run needs. Valibot reports a missing field as one of the wrong type. A fault with a mistyped name would never be
@@ -126,8 +159,10 @@ const topologySchema = v.object(
   {
     summary: v.string(required("topology-text")),
     promises: v.array(promise, required("topology-list")),
+    operations: v.optional(operations),
+    tracesChanges: v.optional(v.boolean()),
     faultModel: v.looseObject(
-      { within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), v.any()) },
+      { within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit) },
       required("topology-fault-model"),
     ),
     roles: v.array(v.looseObject({ role: v.string(), holders: method }), required("topology-list")),

@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
 import { CASE_SCHEMA, expectationOf, parseCase, type Case } from "../../runs/case.ts";
-import { scenarios } from "../../scenarios/catalogue.ts";
+import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { PlanError } from "../../runs/cluster.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { parsePlan, PlanShapeError } from "../../runs/plan-schema.ts";
 import { checkMachineNames } from "../../runs/machine-names.ts";
+import { checkActions } from "./check-fit.ts";
 import { findTopology } from "./choose.ts";
 import type { Subject } from "../replay/replay-plan.ts";
 import { isDataFile, looksLikePlan, looksLikeTrace } from "./scenario-word.ts";
@@ -48,7 +49,10 @@ export async function readSubject(path: string): Promise<FileSubject> {
     const subject = { ...read, plan: { ...read.plan, topology } };
     if (isTopologyFile(topology)) await loadTopology(topology);
     else findTopology(topology);
-    checkMachineNames(topologyOf(subject.plan), subject.plan);
+    const design = topologyOf(subject.plan);
+    checkMachineNames(design, subject.plan);
+    // The plan may come from a scenario for several designs.
+    checkActions(path, subject.plan, [design], [...topologies.values()]);
     return subject;
   } catch (error) {
     if (error instanceof PlanError) throw fileError("case", path, error.said);

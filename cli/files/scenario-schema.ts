@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { isMessageId, type MessageId } from "../../report/messages/english.ts";
+import { planSchema } from "../../runs/plan-schema.ts";
 import { FINDING_KINDS } from "../../runs/scenario.ts";
 import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
 import { didYouMean } from "../terminal/arguments.ts";
@@ -62,6 +63,8 @@ const scenarioSchema = v.object(
 );
 
 const FIELDS = Object.keys(scenarioSchema.entries);
+/** The fields of a plan that a scenario decides. */
+const PLAN_FIELDS = Object.keys(v.omit(planSchema, ["schema", "scenario", "topology", "seed"]).entries);
 
 /** Lists everything that keeps a module's default export from being a scenario. */
 export function problemsOf(exported: unknown): Sentence[] {
@@ -87,9 +90,12 @@ function describeIssue(issue: v.BaseIssue<unknown>): Sentence[] {
 /** Finds fields that would silently have no effect. Others may be the scenario's own. */
 function mistypedFields(exported: unknown): Sentence[] {
   if (typeof exported !== "object" || exported === null) return [];
+  // A function may read fields of any name from the object.
+  const isDrawn = "plan" in exported && typeof exported.plan === "function";
   return Object.keys(exported)
     .filter((field) => !FIELDS.includes(field))
     .flatMap((field) => {
+      if (!isDrawn && PLAN_FIELDS.includes(field)) return [text("scenario-outside-plan", { field })];
       const [meant] = didYouMean(field, FIELDS);
       return meant === undefined ? [] : [text("scenario-no-field", { field }, { meant })];
     });

@@ -42,6 +42,9 @@ export const scenarioFilesEnglish = {
   "two-problems": "{first}; {second}",
   "topology-promise": "{place}: there is no promise '{input}'",
   "topology-fault": "{place}: there is no kind of fault '{input}'",
+  "topology-fault-limit": "{place}: must be 'any', 'minority' or a number of hosts",
+  "topology-operation": "{place}: there is no operation '{input}'",
+  "topology-no-workload": "{place}: must include a change and the read that shows it, such as 'write' and 'read'",
   "topology-fault-model": "{place}: must be a fault model, such as tolerates(...)",
 
   "error-in-file": "{path}: {reason}",
@@ -49,6 +52,10 @@ export const scenarioFilesEnglish = {
   "crash-file-exports": "it must export the functions 'workload' and 'check'",
   "crash-file-docs": "see docs/crash-testing.md",
 
+  "scenario-is-design":
+    "this is a design, not a scenario: run a scenario on it, as in 'faultline run register --topology {path}'",
+  "scenario-outside-plan": "'{field}' has no effect here: it belongs in 'plan'",
+  "scenario-promise": "{place} must not be a promise: await it at the top level of the module",
   "scenario-export": "the default export must be an object",
   "scenario-missing": "{place} is missing",
   "scenario-text": "{place} must be a string",
@@ -110,6 +117,9 @@ export const scenarioFilesChinese: Readonly<Record<keyof typeof scenarioFilesEng
   "two-problems": "{first}；{second}",
   "topology-promise": "{place}：没有名为 '{input}' 的承诺",
   "topology-fault": "{place}：没有名为 '{input}' 的故障",
+  "topology-fault-limit": "{place}：必须是 'any'、'minority' 或主机数",
+  "topology-operation": "{place}：没有名为 '{input}' 的操作",
+  "topology-no-workload": "{place}：至少要包含一种写操作及对应的读操作，例如 'write' 和 'read'",
   "topology-fault-model": "{place}：必须是故障模型，例如 tolerates(...)",
 
   "error-in-file": "{path}：{reason}",
@@ -117,6 +127,9 @@ export const scenarioFilesChinese: Readonly<Record<keyof typeof scenarioFilesEng
   "crash-file-exports": "它必须导出函数 'workload' 和 'check'",
   "crash-file-docs": "见 docs/crash-testing.md",
 
+  "scenario-is-design": "这是一个设计，而不是场景：请在它上面运行场景，例如 'faultline run register --topology {path}'",
+  "scenario-outside-plan": "'{field}' 写在这里不起作用：应放在 'plan' 中",
+  "scenario-promise": "{place} 不能是 Promise：请在模块顶层 await",
   "scenario-export": "默认导出必须是对象",
   "scenario-missing": "缺少 {place}",
   "scenario-text": "{place} 必须是文本",

@@ -1,0 +1,94 @@
+/** Refuses plans that cannot do on a design what they say, before a run shows nothing and seems to hold. */
+
+import { drawPlan } from "../../runs/draw-plan.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { shapeProblems } from "../../runs/plan-schema.ts";
+import type { Scenario } from "../../runs/scenario.ts";
+import { missingOperations } from "../../runs/supported-operations.ts";
+import { total } from "../../runs/tested.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { didYouMean } from "../terminal/arguments.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import { planProblemText } from "./plan-problem.ts";
+
+/** A mistake may hide in a branch that few seeds take. These limits keep the search for it below a tenth of a second. */
+const MAX_SEEDS = 100;
+const MAX_STEPS = 10_000;
+
+/** Draws the plans of the first seeds. A seed for which the scenario throws is left to its run, which reports that. */
+function* firstPlans(scenario: Scenario, topology: string): Generator<Plan> {
+  for (let seed = 1, steps = 0; seed <= MAX_SEEDS && steps < MAX_STEPS; seed++) {
+    let plan: Plan;
+    try {
+      plan = drawPlan(scenario, topology, seed);
+    } catch {
+      continue;
+    }
+    yield plan;
+    steps += total(plan.clients, (client) => client.steps.length);
+  }
+}
+
+/**
+ * Checks the first plans of a user's scenario.
+ *
+ * @param designs those that were chosen, and those that the scenario lists
+ * @throws UsageError for an unknown field or value, or an operator's action that none of the designs has
+ */
+export function checkPlans(path: string, scenario: Scenario, designs: readonly Topology[]): void {
+  for (const plan of firstPlans(scenario, designs[0]?.id ?? "single")) {
+    const [problem] = shapeProblems(plan);
+    if (problem !== undefined) {
+      const reason = text("error-plan-of-seed", { seed: plan.seed }, { reason: planProblemText(problem) });
+      throw new UsageError(text("scenario-file", { path }, { reason }));
+    }
+    checkActions(path, plan, designs);
+  }
+}
+
+/**
+ * Checks the operators' steps of a plan. One plan serves several designs, so each action need only exist in one of them.
+ *
+ * @param others designs whose actions are valid too, but not worth listing
+ * @throws UsageError that lists the actions of the designs
+ */
+export function checkActions(
+  source: string,
+  { faults }: Plan,
+  designs: readonly Topology[],
+  others: readonly Topology[] = [],
+): void {
+  const known = new Set([...designs, ...others].flatMap(actionsOf));
+  for (const { fault } of faults) {
+    if (fault.kind !== "operator" || known.has(fault.action)) continue;
+    throw new UsageError(
+      text("error-unknown-action", { source, action: fault.action }),
+      ...didYouMean(fault.action, [...new Set(designs.flatMap(actionsOf))]),
+      ...designs.map((design) => {
+        const names = actionsOf(design).join(", ");
+        return text(names === "" ? "error-no-actions" : "error-actions-of", { topology: design.id, names });
+      }),
+    );
+  }
+}
+
+function actionsOf({ actions }: Topology): string[] {
+  return actions.map(({ name }) => name);
+}
+
+/** @throws UsageError if the design declares its operations, and nothing of the scenario's first plans can run with those */
+export function checkOperations(word: string, scenario: Scenario, design: Topology): void {
+  const { id, operations } = design;
+  if (operations === undefined) return;
+  const missing = new Set<string>();
+  for (const plan of firstPlans(scenario, id)) {
+    const lacked = missingOperations(plan, design);
+    if (lacked.length === 0) return;
+    for (const op of lacked) missing.add(op);
+  }
+  if (missing.size === 0) return;
+  throw new UsageError(
+    text("error-cannot-run", { scenario: word, topology: id, missing: [...missing].join(", ") }),
+    text("error-declared-operations", { names: operations.join(", ") }),
+  );
+}

@@ -1,0 +1,167 @@
+import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { deterministicPart, readSuiteReport } from "../../../report/suite-report.ts";
+import { answer, bundled, faultline } from "../support/faultline.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-false-pass-"));
+const at = (name: string): string => join(folder, name);
+let files = 0;
+
+beforeAll(async () => {
+  copyFileSync(join(import.meta.dirname, "../fixtures/memory-design.mjs"), at("memory.mjs"));
+  await bundled();
+}, 120_000);
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function written(source: string, name = `module-${++files}.mjs`): string {
+  writeFileSync(at(name), source);
+  return at(name);
+}
+
+const scenario = (exported: string): string => written(`export default ${exported};`);
+const design = (fields = ""): string =>
+  written(`import memory from "./memory.mjs"; export default { ...memory, ${fields} };`);
+
+describe("runs that tested nothing", () => {
+  test("are undecided for every reporter, and for a replay", async () => {
+    const words = `${scenario(`{ plan: { faults: [{ fault: "pause", on: "leader" }] } }`)} --topology ${design()}`;
+    const reporters = `--reporter list --reporter github --reporter junit=${at("junit.xml")} --reporter json=${at("report.json")}`;
+    const { code, out } = await answer(`run ${words} --seeds 2 --workers 1 ${reporters}`);
+    const reason = "no pause fault struck, of 2 planned: the design has no role 'leader'";
+    expect(code).toBe(2);
+    expect(out).toMatch(
+      /untested +2\n +promises +2 +judged: linearizable, values-written\n +ops +180 +succeeded, of 180/,
+    );
+    expect(out).toMatch(new RegExp(`^::warning .*::${reason}$`, "m"));
+    expect(readFileSync(at("junit.xml"), "utf8")).toMatch(
+      new RegExp(`<skipped [^>]*${reason}.*ops 180 succeeded`, "s"),
+    );
+    expect(JSON.parse(readFileSync(at("report.json"), "utf8"))).toMatchObject({ verdict: "undecided" });
+
+    const replayed = await answer(`replay ${words} --seed 1 --json`);
+    expect(replayed.code).toBe(2);
+    expect(JSON.parse(replayed.out)).toMatchObject({ verdict: "unknown", undecided: [reason.replace("of 2", "of 1")] });
+  });
+
+  test("do not include those of a scenario made from a saved plan, which runs on the design that was asked for", async () => {
+    const broken = design(`invariants: [{ name: "never", watch: () => ({ check: () => ({ kind: "broken" }) }) }]`);
+    const pasted = scenario(`{ plan: { topology: "single", seed: 7 } }`);
+    expect((await answer(`run ${pasted} --topology ${broken} --seeds 1 --workers 1`)).code).toBe(1);
+  });
+});
+
+describe("what cannot run as it reads is refused:", () => {
+  const step = (action: string): string => `{ faults: [{ fault: { kind: "operator", action: "${action}" } }] }`;
+
+  test.each([
+    [
+      "an action of no design",
+      `{ expectations: ["wal-stream:semi"], plan: ${step("promot")} }`,
+      /'promot'\n.*did you mean 'promote'.*\n.*actions: .*failover/,
+    ],
+    [
+      "an action of another design only",
+      `{ expectations: ["single"], plan: ${step("promote")} }`,
+      /single has no actions/,
+    ],
+    [
+      "an action that few seeds draw",
+      `{ plan: (random) => (random("x").below(20) === 0 ? ${step("defragment")} : {}) }`,
+      /no operator action 'defragment'/,
+    ],
+    [
+      "a mistyped field that few seeds draw",
+      `{ plan: (random) => (random("x").below(20) === 0 ? { fauls: [] } : {}) }`,
+      /the plan of seed \d+: there is no field fauls/,
+    ],
+    ["faults outside the plan", `{ faults: [{ fault: "kill" }] }`, /'faults' has no effect here/],
+    [
+      "a plan that comes later",
+      `{ plan: async () => ({ faults: [{ fault: "kill" }] }) }`,
+      /plan must not be a promise/,
+    ],
+    ["a list of scenarios", `[{ plan: {} }]`, /must be an object/],
+  ])("%s", async (_, exported, message) => {
+    const { code, err } = await answer(`run ${scenario(exported)} --seeds 1`);
+    expect(err).toMatch(message);
+    expect(code).toBe(254);
+  });
+
+  test.each([
+    ["a mistyped operation", `operations: ["read", "wirte"]`, /no operation 'wirte'; did you mean 'write'/],
+    ["operations of no workload", `operations: ["read"]`, /must include a change and the read that shows it/],
+    ["a mistyped declaration", `operation: ["read", "write"]`, /no field 'operation': did you mean 'operations'/],
+    [
+      "a mistyped value of a promise",
+      `promises: [{ property: "linearizable", between: "failover" }]`,
+      /promises.0.between/,
+    ],
+    [
+      "a mistyped field of a promise",
+      `promises: [{ property: "session-reads", position: "exact" }]`,
+      /did you mean 'positions'/,
+    ],
+    ["a promise without a limit", `promises: [{ property: "progress", within: Infinity }]`, /promises.0.within/],
+    [
+      "a scenario of other operations",
+      `operations: ["read", "write"]`,
+      /counter cannot run on .*increment, read-counter\n.*declares: read, write/,
+    ],
+  ])("%s", async (_, fields, message) => {
+    const { code, err } = await answer(`run counter --topology ${design(fields)} --seeds 1`);
+    expect(err).toMatch(message);
+    expect(code).toBe(254);
+  });
+
+  test("a design in the place of a scenario", async () => {
+    expect(await answer(`run ${design()}`)).toMatchObject({
+      code: 254,
+      err: expect.stringContaining("this is a design") as string,
+    });
+  });
+});
+
+test("a module that ends the process does not pass", async () => {
+  const { code, err } = await faultline(`run register --topology ${written("process.exit(0);")}`);
+  expect(err).toContain("process.exit()");
+  expect(code).toBe(255);
+});
+
+// Node keeps a module that it has loaded, so each of these commands needs a process of its own.
+describe("results of a user's files", () => {
+  test("are merged as one machine reports them, and refused once a file that they import has changed", async () => {
+    const required = written("exports.summary = 'mine';", "summary.cjs");
+    written("module.exports = require('./summary.cjs');", "texts.cjs");
+    const mine = written(
+      `import memory from "./memory.mjs"; import texts from "./texts.cjs"; export default { ...memory, ...texts };`,
+    );
+    const run = `run ${scenario("{}")} --topology ${mine} --topology single --seeds 2 --workers 1`;
+    const resumed = `${run} --resume ${at("saved.run")}`;
+    const merge = `merge ${at("1.blob")} ${at("2.blob")}`;
+    const reporters = (name: string): string => `--reporter list --reporter json=${at(name)}`;
+    const [whole] = await Promise.all([
+      faultline(`${resumed} ${reporters("whole.json")}`),
+      ...[1, 2].map((shard) => faultline(`${run} --shard ${shard}/2 --blob ${at(`${shard}.blob`)}`)),
+    ]);
+    const merged = await answer(`${merge} ${reporters("merged.json")}`);
+    // The first line names workers or shards, and the last one the time.
+    const body = ({ out }: { readonly out: string }): string[] => out.trimEnd().split("\n").slice(1, -1);
+    const report = (name: string): unknown =>
+      deterministicPart(readSuiteReport(JSON.parse(readFileSync(at(name), "utf8"))));
+    expect([whole.code, merged.code]).toEqual([0, 0]);
+    expect(body(merged)).toEqual(body(whole));
+    expect(report("merged.json")).toEqual(report("whole.json"));
+
+    appendFileSync(required, "// edited");
+    const changed = { code: 254, err: expect.stringMatching(/summary\.cjs has changed since/) as string };
+    expect(await answer(merge)).toMatchObject(changed);
+    const [again] = await Promise.all([faultline(resumed), faultline(`${run} --shard 2/2 --blob ${at("2.blob")}`)]);
+    expect(again).toMatchObject(changed);
+    // A machine that lacks the files still sees that the shards disagree.
+    rmSync(required);
+    expect((await answer(merge)).err).toMatch(/ran different versions of .*summary\.cjs/);
+  }, 120_000);
+});
