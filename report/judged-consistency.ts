@@ -9,7 +9,7 @@ type Promised = Pick<PromiseCount, "property" | "of" | "between">;
 /** Names, as briefly as possible, the strongest consistency for which the runs of an entry were judged. */
 export function judgedConsistency({ topology, counts }: Pick<SuiteReportEntry, "topology" | "counts">): Message {
   const promises = counts.tested === undefined ? promisesOf(topology) : judgedPromises(counts.tested.promises);
-  const named = (id: MessageId, params: Message["params"] = {}): Message => ({ id, params });
+  const named = (id: MessageId): Message => ({ id, params: {} });
   const linearizable = promises.find(({ property }) => property === "linearizable");
   if (linearizable !== undefined) {
     const { of, between } = linearizable;
@@ -19,8 +19,7 @@ export function judgedConsistency({ topology, counts }: Pick<SuiteReportEntry, "
   const names = [...new Set(promises.map(({ property }) => property))];
   if (names.includes("version-current")) return named("consistency-versions");
   if (names.length === 0) return named("consistency-unnamed");
-  const list = names.join(", ");
-  return list === "values-written" ? named("consistency-values-only") : named("consistency-others", { names: list });
+  return named(names.join() === "values-written" ? "consistency-values-only" : "consistency-others");
 }
 
 /** Leaves out promises that some runs may have broken unnoticed, because their faults went beyond the fault model. */

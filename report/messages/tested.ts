@@ -48,7 +48,7 @@ export const testedEnglish = {
   "finding-disordered-scan": "a scan of at most {limit} keys from {from}, in order and each once, returned {keys}",
 
   "consistency-values-only": "only foreign values judged",
-  "consistency-others": "judged: {names}",
+  "consistency-others": "only other promises judged",
   "consistency-unnamed": "its promises",
 
   "error-unknown-action": "{source}: there is no operator action '{action}'",
@@ -112,7 +112,7 @@ export const testedChinese: Readonly<Record<keyof typeof testedEnglish, string>>
   "finding-disordered-scan": "从 {from} 开始的扫描应按顺序返回至多 {limit} 个不重复的键，实际返回 {keys}",
 
   "consistency-values-only": "仅检查了是否读到从未写入的值",
-  "consistency-others": "已检查：{names}",
+  "consistency-others": "仅检查了其他保证",
   "consistency-unnamed": "满足其保证",
 
   "error-unknown-action": "{source}：没有名为 '{action}' 的运维操作",

@@ -115,7 +115,8 @@ describe("a command", () => {
     expect(all.length).toBeGreaterThan(2);
     for (const topology of all) expect(out).toContain(` · ${topology}`);
     expect(out).toMatch(/consistency kept .* p50\/p99/);
-    expect(out).toMatch(/^single +✔ linearizable +[\d.]/m);
+    // Its clients only write, so no order is put to the test.
+    expect(out).toMatch(/^single +✔ only other promises +[\d.]/m);
     const chosen = await answer(
       "run chosen-sync --seeds 1 --workers 1 --topology single --topology raft:lease --reporter json",
     );

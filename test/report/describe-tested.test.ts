@@ -76,7 +76,7 @@ describe("the consistency of a mode", () => {
 
   test("comes from the report, so the design need not be at hand", () => {
     expect(named([judging(1, { linearizable: "judged" })], "./absent.mjs")).toBe("linearizable");
-    expect(named([judging(1, { durable: "judged" })], "./absent.mjs")).toBe("judged: durable");
+    expect(named([judging(1, { durable: "judged" })], "./absent.mjs")).toBe("only other promises judged");
   });
 
   test("is not one that a single run may have broken unnoticed", () => {
