@@ -1,31 +1,37 @@
 /**
  * Runs `single` and Raft as real processes, on a real disk and over TCP on 127.0.0.1, and compares how fast they answer writes with
- * what the simulator predicts for this machine.
+ * what the simulator predicts for this machine. Then does the same for what replication costs in etcd and PostgreSQL.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
-import { dirname } from "node:path";
+import { availableParallelism, loadavg } from "node:os";
+import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { highestRate } from "../evaluation/rates.ts";
+import { highestRate } from "./reality/rates.ts";
 import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
-import type { Load } from "../runs/load/load.ts";
+import { type Load, LOAD_CLIENTS } from "../runs/load/load.ts";
+import { NODE_ARGUMENT, runNodeProcess } from "../test/real-cluster/node-process.ts";
+import { ProcessCluster } from "../test/real-cluster/process-cluster.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { print } from "./measure.ts";
 import { DESIGNS } from "./reality/designs.ts";
 import { diskOf } from "./reality/disk-of.ts";
-import { runNodeProcess } from "./reality/node-process.ts";
+import { reportUsage } from "./reality/node-usage.ts";
+import { comparePeer, PEERS } from "./reality/peers.ts";
 import { quantile } from "./reality/quantile.ts";
-import { NODE_ARGUMENT, RealCluster } from "./reality/real-cluster.ts";
-import { RealLoad, type RealRun } from "./reality/real-load.ts";
-import { configOf, simulate } from "./reality/simulated-load.ts";
+import { OBSERVER, RealLoad, type RealRun } from "./reality/real-load.ts";
+import { CONFIG, simulate } from "./reality/simulated-load.ts";
+import { ms, printFactor, printRow } from "./reality/table.ts";
 
-const USAGE = `usage: npm run bench reality -- [FOLDER] [--design NAME] [--save FILE | --from FILE]
+const SUBJECTS = [...DESIGNS, ...PEERS].map(({ id }) => id);
 
-  FOLDER    is on the disk to use (default: the disk with this repository)
-  --design  only one of ${DESIGNS.map(({ id }) => id).join(", ")}
-  --save    keeps what was measured in a file
-  --from    simulates what such a file holds instead of measuring, for example after a change of the simulator`;
+const USAGE = `usage: npm run bench reality -- [FOLDER] [--design NAME]... [--programs DIR]... [--save FILE | --from FILE]
+
+  FOLDER      is on the disk to use (default: the disk with this repository)
+  --design    only these of ${SUBJECTS.join(", ")}
+  --programs  a folder with the programs of etcd or PostgreSQL, if they are not on the PATH
+  --save      keeps what was measured of Faultline's designs in a file
+  --from      simulates what such a file holds instead of measuring, for example after a change of the simulator`;
 
 /** Returns a load of writes alone, at a rate per second. */
 const writes = (rate: number, duration: Duration): Load => ({
@@ -95,24 +101,27 @@ function figuresOf(highest: number, rest: readonly Duration[], half: readonly Du
   return { highest, restP50, restP99, halfP50: quantile(half, 0.5), halfP99: quantile(half, 0.99) };
 }
 
-async function measure(folder: string, design: Topology): Promise<Measured> {
-  const config = configOf(design);
-  return RealCluster.with(folder, design, config, async (cluster) => {
-    const load = new RealLoad(cluster, design, config, REST);
-    // Let the nodes compile their code.
-    await load.run(writes(500, SECOND));
-    await load.rest();
-    const rest = await load.run(REST);
-    const attempts = new Map<number, RealRun>();
-    const highest = await findHighest(async (each) => {
-      const run = await load.run(each);
-      attempts.set(each.rate, run);
-      return run.writes;
-    });
-    const full = attempts.get(highest);
-    if (full === undefined) throw new Error(`${design.id} is too slow on this machine: it cannot answer 100 writes/s`);
-    return { design: design.id, highest, rest, half: await load.run(halfOf(highest)), full };
-  });
+/** @returns undefined if the design cannot even answer the lowest rate on this machine */
+async function measure(folder: string, design: Topology): Promise<Measured | undefined> {
+  return ProcessCluster.with(
+    { parent: folder, design, config: CONFIG, clients: [...LOAD_CLIENTS, OBSERVER] },
+    async (cluster) => {
+      const load = new RealLoad(cluster, design, CONFIG, REST);
+      // Let the nodes compile their code.
+      await load.run(writes(500, SECOND));
+      await load.rest();
+      const rest = await load.run(REST);
+      const attempts = new Map<number, RealRun>();
+      const highest = await findHighest(async (each) => {
+        const run = await load.run(each);
+        attempts.set(each.rate, run);
+        return run.writes;
+      });
+      const full = attempts.get(highest);
+      if (full === undefined) return undefined;
+      return { design: design.id, highest, rest, half: await load.run(halfOf(highest)), full };
+    },
+  );
 }
 
 /** Simulates what was measured, and prints both. @returns by which factor each figure is off */
@@ -148,19 +157,17 @@ function standstill({ nodes, clientPauses }: RealRun): string {
   return `${((100 * paused) / (end * all.length)).toFixed(1)} %`;
 }
 
-const ms = (duration: Duration): string => `${(duration / MILLISECOND).toFixed(2)} ms`;
-
 function printFigures(design: string, real: Figures, simulated: Figures): readonly number[] {
-  const row = (name: string, ...cells: readonly string[]): void =>
-    console.log(name.padEnd(28) + cells.map((cell) => cell.padStart(12)).join(""));
-  console.log();
-  row(design, "real", "simulated", "factor");
-  return FIGURES.map(([figure, name]) => {
-    const values = [real[figure], simulated[figure]] as const;
-    const factor = Math.max(...values) / Math.min(...values);
-    row(`  ${name}`, ...values.map((value) => (figure === "highest" ? `${value}/s` : ms(value))), factor.toFixed(2));
-    return factor;
-  });
+  printRow(
+    `
+${design}`,
+    "real",
+    "simulated",
+    "factor",
+  );
+  return FIGURES.map(([figure, name]) =>
+    printFactor(name, real[figure], simulated[figure], figure === "highest" ? (rate) => `${rate}/s` : ms),
+  );
 }
 
 /** Measures designs one after the other. @param save called with what has been measured so far */
@@ -169,10 +176,13 @@ async function measureAll(
   chosen: readonly Topology[],
   save: (measurement: Measurement) => void,
 ): Promise<Measurement> {
-  const machine = `Each node is a process with files on ${diskOf(folder)}. The machine has ${availableParallelism()} processors.`;
+  const machine = `Each node is a process with files on ${diskOf(folder)}. The machine has ${availableParallelism()} processors and a load average of ${loadavg()[0]?.toFixed(1)}.`;
   const designs: Measured[] = [];
   for (const design of chosen) {
-    designs.push(await measure(folder, design));
+    const measured = await measure(folder, design);
+    if (measured === undefined)
+      console.log(`${design.id} cannot answer 100 writes/s on this machine. Close other programs.`);
+    else designs.push(measured);
     save({ machine, designs });
   }
   return { machine, designs };
@@ -198,23 +208,40 @@ function refuse(message: string): never {
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { design: { type: "string" }, save: { type: "string" }, from: { type: "string" } },
+    options: {
+      design: { type: "string", multiple: true },
+      programs: { type: "string", multiple: true },
+      save: { type: "string" },
+      from: { type: "string" },
+    },
   });
-  const { design: wanted, save, from } = values;
-  const chosen = DESIGNS.filter(({ id }) => wanted === undefined || id === wanted);
-  if (chosen.length === 0 || positionals.length > 1) refuse(USAGE);
+  const { design: wanted = SUBJECTS, programs = [], save, from } = values;
+  const chosen = DESIGNS.filter(({ id }) => wanted.includes(id));
+  if (wanted.some((id) => !SUBJECTS.includes(id)) || positionals.length > 1) refuse(USAGE);
   const keep = (each: Measurement): void => void (save !== undefined && writeFileSync(save, JSON.stringify(each)));
-  const folder = positionals[0] ?? dirname(process.argv[1] as string);
+  const folder = resolve(positionals[0] ?? dirname(process.argv[1] as string));
   const measurement = from === undefined ? await measureAll(folder, chosen, keep) : readMeasurement(from);
   console.log(measurement.machine);
   const factors: number[] = [];
+  const missing: string[] = [];
   for (const design of chosen) {
     const measured = measurement.designs.find((each) => each.design === design.id);
-    if (measured !== undefined) factors.push(...(await compare(design, measured)));
+    if (measured === undefined) missing.push(design.id);
+    else factors.push(...(await compare(design, measured)));
+  }
+  for (const peer of PEERS.filter(({ id }) => from === undefined && wanted.includes(id))) {
+    const found = await comparePeer(
+      peer,
+      folder,
+      programs.map((each) => resolve(each)),
+    );
+    if (found === undefined) missing.push(peer.id);
+    else factors.push(...found);
   }
   const within = (max: number): number => factors.filter((factor) => factor <= max).length;
   console.log(`\nwithin a factor of 1.5: ${within(1.5)} of ${factors.length}; within 3: ${within(3)}`);
+  if (missing.length > 0) console.log(`not measured: ${missing.join(", ")}`);
 }
 
-if (process.argv[2] === NODE_ARGUMENT) runNodeProcess();
+if (process.argv[2] === NODE_ARGUMENT) runNodeProcess(DESIGNS, reportUsage);
 else await main();

@@ -5,11 +5,14 @@ import type { NetworkedNodeHost } from "../../host/nodejs/node-host.ts";
 import { runLoadClient } from "../../runs/load/load-client.ts";
 import { attemptTime, expectedOperations, fullLoad, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
 import { OperationLog, type LoadRequest, type RecordedOperation } from "../../runs/operation-log.ts";
+import type { ProcessCluster } from "../../test/real-cluster/process-cluster.ts";
 import type { ClusterClient, ClusterConfig, Topology } from "../../topologies/topology.ts";
 import { machineTime, overlap, processorTime, type Span } from "./machine-time.ts";
-import { ECHO_PORT, USAGE_PORT, type NodeUsage } from "./node-process.ts";
+import { ECHO_PORT, USAGE_PORT, type NodeUsage } from "./node-usage.ts";
 import { PauseWatch } from "./pauses.ts";
-import { OBSERVER, type RealCluster } from "./real-cluster.ts";
+
+/** The host that measures round trips. */
+export const OBSERVER = "observer";
 
 /** Long enough that the measurement of round trips does not count as load. */
 const PING_PAUSE: Duration = 20 * MILLISECOND;
@@ -49,7 +52,7 @@ interface Usage {
 
 /** Lets the clients of simulated runs work on a real cluster. */
 export class RealLoad {
-  private readonly cluster: RealCluster;
+  private readonly cluster: ProcessCluster;
   private readonly observer: Host;
   private readonly clients: readonly { readonly host: NetworkedNodeHost; readonly client: ClusterClient }[];
   private readonly pauses = new PauseWatch();
@@ -57,7 +60,7 @@ export class RealLoad {
   /** The processor time that each process uses in a second without writes. */
   private idle: readonly number[] = [];
 
-  constructor(cluster: RealCluster, design: Topology, config: ClusterConfig, load: Load) {
+  constructor(cluster: ProcessCluster, design: Topology, config: ClusterConfig, load: Load) {
     this.cluster = cluster;
     this.observer = cluster.client(OBSERVER);
     this.clients = LOAD_CLIENTS.map((name) => {

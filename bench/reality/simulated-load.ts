@@ -1,11 +1,9 @@
-import { DEFAULT_SYSTEM } from "../../evaluation/system.ts";
-import { planOf } from "../../evaluation/trial.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MICROSECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import { expectedOperations, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { PLAN_SCHEMA, type Plan } from "../../runs/plan.ts";
 import { buildWorld } from "../../runs/world.ts";
 import { ObservedTrace } from "../../sim/trace.ts";
 import type { ClusterConfig, Topology } from "../../topologies/topology.ts";
@@ -22,15 +20,12 @@ const TIMEOUT: Duration = 2 * SECOND;
 
 const databases = new PreparedDatabases();
 
-/** Returns the configuration that `faultline compare` gives to a design. */
-export function configOf(design: Topology): ClusterConfig {
-  return planFor(design, {}).cluster;
-}
-
-function planFor(design: Topology, load: Partial<Load>): Plan {
-  const trial = { system: DEFAULT_SYSTEM, topology: design, lengths: { warmUp: 0, measured: 0 }, seed: 1 };
-  return planOf(trial, "reality", load);
-}
+/** Three nodes with logs of the usual size. The default sizes are small, so that hunts for bugs soon come to a full log. */
+export const CONFIG: ClusterConfig = {
+  replicas: 2,
+  engine: {},
+  settings: { segmentBytes: 16 << 20, keptBytes: 64 << 20 },
+};
 
 /** Simulates a load on a machine with these conditions. @returns the latency of each write */
 export async function simulate(design: Topology, load: Load, conditions: Conditions): Promise<readonly Duration[]> {
@@ -62,7 +57,16 @@ async function run(
   // Without a random part: packets of a connection arrive in order, so each would wait for the slowest one before it.
   const network = { latency: Math.round(latency), jitter: 0 };
   const plan: Plan = {
-    ...planFor(design, { ...load, network }),
+    schema: PLAN_SCHEMA,
+    scenario: "reality",
+    topology: design.id,
+    seed: 1,
+    cluster: CONFIG,
+    // Syncs take as long as the measured ones, and nothing is shared.
+    disks: { local: "nvme", shared: "network" },
+    mount: { attributeCacheMin: 0, attributeCacheMax: 0 },
+    clients: [],
+    load: { ...load, network },
     network,
     // A node is a Node process, whose code runs on one thread.
     processors: { cores: 1, costPerMille: Math.max(1, Math.round(1_000 * slower)) },

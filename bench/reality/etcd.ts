@@ -1,0 +1,176 @@
+import { setMaxListeners } from "node:events";
+import { type ClientHttp2Session, connect } from "node:http2";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ByteReader, putVarint } from "../../engine/index.ts";
+import { MILLISECOND, type Duration } from "../../host/time.ts";
+import { machineTime } from "./machine-time.ts";
+import { freePorts, LOOPBACK, type Program, type Testbed } from "./programs.ts";
+import { ELECTION_TIMEOUT, HEARTBEAT, keyOf, PROBE_INTERVAL, VALUE } from "./yardstick.ts";
+
+/** Milliseconds after which a call is given up. */
+const CALL_TIMEOUT = 10_000;
+
+interface Member {
+  readonly name: string;
+  readonly clientUrl: string;
+  readonly peerUrl: string;
+  program?: Program;
+  session?: ClientHttp2Session;
+}
+
+/** A cluster of real etcd with its default settings, except the timeouts of Raft. Its client speaks gRPC, like etcd's own. */
+export class Etcd {
+  private readonly place: Testbed;
+  private readonly file: string;
+  private readonly members: readonly Member[];
+  private leader: Member;
+
+  private constructor(place: Testbed, file: string, members: readonly Member[]) {
+    this.place = place;
+    this.file = file;
+    this.members = members;
+    this.leader = members[0] as Member;
+  }
+
+  static async start(place: Testbed, programs: string, size: number): Promise<Etcd> {
+    const urls = (await freePorts(2 * size)).map((port) => `http://${LOOPBACK}:${port}`);
+    const members = urls
+      .slice(size)
+      .map((peerUrl, at) => ({ name: `etcd-${at + 1}-of-${size}`, clientUrl: urls[at] as string, peerUrl }));
+    const etcd = new Etcd(place, join(programs, "etcd"), members);
+    await Promise.all(members.map((member) => etcd.run(member)));
+    await etcd.findLeader();
+    return etcd;
+  }
+
+  /** Writes at the leader. */
+  async write(number: number): Promise<void> {
+    await put(this.leader, number);
+  }
+
+  /** Asks the leader for what needs neither its disk nor another node: a serializable read of a missing key. */
+  async ask(): Promise<void> {
+    await call(this.leader, "KV/Range", [field(1, "missing"), Uint8Array.of(7 << 3, 1)]);
+  }
+
+  /** Kills the leader and starts it again. @returns the time from the kill until a survivor has acknowledged a write */
+  async failOver(): Promise<Duration> {
+    const victim = await this.findLeader();
+    const survivors = this.members.filter((member) => member !== victim);
+    // A kill comes at any moment between two heartbeats.
+    await sleep((Math.random() * HEARTBEAT) / MILLISECOND);
+    const killed = machineTime();
+    const stopped = victim.program?.stop();
+    let answered: number | undefined;
+    const over = new AbortController();
+    setMaxListeners(0, over.signal);
+    for (let number = 0; answered === undefined; number++) {
+      if (machineTime() - killed > 100 * ELECTION_TIMEOUT) throw new Error("etcd has not elected another leader");
+      await sleep(PROBE_INTERVAL / MILLISECOND);
+      put(survivors[number % survivors.length] as Member, number, over.signal).then(
+        () => (answered ??= machineTime()),
+        () => undefined,
+      );
+    }
+    over.abort();
+    await stopped;
+    await this.run(victim);
+    return answered - killed;
+  }
+
+  close(): void {
+    for (const { session } of this.members) session?.destroy();
+  }
+
+  /** Starts a member. Resolves when a write through it has succeeded. */
+  private async run(member: Member): Promise<void> {
+    const settings = {
+      name: member.name,
+      "data-dir": join(this.place.folder, member.name),
+      "listen-client-urls": member.clientUrl,
+      "advertise-client-urls": member.clientUrl,
+      "listen-peer-urls": member.peerUrl,
+      "initial-advertise-peer-urls": member.peerUrl,
+      "initial-cluster": this.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(),
+      "heartbeat-interval": HEARTBEAT / MILLISECOND,
+      "election-timeout": ELECTION_TIMEOUT / MILLISECOND,
+      // Faultline's Raft has a pre-vote, which is etcd's default only from 3.5 on.
+      "pre-vote": true,
+    };
+    member.program = this.place.start(
+      this.file,
+      Object.entries(settings).map(([name, value]) => `--${name}=${value}`),
+    );
+    await member.program.until(() => {
+      member.session?.destroy();
+      member.session = connect(member.clientUrl).on("error", () => undefined);
+      return put(member, 0);
+    });
+  }
+
+  private findLeader(): Promise<Member> {
+    return (this.leader.program as Program).until(async () => {
+      for (const member of this.members) {
+        // StatusResponse: header (1), whose member_id is field 2, and leader (4); see rpc.proto of etcd.
+        const status = fieldsOf(await call(member, "Maintenance/Status", []));
+        const own = fieldsOf(status.get(1) ?? Buffer.of()).get(2);
+        if (own !== undefined && status.get(4)?.equals(own) === true) return (this.leader = member);
+      }
+      throw new Error("no member leads");
+    });
+  }
+}
+
+function put(member: Member, number: number, signal?: AbortSignal): Promise<Buffer> {
+  return call(member, "KV/Put", [field(1, keyOf(number)), field(2, VALUE)], signal);
+}
+
+/** Makes a call of gRPC. @returns the reply, in Protocol Buffers */
+function call(
+  { session }: Member,
+  method: string,
+  fields: readonly Uint8Array[],
+  signal?: AbortSignal,
+): Promise<Buffer> {
+  // A message begins with a flag for compression and its length.
+  const message = Buffer.concat([Buffer.alloc(5), ...fields]);
+  message.writeUInt32BE(message.length - 5, 1);
+  return new Promise((resolve, reject) => {
+    const headers = {
+      ":method": "POST",
+      ":path": `/etcdserverpb.${method}`,
+      "content-type": "application/grpc",
+      te: "trailers",
+    };
+    const stream = (session as ClientHttp2Session).request(headers, signal === undefined ? {} : { signal });
+    const chunks: Buffer[] = [];
+    stream.setTimeout(CALL_TIMEOUT, () => stream.destroy());
+    stream.on("data", (chunk: Buffer) => chunks.push(chunk));
+    stream.on("trailers", (trailers: Readonly<Record<string, unknown>>) => {
+      if (trailers["grpc-status"] === "0") stream.on("end", () => resolve(Buffer.concat(chunks).subarray(5)));
+    });
+    stream.on("error", reject);
+    stream.on("close", () => reject(new Error(`${method} failed`)));
+    stream.end(message);
+  });
+}
+
+/** Encodes a field of bytes. */
+function field(number: number, text: string): Uint8Array {
+  const head = Buffer.alloc(6, (number << 3) | 2);
+  return Buffer.concat([head.subarray(0, putVarint(head, 1, Buffer.byteLength(text))), Buffer.from(text)]);
+}
+
+/** Splits a message of numbers and bytes into its fields. Numbers stay encoded, since ids have 64 bits. */
+function fieldsOf(message: Buffer): Map<number, Buffer> {
+  const fields = new Map<number, Buffer>();
+  for (const reader = new ByteReader(message, 0, message.length); !reader.done;) {
+    const tag = reader.varint();
+    const isBytes = (tag & 7) === 2;
+    const length = isBytes ? reader.varint() : message.subarray(reader.skip(0)).findIndex((byte) => byte < 0x80) + 1;
+    const start = reader.skip(length);
+    fields.set(tag >>> 3, message.subarray(start, start + length));
+  }
+  return fields;
+}

@@ -1,0 +1,147 @@
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { chownSync, cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { connect, type Socket } from "node:net";
+import { join } from "node:path";
+import { freePorts, LOOPBACK, type Program, type Testbed } from "./programs.ts";
+import { keyOf, VALUE } from "./yardstick.ts";
+
+const USER = "faultline";
+/** PostgreSQL refuses to run as root, who runs it as "nobody" instead. */
+const OWNER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
+const STANDBYS = ["standby1", "standby2"];
+
+/** A real PostgreSQL primary that streams its log to two standbys, with default settings. */
+export class PostgreSql {
+  /** A commit waits for the primary's disk. */
+  readonly asynchronous: Session;
+  /** A commit also waits until one standby has it on its disk. */
+  readonly synchronous: Session;
+
+  private constructor(asynchronous: Session, synchronous: Session) {
+    this.asynchronous = asynchronous;
+    this.synchronous = synchronous;
+  }
+
+  static async start(place: Testbed, programs: string): Promise<PostgreSql> {
+    const ports = await freePorts(1 + STANDBYS.length);
+    const [port] = ports as [number];
+    const password = randomUUID();
+    const passwordFile = join(place.folder, "password");
+    writeFileSync(passwordFile, password);
+    const handOver = (): void => {
+      if (OWNER === undefined) return;
+      for (const name of ["", ...readdirSync(place.folder, { recursive: true, encoding: "utf8" })]) {
+        chownSync(join(place.folder, name), OWNER.uid, OWNER.gid);
+      }
+    };
+    handOver();
+    const primaryData = join(place.folder, "primary");
+    const creation = ["-D", primaryData, "-U", USER, "--auth=password", `--pwfile=${passwordFile}`, "--no-sync"];
+    await place.start(join(programs, "initdb"), creation, { ...OWNER }).result();
+    // The copy of a server that was shut down is as good as a base backup.
+    for (const name of STANDBYS) {
+      const data = join(place.folder, name);
+      mkdirSync(data, { mode: 0o700 });
+      cpSync(primaryData, data, { recursive: true });
+      writeFileSync(join(data, "standby.signal"), "");
+      const source = `host=${LOOPBACK} port=${port} user=${USER} password=${password} application_name=${name}`;
+      writeFileSync(join(data, "postgresql.auto.conf"), `primary_conninfo = '${source}'\n`);
+    }
+    handOver();
+    const run = (name: string, ownPort: number, ...more: string[]): Program => {
+      const settings = [`listen_addresses=${LOOPBACK}`, `port=${ownPort}`, "unix_socket_directories=", ...more];
+      const parameters = ["-D", join(place.folder, name), ...settings.flatMap((setting) => ["-c", setting])];
+      return place.start(join(programs, "postgres"), parameters, { ...OWNER }, "SIGQUIT");
+    };
+    const primary = run("primary", port, `synchronous_standby_names=ANY 1 (${STANDBYS.join()})`);
+    const asynchronous = await primary.until(() => Session.open(port, password));
+    const standbys = STANDBYS.map((name, at) => run(name, ports[at + 1] as number));
+    await asynchronous.query("SET synchronous_commit = local; CREATE TABLE pairs (key text PRIMARY KEY, value text)");
+    for (const [at, standby] of standbys.entries()) {
+      await standby.until(async () => {
+        const state = `application_name = '${STANDBYS[at]}' AND state = 'streaming' AND sync_state = 'quorum'`;
+        if ((await asynchronous.query(`SELECT FROM pg_stat_replication WHERE ${state}`)) === 0)
+          throw new Error("it does not stream");
+      });
+    }
+    const synchronous = await Session.open(port, password);
+    await synchronous.query("SET synchronous_commit = on");
+    const upsert = "INSERT INTO pairs VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = $2";
+    for (const session of [asynchronous, synchronous]) await session.query(`PREPARE put AS ${upsert}`);
+    return new PostgreSql(asynchronous, synchronous);
+  }
+
+  close(): void {
+    this.asynchronous.close();
+    this.synchronous.close();
+  }
+}
+
+/** As much of PostgreSQL's protocol as one query at a time needs ("Frontend/Backend Protocol" in its manual). */
+class Session {
+  private readonly socket: Socket;
+  private received = Buffer.alloc(0);
+
+  private constructor(socket: Socket) {
+    this.socket = socket.on("error", () => undefined);
+  }
+
+  static async open(port: number, password: string): Promise<Session> {
+    const session = new Session(connect({ host: LOOPBACK, port, noDelay: true }));
+    try {
+      await once(session.socket, "connect");
+      // Version 3.0, then the parameters. The server answers by asking for the password.
+      session.send("", `\0\x03\0\0user\0${USER}\0database\0postgres\0`);
+      await session.message();
+      session.send("p", password);
+      await session.untilReady();
+      return session;
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+  }
+
+  async write(number: number): Promise<void> {
+    await this.query(`EXECUTE put('${keyOf(number)}', '${VALUE}')`);
+  }
+
+  /** @returns the number of rows */
+  query(sql: string): Promise<number> {
+    this.send("Q", sql);
+    return this.untilReady();
+  }
+
+  close(): void {
+    this.socket.destroy();
+  }
+
+  private send(type: string, text: string): void {
+    const message = Buffer.from(`${type}\0\0\0\0${text}\0`);
+    message.writeUInt32BE(message.length - type.length, type.length);
+    this.socket.write(message);
+  }
+
+  private async untilReady(): Promise<number> {
+    let rows = 0;
+    for (let type = ""; type !== "Z"; type = await this.message()) if (type === "D") rows++;
+    return rows;
+  }
+
+  /** Reads a message. @returns its type */
+  private async message(): Promise<string> {
+    const { socket } = this;
+    while (this.received.length < 5 || this.received.length < 1 + this.received.readUInt32BE(1)) {
+      const chunk = socket.read() as Buffer | null;
+      if (chunk !== null) this.received = Buffer.concat([this.received, chunk]);
+      else if (socket.readable) await once(socket, "readable");
+      else throw new Error("PostgreSQL has closed the connection");
+    }
+    const end = 1 + this.received.readUInt32BE(1);
+    const [type, body] = [this.received.toString("latin1", 0, 1), this.received.subarray(5, end)];
+    this.received = this.received.subarray(end);
+    if (type === "E") throw new Error(body.toString().replaceAll("\0", " "));
+    return type;
+  }
+}

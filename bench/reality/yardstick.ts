@@ -1,0 +1,21 @@
+/** What real and simulated systems have in common when they are compared. */
+import { MILLISECOND, type Duration } from "../../host/time.ts";
+
+export const VALUE = "v".repeat(256);
+/** The defaults of etcd. Simulated Raft gets the same. */
+export const ELECTION_TIMEOUT: Duration = 1_000 * MILLISECOND;
+export const HEARTBEAT: Duration = 100 * MILLISECOND;
+/** After a kill, a new write begins this often, without waiting for earlier ones. So no client's timeout is measured. */
+export const PROBE_INTERVAL: Duration = 10 * MILLISECOND;
+/** The pause after each write, in which replicas that nobody has waited for finish too. */
+export const PAUSE: Duration = 2 * MILLISECOND;
+
+export function keyOf(number: number): string {
+  return `key-${number % 2_000}`;
+}
+
+/** What the simulator learns about this machine: how long each of many calls took. */
+export interface Hardware {
+  readonly syncs: readonly Duration[];
+  readonly roundTrips: readonly Duration[];
+}
