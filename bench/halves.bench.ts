@@ -1,15 +1,18 @@
 /**
- * Asks whether a choice depends on the seeds that happened to run: splits those of the saved comparison into random halves, and counts
- * what one half says and the other denies.
+ * Asks whether a choice depends on the seeds that happened to run: splits the seeds of some measurements into random
+ * halves, and counts what one half says and the other denies. The argument is a file that
+ * `faultline compare --measure --seeds 12` has written; by default out/measurements.json.
  */
-import { MAIN_DESIGNS } from "../cli/compare/main-designs.ts";
-import { compareFigures, FIGURE_IDS, figureOf, MIN_SEEDS } from "../evaluation/figures/figures.ts";
+import { readMeasurements } from "../cli/compare/saved-measurements.ts";
+import { FIGURE_IDS } from "../evaluation/figures/definitions.ts";
+import { compareFigures, figureOf, MIN_SEEDS } from "../evaluation/figures/figures.ts";
 import type { Measurements } from "../evaluation/saved/measurements.ts";
-import { shippedMeasurements } from "../evaluation/saved/shipped.ts";
+import { MAIN_DESIGNS } from "../evaluation/standard-systems.ts";
 import { NamedStream } from "../sim/random.ts";
 import { print } from "./measure.ts";
 
 const SPLITS = 20;
+const DECIDED: ReadonlySet<string> = new Set(["better", "worse"]);
 
 /** Draws half of some seeds. */
 function drawHalf(seeds: readonly number[], random: NamedStream): ReadonlySet<number> {
@@ -34,7 +37,7 @@ function only(measurements: Measurements, keeps: (seed: number) => boolean): Mea
 
 /** Returns which design of each pair is better by each figure. */
 function preferences(measurements: Measurements): ReadonlyMap<string, string> {
-  const sentence = new Map<string, string>();
+  const verdict = new Map<string, string>();
   for (const id of FIGURE_IDS) {
     const figures = MAIN_DESIGNS.flatMap((topology) => {
       const figure = figureOf(id, topology, measurements);
@@ -42,35 +45,38 @@ function preferences(measurements: Measurements): ReadonlyMap<string, string> {
     });
     for (const [place, one] of figures.entries()) {
       for (const other of figures.slice(place + 1)) {
-        sentence.set(`${id}: ${one.name}, ${other.name}`, compareFigures(one.figure, other.figure).is);
+        verdict.set(`${id}: ${one.name}, ${other.name}`, compareFigures(one.figure, other.figure).is);
       }
     }
   }
-  return sentence;
+  return verdict;
 }
 
-const seeds = [...new Set(shippedMeasurements.batches.flatMap((batch) => batch.seeds))];
+const saved = readMeasurements(process.argv[2] ?? "out/measurements.json");
+const seeds = [...new Set(saved.batches.flatMap((batch) => batch.seeds))];
 if (seeds.length < 2 * MIN_SEEDS) {
-  console.log(`The saved comparison has ${seeds.length} seeds; halves need ${2 * MIN_SEEDS}.`);
+  console.log(`These measurements have ${seeds.length} seeds; halves need ${2 * MIN_SEEDS}.`);
   process.exitCode = 1;
 } else {
   const random = new NamedStream("halves");
   const pairs = Array.from({ length: SPLITS }, () => {
     const half = drawHalf(seeds, random);
-    const other = preferences(only(shippedMeasurements, (seed) => !half.has(seed)));
-    return [...preferences(only(shippedMeasurements, (seed) => half.has(seed)))].map(
-      ([what, sentence]) => [what, sentence, other.get(what)] as const,
+    const other = preferences(only(saved, (seed) => !half.has(seed)));
+    return [...preferences(only(saved, (seed) => half.has(seed)))].map(
+      ([what, verdict]) => [what, verdict, other.get(what)] as const,
     );
   }).flat();
-  const opposite = pairs.filter(([, sentence, again]) => sentence !== again && sentence !== "same" && again !== "same");
+  const opposite = pairs.filter(
+    ([, verdict, again]) => verdict !== again && DECIDED.has(verdict) && DECIDED.has(again ?? ""),
+  );
   console.log(`Comparison of designs, ${SPLITS} random splits of ${seeds.length} seeds`);
   print([
     ["statements", String(pairs.length)],
-    ["the same in both halves", String(pairs.filter(([, sentence, again]) => sentence === again).length)],
+    ["the same in both halves", String(pairs.filter(([, verdict, again]) => verdict === again).length)],
     ["opposite", String(opposite.length)],
-    ...opposite.map(([what, sentence, denied]): readonly [string, string] => [
+    ...opposite.map(([what, verdict, denied]): readonly [string, string] => [
       "",
-      `${what}: ${sentence}, ${denied ?? "–"}`,
+      `${what}: ${verdict}, ${denied ?? "–"}`,
     ]),
   ]);
   if (opposite.length > 0) process.exitCode = 1;

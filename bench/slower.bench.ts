@@ -3,12 +3,11 @@
  * and on one whose disks, links and processors take that much longer, and repeats this with other seeds. Arguments choose designs.
  */
 import { databases } from "../cli/workers/prepared-databases.ts";
-import { MAIN_DESIGNS } from "../cli/compare/main-designs.ts";
 import { EXPERIMENTS } from "../evaluation/experiments.ts";
 import { compareFigures, figureOf, MIN_SEEDS, type Figure } from "../evaluation/figures/figures.ts";
 import { noMeasurements, withSeed } from "../evaluation/saved/measurements.ts";
+import { MAIN_DESIGNS } from "../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type Latency, type System } from "../evaluation/system.ts";
-import { SHORT } from "../evaluation/trial.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { runPlan } from "../scenarios/run-plan.ts";
 import type { Topology } from "../topologies/topology.ts";
@@ -34,14 +33,13 @@ const SLOWER: System = {
 /** Measures the latency of writes at rest with some seeds. */
 async function measure(topology: Topology, system: System, firstSeed: number): Promise<Figure> {
   const series = { design: topology.id, experiment: "rest" } as const;
-  let measurements = noMeasurements(system, SHORT);
+  let measurements = noMeasurements(system, "quick");
   for (let seed = firstSeed; seed < firstSeed + MIN_SEEDS; seed++) {
-    const procedure = EXPERIMENTS.rest.measure({ system, topology, lengths: SHORT, seed });
-    let step = procedure.next();
-    while (step.done !== true) {
-      step = procedure.next(await runPlan(step.value, { drain: new NodeDrain(), databases, answersOnly: true }));
-    }
-    measurements = withSeed(measurements, series, { seed, build: "bench", date: "", values: step.value });
+    const trial = { system, topology, size: "quick", seed } as const;
+    const options = { drain: new NodeDrain(), databases, answersOnly: true };
+    const { metrics } = await runPlan(EXPERIMENTS.rest.plan(trial), options);
+    const values = EXPERIMENTS.rest.values(metrics, trial);
+    measurements = withSeed(measurements, series, { seed, build: "bench", date: "", values });
   }
   const figure = figureOf("write-at-rest", topology, measurements);
   if (figure === undefined) throw new Error(`${topology.id} answered no write`);

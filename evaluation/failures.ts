@@ -1,114 +1,191 @@
-import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
-import type { Fault } from "../runs/faults/fault.ts";
-import type { Plan } from "../runs/plan.ts";
-import type { FailureKind, System } from "./system.ts";
-import { planOf, quantileOf, sumOf, type Procedure, type RunOutcome, type SeedValues, type Trial } from "./trial.ts";
+/**
+ * The experiments with a failure. Each lets one failure strike, and measures how long writes do not work, and which are
+ * lost. Values:
+ *
+ * - `down`: nanoseconds until writes work again.
+ * - `person`: 1 if a person had to act. Then `down` includes the time that the system allows for calling one.
+ * - `assumed`: 1 if writes did not work again during the run. Then `down` is the time of the repair.
+ * - `lost`: acknowledged writes that are gone, at the system's rate. null if nothing could be read at the end.
+ * - `lostTime`: the time before the failure in which they were acknowledged.
+ * - `everything`: 1 if data from before the run is gone too, so that only a backup helps.
+ */
 
-/** Writes per second before and long after the failure. Clients repeat each of them many times if nobody answers. */
-const QUIET = 5;
-/** Writes per second soon after the failure: enough to tell an automatic failover of half a second from one of a second. */
-const WATCHED = 20;
-/** How long the system's own rate lasts before the failure, so that some writes are under way. */
-const BUSY: Duration = 300 * MILLISECOND;
+import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
+import type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts";
+import type { RunMetrics } from "../runs/metrics/measure-run.ts";
+import type { Plan } from "../runs/plan.ts";
+import { canStrike, isSurvivable, machinesOf, placementOf, shardsOf } from "./deployment.ts";
+import type { FailureKind, System } from "./system.ts";
+import {
+  planOf,
+  quantileOf,
+  retryOf,
+  slowRequestOf,
+  sumOf,
+  type Experiment,
+  type SeedValues,
+  type Trial,
+} from "./trial.ts";
 
 /**
- * The failure strikes at a different moment in each seed, between 5 and 15 s after the start: whoever has to notice it does
- * so at regular times, such as a supervisor that renews a lease every ten seconds.
+ * Failures seldom come out of a clear sky: a link flaps, or a machine is overloaded first. So the primary is cut off from
+ * the other servers for up to this long. Without that, replicas never lag, and asynchronous replication looks safe.
  */
-const FIRST: Duration = 5 * SECOND;
+export const MAX_LAG: Duration = 100 * MILLISECOND;
+
+/**
+ * The failure strikes at a different moment of this time in each seed: whoever has to notice it does so at regular times,
+ * such as a supervisor that renews a lease every ten seconds.
+ */
 const SPREAD: Duration = 10 * SECOND;
 
-/**
- * How long a run goes on after the failure. First a short time, which is enough for most automatic failovers, or for a
- * person who reacts at once.
- */
-const SOON: Duration = 3 * SECOND;
-const SOON_WITH_PERSON: Duration = 8 * SECOND;
-const LATER: Duration = 60 * SECOND;
+/** How long a run waits for writes to work again, in multiples of the time after which a client gives up. */
+const WATCHED = 60;
+
+/** Enough that hardly any write after the failure replaces a lost one, and so hides it. More would only cost time. */
+const KEYS = 2_000;
+
+/** With smaller values, a run would end before it has filled the last page of a log on a full disk. */
+const BYTES = 256;
+
+/** Writes per second just before the failure. Losses at a higher rate are calculated from them. */
+const MAX_BUSY_RATE = 500;
 
 /** How fast the person on call reacts in a run. Afterwards, `repair.person` takes its place. */
 const REACTION: Duration = SECOND;
 
-const FAULTS: Readonly<Record<FailureKind, Fault>> = {
-  process: { kind: "kill" },
-  machine: { kind: "power-loss" },
-  disk: { kind: "wipe" },
-  link: { kind: "partition", shape: "isolate" },
-  storageServer: { kind: "disk-server-crash" },
+const PRIMARY: FaultSubject = { role: "primary", choice: 0 };
+/** The primary's own disk, or the shared one. */
+const DISK: FaultSubject = { role: "disk", choice: 0 };
+
+interface Failure {
+  readonly fault: Fault;
+  readonly on: FaultSubject;
+  /** What ends it if the design does nothing. */
+  readonly repair: keyof System["repair"];
+  /** Whether the primary is cut off before it. */
+  readonly lags?: true;
+}
+
+const FAILURES: Readonly<Record<FailureKind, Failure>> = {
+  process: { fault: { kind: "kill" }, on: PRIMARY, repair: "process", lags: true },
+  machine: { fault: { kind: "power-loss" }, on: PRIMARY, repair: "machine", lags: true },
+  replica: { fault: { kind: "power-loss" }, on: { role: "replica", choice: 0 }, repair: "machine" },
+  disk: { fault: { kind: "wipe" }, on: DISK, repair: "machine", lags: true },
+  diskFull: { fault: { kind: "disk-full" }, on: DISK, repair: "diskFull" },
+  diskStall: { fault: { kind: "disk-stall" }, on: DISK, repair: "diskStall" },
+  link: { fault: { kind: "partition", shape: "isolate" }, on: PRIMARY, repair: "link", lags: true },
+  storageServer: { fault: { kind: "disk-server-crash" }, on: PRIMARY, repair: "storageServer" },
+  zone: { fault: { kind: "power-loss" }, on: PRIMARY, repair: "zone", lags: true },
 };
 
-/**
- * Lets the machine that accepts writes fail once, and measures how long writes do not work, and which are lost. Values:
- *
- * - `down`: nanoseconds until writes work again. Up to 60 s are simulated. A longer failure lasts until it is repaired, or
- *   until a person on call has replaced the machine if that is sooner.
- * - `person`: 1 if a person had to act.
- * - `lost`: acknowledged writes that are gone, at the system's rate.
- * - `lostTime`: the age of the oldest of them when the failure struck.
- * - `everything`: 1 if data from before the run is gone too, so that only a backup helps.
- */
-export function* measureFailure(trial: Trial, kind: FailureKind): Procedure {
-  const repair = repairOf(kind, trial.system);
-  const { person } = trial.system.repair;
-  // Only where a person is faster than the repair does it make sense to call one.
-  const attended = trial.topology.onCall !== undefined && person < repair;
-  const outcomes: RunOutcome[] = [];
-  for (const after of [attended ? SOON_WITH_PERSON : SOON, LATER]) {
-    const outcome = yield planWith(trial, kind, { after, repair, attended });
-    outcomes.push(outcome);
-    const back = quantileOf(outcome, "write-return-time", 1);
-    if (back === undefined) continue;
-    // A design that needs no person for this failure is back before the person reacts.
-    const helped = attended && back >= REACTION;
-    return { down: helped ? back - REACTION + person : back, person: Number(helped), ...lossesIn(outcomes) };
-  }
-  return { down: repair, person: 0, ...lossesIn(outcomes) };
-}
-
-/** Returns how long a failure lasts if the design does nothing about it. */
-function repairOf(kind: FailureKind, { repair }: System): Duration {
-  return kind === "disk" ? repair.machine : repair[kind];
-}
-
-interface Course {
-  /** How long the run goes on after the failure. */
-  readonly after: Duration;
-  readonly repair: Duration;
-  readonly attended: boolean;
-}
-
-function planWith(trial: Trial, kind: FailureKind, { after, repair, attended }: Course): Plan {
-  const { rate, reads } = trial.system.load;
-  // 373 has no divisor in common with 1,000, so the moments of many seeds are spread evenly.
-  const at = FIRST + (((trial.seed * 373) % 1_000) * SPREAD) / 1_000;
-  const busy = Math.max(QUIET, Math.round(rate * (1 - reads)));
-  const plan = planOf(trial, `failure-of-${kind}`, {
-    rate: QUIET,
-    changes: [
-      { from: at - BUSY, rate: busy },
-      { from: at, rate: WATCHED },
-      { from: at + SOON, rate: QUIET },
-    ],
-    reads: 0,
-    warmUp: at - BUSY,
-    duration: BUSY + after,
-  });
+export function failureExperiment(kind: FailureKind): Experiment {
   return {
-    ...plan,
-    faults: [{ at, lasts: repair, duringWrite: false, on: { role: "primary", choice: 0 }, fault: FAULTS[kind] }],
-    // Designs meet every failure, whether or not they claim to survive it.
-    unbounded: true,
-    ...(attended ? { onCall: { reaction: REACTION } } : {}),
-    healing: { after: at + after + 5 * SECOND, core: 0 },
+    seeds: kind === "machine" ? "all" : "few",
+    appliesTo: (topology, system) => canStrike(kind, topology, system),
+    plan: (trial) => planWith(trial, kind),
+    values: (metrics, trial) => ({ ...outageIn(metrics, trial, kind), ...lossesIn(metrics, trial, kind) }),
   };
 }
 
-function lossesIn(outcomes: readonly RunOutcome[]): SeedValues {
-  const max = (name: string): number => Math.max(...outcomes.map((outcome) => sumOf(outcome, name)));
-  const old = max("lost-old-values");
+function planWith(trial: Trial, kind: FailureKind): Plan {
+  const { system, topology, seed } = trial;
+  // Periods grow with the system's time limits, and rates with the number of shards, of which a failure stops only some.
+  const unit = retryOf(system);
+  const shards = shardsOf(topology, system);
+  const perUnit = (writes: number): number => Math.max(1, Math.round((writes * SECOND) / unit));
+  const busy = MAX_LAG + 2 * slowRequestOf(system);
+  const at = unit + busy + Math.round(spread(seed, 373) * SPREAD);
+  const watched = (isSurvivable(kind, system) ? WATCHED : 2) * unit;
+  const plan = planOf(trial, `failure-of-${kind}`, {
+    rate: perUnit(4),
+    changes: [
+      // Clients open their sessions before the failure, like those of a service that has been running for long.
+      { from: at - busy - unit, rate: perUnit(24 * shards) },
+      { from: at - busy, rate: busyRateOf(system) },
+      // Many writes tell half a second from a second. Later on, few suffice.
+      { from: at, rate: perUnit(20 * shards) },
+      { from: at + 2 * unit, rate: perUnit(5 * shards) },
+      { from: at + 8 * unit, rate: perUnit(shards) },
+    ],
+    reads: 0,
+    keys: KEYS,
+    bytes: BYTES,
+    warmUp: at - busy,
+    duration: busy + watched,
+    recovery: { from: at, writes: Math.max(8, 5 * shards) },
+  });
   return {
-    lost: max("lost-writes") - old,
-    lostTime: Math.max(...outcomes.map((outcome) => quantileOf(outcome, "lost-time", 1) ?? 0)),
+    ...plan,
+    faults: faultsOf(trial, kind, at),
+    // Designs meet every failure, whether or not they claim to survive it.
+    unbounded: true,
+    ...(isAttended(trial, kind) ? { onCall: { reaction: REACTION } } : {}),
+    healing: { after: at + watched + 5 * unit, core: 0 },
+  };
+}
+
+function faultsOf(trial: Trial, kind: FailureKind, at: Duration): PlannedFault[] {
+  const { system, topology } = trial;
+  const { fault, on, repair } = FAILURES[kind];
+  const failure = { at, lasts: system.repair[repair], duringWrite: false };
+  const lag = lagOf(trial, kind);
+  const cut: Fault = { kind: "partition", shape: "from-nodes" };
+  const before =
+    lag === 0 ? [] : [{ at: at - lag, lasts: lag + MILLISECOND, duringWrite: false, on: PRIMARY, fault: cut }];
+  const struck = { ...failure, on: kind === "zone" ? { ...on, zones: system.machines.zones } : on, fault };
+  const { nodes, sharedDisk } = placementOf(topology, system);
+  if (sharedDisk === undefined) return [...before, struck];
+  // The server of a shared disk stands in the primary's zone.
+  if (kind === "zone") return [...before, struck, { ...failure, on, fault: FAILURES.storageServer.fault }];
+  if (kind !== "disk") return [...before, struck];
+  // Machines have to start again before they can use a new disk.
+  const all: FaultSubject = { role: "node", choice: 0, count: nodes.length };
+  return [...before, struck, { ...failure, on: all, fault: FAILURES.machine.fault }];
+}
+
+/** Returns a number from 0 to 1. A step that has no divisor in common with 1,000 spreads the seeds evenly. */
+function spread(seed: number, step: number): number {
+  return ((seed * step) % 1_000) / 1_000;
+}
+
+function lagOf({ seed, topology, system }: Trial, kind: FailureKind): Duration {
+  return FAILURES[kind].lags === true && machinesOf(topology, system) > 1 ? Math.round(spread(seed, 619) * MAX_LAG) : 0;
+}
+
+function writeRateOf({ load }: System): number {
+  return load.rate * (1 - load.reads);
+}
+
+function busyRateOf(system: System): number {
+  return Math.min(MAX_BUSY_RATE, Math.max(1, Math.round(writeRateOf(system))));
+}
+
+/** Only where a person is faster than the repair does it make sense to call one. */
+function isAttended({ topology, system: { repair } }: Trial, kind: FailureKind): boolean {
+  return topology.onCall !== undefined && repair.person < repair[FAILURES[kind].repair];
+}
+
+function outageIn(metrics: RunMetrics, trial: Trial, kind: FailureKind): SeedValues {
+  const { repair } = trial.system;
+  const back = quantileOf(metrics, "write-return-time", 1);
+  if (back === undefined) return { down: repair[FAILURES[kind].repair], person: 0, assumed: 1 };
+  // A design that needs no person for this failure is back before the person reacts.
+  const helped = isAttended(trial, kind) && back >= REACTION;
+  // Timeouts begin to run with the cut, so it counts as part of the outage.
+  const down = back === 0 ? 0 : lagOf(trial, kind) + back;
+  return { down: helped ? down - REACTION + repair.person : down, person: Number(helped), assumed: 0 };
+}
+
+function lossesIn(metrics: RunMetrics, trial: Trial, kind: FailureKind): SeedValues {
+  if (quantileOf(metrics, "lost-writes", 1) === undefined) return { lost: null, lostTime: null, everything: null };
+  const old = sumOf(metrics, "lost-old-values");
+  const lost = sumOf(metrics, "lost-writes") - old;
+  const factor = Math.max(1, writeRateOf(trial.system) / busyRateOf(trial.system));
+  return {
+    lost: Math.round(lost * factor),
+    // The metric counts from the cut.
+    lostTime: lost === 0 ? 0 : lagOf(trial, kind) + (quantileOf(metrics, "lost-time", 1) ?? 0),
     everything: Number(old > 0),
   };
 }

@@ -1,6 +1,7 @@
-import { MILLISECOND, type Duration } from "../host/time.ts";
+import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import type { ClusterMachines } from "../runs/cluster.ts";
-import type { DiskNumbers, NetworkNumbers } from "../runs/hardware.ts";
+import { linkProfile, type DiskNumbers, type NetworkNumbers } from "../runs/hardware.ts";
+import { NETWORK, NVME, type DiskProfile } from "../sim/fs/disk-profile.ts";
 import type { Latency, System } from "./system.ts";
 
 /** The processor time of a request at nominal speed; see topologies/serve.ts. */
@@ -12,17 +13,34 @@ const WRITE_SHARE = 2 / 3;
 /** How the clients of a shared disk cache attributes: not at all, as designs that share files require. */
 const NO_CACHE = { attributeCacheMin: 0, attributeCacheMax: 0 };
 
+/** By how much a simulated machine is weaker than the system's. Latencies of disks and links stay the same. */
+export interface Reduction {
+  /** It has this many times fewer cores... */
+  readonly cores: number;
+  /** ...and each takes this many times as long. Disks and links carry less by the product of both. */
+  readonly speed: number;
+}
+
+export const UNREDUCED: Reduction = { cores: 1, speed: 1 };
+
 /** Returns the simulated hardware of a system. */
-export function hardwareOf(system: System): ClusterMachines & { readonly network: NetworkNumbers } {
-  const { machines, disk, sharedDisk, roundTrip } = system;
+export function hardwareOf(
+  { machines, disk, sharedDisk, roundTrip }: System,
+  { cores, speed }: Reduction = UNREDUCED,
+): ClusterMachines & { readonly network: NetworkNumbers } {
+  const factor = cores * speed;
+  const link = linkOf(roundTrip["node-node"]);
   return {
-    disks: { local: localDisk(disk), shared: networkDisk(sharedDisk) },
+    disks: {
+      local: { ...localDisk(disk), ...capacityOf(NVME, NVME.iops, disk.read, factor) },
+      shared: { ...networkDisk(sharedDisk), ...capacityOf(NETWORK, sharedDisk.iops, sharedDisk.read, factor) },
+    },
     mount: NO_CACHE,
     processors: {
-      cores: machines.cores,
-      costPerMille: Math.max(1, Math.round((machines.requestCost * 1_000) / NOMINAL_REQUEST)),
+      cores: Math.round(machines.cores / cores),
+      costPerMille: Math.max(1, Math.round((speed * machines.requestCost * 1_000) / NOMINAL_REQUEST)),
     },
-    network: linkOf(roundTrip["node-node"]),
+    network: { ...link, bandwidth: Math.ceil(linkProfile(link).bandwidth / factor) },
   };
 }
 
@@ -47,8 +65,14 @@ function localDisk({ sync, read }: System["disk"]): DiskNumbers {
 }
 
 /** A network block device has no cache to flush: a write is durable when it is answered. */
-function networkDisk({ sync, read, iops }: System["sharedDisk"]): DiskNumbers {
-  return { like: "network-fast", read: read.p50, readP99: worst(read), write: sync.p50, writeP99: worst(sync), iops };
+function networkDisk({ sync, read }: System["sharedDisk"]): DiskNumbers {
+  return { like: "network", read: read.p50, readP99: worst(read), write: sync.p50, writeP99: worst(sync), sync: 0 };
+}
+
+/** A slow disk is limited by the depth of its queue before it reaches its IOPS, and a reduced one must be too. */
+function capacityOf({ bandwidth, queueDepth }: DiskProfile, iops: number, read: Latency, factor: number): DiskNumbers {
+  const reached = Math.min(iops, (queueDepth * SECOND) / read.p50);
+  return { bandwidth: Math.ceil(bandwidth / factor), iops: Math.ceil(reached / factor) };
 }
 
 function worst({ p50, p99 }: Latency): Duration {

@@ -12,8 +12,13 @@ export interface Latency {
  */
 export interface System {
   readonly machines: {
-    /** Machines for designs with replicas. `single` uses one. */
+    /** All machines. `single` uses one of them, a sharded cluster all, and other designs one for each copy. */
     readonly count: number;
+    /** Machines that hold each part of the data. */
+    readonly copies: number;
+    readonly shards: number;
+    /** Racks, zones or regions: the machines in one of them fail together. Machines are dealt out to them in turn. */
+    readonly zones: number;
     readonly cores: number;
     /** Processor time of one request, without the engine's own work. */
     readonly requestCost: Duration;
@@ -36,19 +41,27 @@ export interface System {
     /** Size of a value. */
     readonly bytes: number;
     readonly keys: number;
+    /** The share of the data that fits into the caches, from 0 to 1. */
+    readonly cached: number;
   };
   readonly needs: {
     readonly writeP99: Duration;
-    /** Greatest age of the data that a replica returns. */
+    /** 0 for no limit. */
+    readonly readP99: Duration;
+    /** Greatest age of the data that a read returns. With 0, no read goes to a replica that may lag. */
     readonly readAge: Duration;
-    /** Acknowledged writes that a single failure may lose. */
+    /** The RPO: how many acknowledged writes a single failure may lose, and those of how long a time. One of them may be 0. */
     readonly lost: number;
+    readonly lostTime: Duration;
+    /** The RTO. */
     readonly writesBackWithin: Duration;
     /** Minutes in a year in which writes may not work. */
     readonly minutesAYear: number;
+    /** The cost of a month; 0 for no limit. */
+    readonly budget: number;
   };
   /** How often each kind of failure strikes the machine that accepts writes, or the server of the shared disk. */
-  readonly failuresAYear: Readonly<Record<FailureKind, number>>;
+  readonly failuresAYear: Readonly<Record<Exclude<FailureKind, "replica">, number>>;
   readonly repair: {
     /** Until a process that has ended runs again. */
     readonly process: Duration;
@@ -56,6 +69,9 @@ export interface System {
     readonly machine: Duration;
     readonly link: Duration;
     readonly storageServer: Duration;
+    readonly diskFull: Duration;
+    readonly diskStall: Duration;
+    readonly zone: Duration;
     /** Until the person on call has begun to work. */
     readonly person: Duration;
   };
@@ -71,43 +87,74 @@ export interface System {
 /**
  * - `process`: the program ends and is started again.
  * - `machine`: loses power; its disk keeps what was synced.
+ * - `replica`: the same for a machine that does not accept writes. It happens as often to each of them.
  * - `disk`: all its data is gone.
+ * - `diskFull`, `diskStall`: the disk has no free space, or does not answer.
  * - `link`: the machine reaches nobody.
  * - `storageServer`: that of the shared disk restarts.
+ * - `zone`: all machines in the rack or zone lose power.
  */
-export const FAILURE_KINDS = ["process", "machine", "disk", "link", "storageServer"] as const;
+export const FAILURE_KINDS = [
+  "process",
+  "machine",
+  "replica",
+  "disk",
+  "diskFull",
+  "diskStall",
+  "link",
+  "storageServer",
+  "zone",
+] as const;
 
 export type FailureKind = (typeof FAILURE_KINDS)[number];
 
 const HOUR: Duration = 60 * MINUTE;
 
-/** Three small machines with NVMe drives in one rack, where traffic costs nothing, and a fast network block device as the shared disk. */
+/**
+ * Three small machines with NVMe drives in one rack, where traffic costs nothing. The shared disk is the one that the
+ * evaluated proposal describes: 1 to 10 ms, and 10,000 to 20,000 operations per second.
+ */
 export const DEFAULT_SYSTEM: System = {
-  machines: { count: 3, cores: 2, requestCost: 25 * MICROSECOND },
+  machines: { count: 3, copies: 3, shards: 3, zones: 1, cores: 2, requestCost: 25 * MICROSECOND },
   disk: {
     sync: { p50: 30 * MICROSECOND, p99: 200 * MICROSECOND },
     read: { p50: 90 * MICROSECOND, p99: 300 * MICROSECOND },
   },
   sharedDisk: {
-    sync: { p50: 500 * MICROSECOND, p99: 2 * MILLISECOND },
-    read: { p50: 500 * MICROSECOND, p99: 2 * MILLISECOND },
-    iops: 16_000,
+    sync: { p50: 2 * MILLISECOND, p99: 10 * MILLISECOND },
+    read: { p50: 2 * MILLISECOND, p99: 10 * MILLISECOND },
+    iops: 15_000,
   },
   roundTrip: { "client-primary": 120 * MICROSECOND, "node-node": 120 * MICROSECOND },
-  load: { reads: 0.5, rate: 4_000, bytes: 256, keys: 100_000 },
+  load: { reads: 0.5, rate: 4_000, bytes: 256, keys: 100_000, cached: 0.25 },
   needs: {
     writeP99: 10 * MILLISECOND,
+    readP99: 0,
     readAge: SECOND,
     lost: 0,
+    lostTime: 0,
     writesBackWithin: MINUTE,
     minutesAYear: 53,
+    budget: 0,
   },
-  failuresAYear: { process: 12, machine: 1, disk: 0.02, link: 2, storageServer: 0.2 },
+  failuresAYear: {
+    process: 12,
+    machine: 1,
+    disk: 0.02,
+    diskFull: 0.2,
+    diskStall: 0.5,
+    link: 2,
+    storageServer: 0.2,
+    zone: 0.1,
+  },
   repair: {
     process: 30 * SECOND,
     machine: 4 * HOUR,
     link: 5 * MINUTE,
     storageServer: 10 * MINUTE,
+    diskFull: 15 * MINUTE,
+    diskStall: 5 * MINUTE,
+    zone: 4 * HOUR,
     person: 15 * MINUTE,
   },
   prices: { machineMonth: 70, gigabyteMonth: 0.08, trafficGigabyte: 0 },

@@ -1,38 +1,22 @@
-import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
+import { MICROSECOND, MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import type { Load } from "../runs/load/load.ts";
 import { Distribution } from "../runs/metrics/distribution.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import { PLAN_SCHEMA, type Plan } from "../runs/plan.ts";
 import type { ClusterSettings, Topology } from "../topologies/topology.ts";
-import { hardwareOf, linkOf } from "./hardware.ts";
+import { clusterOf } from "./deployment.ts";
+import { hardwareOf, linkOf, type Reduction } from "./hardware.ts";
+import { engineOf, scaleOf, type Size } from "./scale.ts";
 import type { System } from "./system.ts";
-
-/** How long runs measure. */
-export interface Lengths {
-  readonly warmUp: Duration;
-  readonly measured: Duration;
-}
-
-/** Enough for a usable figure within seconds. */
-export const SHORT: Lengths = { warmUp: 300 * MILLISECOND, measured: SECOND };
-
-/** For figures that are saved. */
-export const FULL: Lengths = { warmUp: SECOND, measured: 5 * SECOND };
 
 /** One measurement of a design: everything that it depends on. */
 export interface Trial {
   readonly system: System;
   readonly topology: Topology;
-  readonly lengths: Lengths;
+  readonly size: Size;
   readonly seed: number;
   /** Changes to the design's settings, such as `electionTicks`. */
-  readonly settings?: ClusterSettings;
-}
-
-/** What an experiment needs of a run. `SeedResult` of the command line and `RunReport` have it. */
-export interface RunOutcome {
-  readonly verdict: string;
-  readonly metrics: RunMetrics;
+  readonly settings?: ClusterSettings | undefined;
 }
 
 /**
@@ -41,30 +25,52 @@ export interface RunOutcome {
  */
 export type SeedValues = Readonly<Record<string, number | null>>;
 
-/**
- * Carries out a trial. It yields one plan after the other, and expects the outcome of each: what to run next may depend
- * on it. So the caller decides where plans run: on worker threads, in a browser, or in a test.
- */
-export type Procedure = Generator<Plan, SeedValues, RunOutcome>;
+/** One run, and what to take from it. The caller decides where the plan runs: on a worker thread, in a browser, in a test. */
+export interface Experiment {
+  /** "few" if its values hardly scatter, or count only together with those of other experiments. */
+  readonly seeds: "all" | "few";
+  /** Whether it means anything for a design. */
+  appliesTo(topology: Topology, system: System): boolean;
+  plan(trial: Trial): Plan;
+  values(metrics: RunMetrics, trial: Trial): SeedValues;
+}
+
+export type TimedLoad = Load & Required<Pick<Load, "warmUp" | "duration">>;
+
+/** The server of a shared disk stands beside the primary. Its distance is part of the disk's latency. */
+const STORAGE_ROUND_TRIP: Duration = 120 * MICROSECOND;
 
 /**
- * Settings by which designs keep logs of the usual size: PostgreSQL's segments have 16 MiB. The defaults are small, so
- * that hunts for bugs soon come to a full log.
+ * Returns how long a slow request may take on a system without any failure, in whichever design: it is relayed, replicated,
+ * and synced twice. All time limits follow from it, so that no design fails merely because its machines are far apart.
  */
-const LOG_SIZES: ClusterSettings = { segmentBytes: 16 << 20, keptBytes: 64 << 20, mostKeptBytes: 256 << 20 };
+export function slowRequestOf({ roundTrip, disk, sharedDisk, machines }: System): Duration {
+  const diskTime = Math.max(...[disk, sharedDisk].map(({ sync, read }) => 2 * sync.p99 + read.p99));
+  return roundTrip["client-primary"] + 2 * roundTrip["node-node"] + diskTime + 4 * machines.requestCost;
+}
+
+/** Returns how long a client tries to carry out one operation. It spends a quarter of that on each attempt. */
+export function retryOf(system: System): Duration {
+  return Math.max(SECOND, Math.ceil((12 * slowRequestOf(system)) / MILLISECOND) * MILLISECOND);
+}
 
 /** Returns a plan with a load on the system of a trial, without faults. */
-export function planOf({ system, topology, lengths, seed, settings }: Trial, name: string, load: Partial<Load>): Plan {
-  const { reads, rate, bytes, keys } = system.load;
-  const { warmUp, measured } = lengths;
-  const whole: Load = {
-    reads,
-    rate,
-    bytes,
-    keys,
-    warmUp,
-    duration: measured,
+export function planOf(
+  { system, topology, size, seed, settings }: Trial,
+  name: string,
+  load: TimedLoad,
+  reduction?: Reduction,
+): Plan {
+  const scale = scaleOf(system, size);
+  const cluster = clusterOf(topology, system);
+  const hardware = hardwareOf(system, reduction);
+  const whole = {
+    reads: system.load.reads,
+    bytes: system.load.bytes,
+    keys: scale.keys,
+    retry: retryOf(system),
     network: linkOf(system.roundTrip["client-primary"]),
+    storageNetwork: linkOf(STORAGE_ROUND_TRIP),
     ...load,
   };
   return {
@@ -72,23 +78,25 @@ export function planOf({ system, topology, lengths, seed, settings }: Trial, nam
     scenario: name,
     topology: topology.id,
     seed,
-    cluster: { replicas: system.machines.count - 1, engine: {}, settings: { ...LOG_SIZES, ...settings } },
-    ...hardwareOf(system),
+    cluster: { ...cluster, engine: engineOf(topology, system, scale), settings: { ...cluster.settings, ...settings } },
+    ...hardware,
+    // The server has as much memory as a node.
+    disks: { ...hardware.disks, serverMemory: scale.cacheBytes },
     clients: [],
     load: whole,
     faults: [],
-    limit: (whole.warmUp ?? 0) + (whole.duration ?? 0) + 120 * SECOND,
+    limit: whole.warmUp + whole.duration + 600 * whole.retry,
   };
 }
 
 /** Returns a quantile of a metric; undefined if the run has no value of it. */
-export function quantileOf({ metrics }: RunOutcome, name: string, share: number): number | undefined {
+export function quantileOf(metrics: RunMetrics, name: string, share: number): number | undefined {
   const data = metrics.find((metric) => metric.name === name)?.values;
   return data === undefined ? undefined : Distribution.of(data).quantile(share);
 }
 
 /** Returns the sum of a metric's values; 0 if the run has none. */
-export function sumOf({ metrics }: RunOutcome, name: string): number {
+export function sumOf(metrics: RunMetrics, name: string): number {
   const data = metrics.find((metric) => metric.name === name)?.values;
   return data === undefined ? 0 : Distribution.of(data).sum;
 }

@@ -1,5 +1,5 @@
 import { measuredRuns } from "../evaluation/saved/measured-runs.ts";
-import { shippedMeasurements } from "../evaluation/saved/shipped.ts";
+import { SHIPPED } from "../evaluation/saved/shipped.ts";
 import type { RunsOfMode } from "../runs/metrics/measure.ts";
 import { mechanismCounts } from "../scenarios/bugs/mechanisms.ts";
 import type { Claim } from "../scenarios/claims/claim.ts";
@@ -13,6 +13,6 @@ import { judgeClaim, type JudgedClaim } from "../scenarios/claims/judge-claim.ts
  */
 export function judgeClaims(claims: readonly Claim[], runs: readonly RunsOfMode[], whole: boolean): JudgedClaim[] {
   const compares = claims.some(({ observations }) => observations.some(({ measure }) => measure.of === "comparison"));
-  const all = compares ? [...runs, ...measuredRuns(shippedMeasurements), ...mechanismCounts()] : runs;
+  const all = compares ? [...runs, ...measuredRuns(SHIPPED["one-rack"]), ...mechanismCounts()] : runs;
   return claims.map((claim) => judgeClaim(claim, all, whole));
 }

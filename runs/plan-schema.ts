@@ -119,6 +119,7 @@ const plannedFault = v.strictObject({
     role: v.picklist([...roles, "node", "client"]),
     choice: natural,
     count: v.exactOptional(v.pipe(natural, v.minValue(1))),
+    zones: v.exactOptional(v.pipe(natural, v.minValue(1))),
   }),
   fault,
 });

@@ -1,13 +1,10 @@
-import { FIGURE_IDS, type FigureId } from "../../evaluation/figures/figures.ts";
+import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { designOf } from "../../report/comparison/grades.ts";
-import { bestIn, type DesignRow } from "../../report/designs/design-rows.ts";
-import { figureText } from "../../report/designs/format-figure.ts";
-import { BEST, notesOf } from "../../report/designs/notes.ts";
-import { build } from "../build.ts";
+import { bestIn, FIGURE_GROUPS, figureIn, type DesignRow } from "../../report/designs/design-rows.ts";
+import { cellText } from "../../report/designs/format-figure.ts";
+import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 
-const MODE_WIDTH = 18;
 /** The space between two columns. */
 const GAP = 2;
 
@@ -15,61 +12,80 @@ interface Column {
   readonly width: number;
   /** Two lines. */
   readonly head: readonly string[];
-  /** For each row two lines. */
+  /** For each row its value, and how sure that is. */
   readonly cells: readonly (readonly [string, string])[];
 }
 
-/** Prints the figures of designs, each with its interval, and says what they were measured on and by which build. */
+/** Prints all figures of designs, each with its interval, and says what they rest on. */
 export function printDesigns(out: Terminal, rows: readonly DesignRow[], measurements: Measurements): void {
-  const columns = FIGURE_IDS.flatMap((id) => columnOf(out, id, rows) ?? []);
-  let block: Column[] = [];
-  for (const column of columns) {
-    const width = block.reduce((sum, each) => sum + each.width, MODE_WIDTH + column.width);
-    if (width > out.width && block.length > 0) {
-      printBlock(out, rows, block);
-      out.write("\n");
-      block = [];
-    }
-    block.push(column);
+  out.write(`${wrap(systemText(measurements.system, out.language), out.width, "  ").join("\n")}\n`);
+  for (const group of Object.keys(FIGURE_GROUPS) as (keyof typeof FIGURE_GROUPS)[]) {
+    const ids = FIGURE_GROUPS[group].filter((id: FigureId) => rows.some((row) => figureIn(row, id) !== undefined));
+    if (ids.length === 0) continue;
+    out.write(`\n${out.bold(out.say(`figures-${group}`))}\n`);
+    printTable(
+      out,
+      rows,
+      ids.map((id) => detailedColumn(out, id, rows)),
+    );
   }
-  printBlock(out, rows, block);
-  const notes = notesOf(rows, measurements, build, out.language);
   out.write("\n");
-  for (const note of notes) out.write(`${wrap(note, out.width, "  ").map(out.dim).join("\n")}\n`);
+  for (const note of notesOf(rows, measurements, out.language)) {
+    out.write(`${wrap(note, out.width, "  ").map(out.dim).join("\n")}\n`);
+  }
 }
 
-function columnOf(out: Terminal, id: FigureId, rows: readonly DesignRow[]): Column | undefined {
-  if (rows.every(({ figures }) => !figures.has(id))) return undefined;
+/** Prints some figures of designs, one line for each design. */
+export function printSummary(out: Terminal, rows: readonly DesignRow[], ids: readonly FigureId[]): void {
+  const columns = ids.map((id) =>
+    columnOf(
+      out.say(id === "writes-back" ? "head-summary-rto" : `head-measured-${id}`),
+      rows.map((row) => [cellText(row, id, out.language).value, ""]),
+    ),
+  );
+  printTable(out, rows, columns);
+}
+
+function detailedColumn(out: Terminal, id: FigureId, rows: readonly DesignRow[]): Column {
   const best = bestIn(id, rows);
-  const cells = rows.map(({ design, figures }): [string, string] => {
-    const figure = figures.get(id);
-    if (figure === undefined) return ["–", ""];
-    const { value, below } = figureText(figure, out.language);
-    return [best.has(design) ? `${BEST}${value}` : value, below];
+  const cells = rows.map((row): [string, string] => {
+    const { value, below } = cellText(row, id, out.language);
+    return [best.has(row.design) ? `${BEST}${value}` : value, below];
   });
-  const head = out.say(`head-measured-${id}`).split("|");
-  const width = GAP + Math.max(...[...head, ...cells.flat()].map(displayWidth));
-  return { width, head, cells };
+  return columnOf(out.say(`head-measured-${id}`), cells);
 }
 
-function printBlock(out: Terminal, rows: readonly DesignRow[], columns: readonly Column[]): void {
-  const line = (left: string, textIn: (column: Column) => string | undefined): string =>
-    `${left}${columns.map((column) => right(textIn(column) ?? "", column.width)).join("")}`.trimEnd();
-  const indent = " ".repeat(MODE_WIDTH);
-  for (const at of [0, 1]) out.write(`${out.dim(line(indent, ({ head }) => head[at]))}\n`);
-  let last = "";
-  for (const [place, { design }] of rows.entries()) {
-    const name = designOf(design);
-    const mode = design.slice(name.length + 1);
-    if (mode !== "" && name !== last) out.write(`${out.bold(name)}\n`);
-    last = name;
-    const shown = mode === "" ? name : ` ${mode}`;
-    const wide = displayWidth(shown) >= MODE_WIDTH;
-    if (wide) out.write(`${shown}\n`);
-    const left = wide ? indent : fit(shown, MODE_WIDTH);
-    out.write(`${line(left, ({ cells }) => cells[place]?.[0])}\n`);
-    const below = line(indent, ({ cells }) => cells[place]?.[1]);
-    if (below !== "") out.write(`${out.dim(below)}\n`);
+/** @param title two lines, separated by a bar */
+function columnOf(title: string, cells: Column["cells"]): Column {
+  const head = title.split("|");
+  return { width: GAP + Math.max(...[...head, ...cells.flat()].map(displayWidth)), head, cells };
+}
+
+/** Columns that do not fit into the window continue below. */
+function printTable(out: Terminal, rows: readonly DesignRow[], columns: readonly Column[]): void {
+  const nameWidth = Math.min(out.width >> 1, Math.max(...rows.map(({ design }) => displayWidth(design))));
+  const blocks: Column[][] = [];
+  let room = 0;
+  for (const column of columns) {
+    if (room < column.width) {
+      blocks.push([]);
+      room = out.width - nameWidth;
+    }
+    blocks.at(-1)?.push(column);
+    room -= column.width;
+  }
+  for (const [at, block] of blocks.entries()) {
+    if (at > 0) out.write("\n");
+    const line = (name: string, textIn: (column: Column) => string | undefined): string =>
+      `${fit(name, nameWidth)}${block.map((column) => right(textIn(column) ?? "", column.width)).join("")}`.trimEnd();
+    for (const place of [0, 1]) out.write(`${out.dim(line("", ({ head }) => head[place]))}\n`);
+    for (const [place, { design }] of rows.entries()) {
+      const isWide = displayWidth(design) > nameWidth;
+      if (isWide) out.write(`${design}\n`);
+      out.write(`${line(isWide ? "" : design, ({ cells }) => cells[place]?.[0])}\n`);
+      const below = line("", ({ cells }) => cells[place]?.[1]);
+      if (below !== "") out.write(`${out.dim(below)}\n`);
+    }
   }
 }
 

@@ -1,7 +1,12 @@
-import { existsSync } from "node:fs";
+import { existsSync, renameSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import * as v from "valibot";
-import { parseMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
+import { noMeasurements, parseMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
+import type { Size } from "../../evaluation/scale.ts";
+import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
+import { writeOutput } from "../files/output-file.ts";
 import { fileError, readTextFile } from "../files/read-text-file.ts";
+import type { Terminal } from "../terminal/terminal.ts";
 import { text } from "../terminal/usage-error.ts";
 
 /** The file in the report folder in which `faultline compare --measure` saves its results. */
@@ -27,4 +32,39 @@ export function readMeasurements(path: string): Measurements {
     const params = { place: v.getDotPath(issue) ?? "–", expected: expected ?? "–", received };
     throw fileError("measurements", path, text("report-field", params));
   }
+}
+
+/** Measurements to which seeds can be added. */
+export type OpenMeasurements = Measurements & { readonly size: Size };
+
+/**
+ * Returns the measurements to continue at a path. Those of another system or method must not be mixed with new ones, so
+ * they move to a file beside it.
+ */
+export function openMeasurements(path: string, system: System, size: Size, err: Terminal): OpenMeasurements {
+  const saved = findMeasurements(path);
+  if (saved?.size === size && isSameTrial(saved.system, system)) return { ...saved, system, size };
+  if (saved !== undefined) {
+    let number = 1;
+    while (existsSync(`${path}.${number}`)) number++;
+    renameSync(path, `${path}.${number}`);
+    err.write(`${err.say("designs-moved", { path, to: `${path}.${number}` })}\n`);
+  }
+  return { ...noMeasurements(system, size), size };
+}
+
+/** Returns a system without what only the judgement depends on: other needs, prices or frequencies need no new runs. */
+export function measuredPart(system: System): System {
+  const { needs, failuresAYear, prices } = DEFAULT_SYSTEM;
+  return { ...system, needs, failuresAYear, prices };
+}
+
+export function isSameTrial(one: System, other: System): boolean {
+  return isDeepStrictEqual(measuredPart(one), measuredPart(other));
+}
+
+/** Writes one line for each batch, so that versions of the file can be compared. */
+export function saveMeasurements(path: string, { batches, ...rest }: Measurements): void {
+  const head = JSON.stringify(rest).slice(0, -1);
+  writeOutput(path, `${head},"batches":[\n${batches.map((batch) => JSON.stringify(batch)).join(",\n")}\n]}\n`);
 }

@@ -1,13 +1,12 @@
-import { chooseDesign, type Choice } from "../../evaluation/choice/judge-needs.ts";
+import { chooseDesign, type Choice } from "../../evaluation/choice/choose.ts";
 import { parseValue, SYSTEM_FIELDS, valueText, withValue, type Field } from "../../evaluation/choice/system-fields.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import type { System } from "../../evaluation/system.ts";
 import { reasonText } from "../../report/choice/reason.ts";
 import { designOf } from "../../report/comparison/grades.ts";
 import { knownSettings } from "../../evaluation/choice/design-settings.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { ClusterSettings, Topology } from "../../topologies/topology.ts";
 import { didYouMean } from "../terminal/arguments.ts";
-import type { Settings } from "./compare-system.ts";
 import { fit, wrap, type Terminal } from "../terminal/terminal.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
@@ -32,7 +31,7 @@ export function readSweep(given: string): Sweep {
   const { field, setting } = findSwept(name);
   const [from, to] = [first, last].map((end) => parseValue(field, numberOr(end ?? "")));
   if (from === undefined || to === undefined || from >= to) {
-    const [min, max] = [valueText(field, field.least), valueText(field, field.most)];
+    const [min, max] = [valueText(field, field.min), valueText(field, field.max)];
     throw new UsageError(text("error-sweep-range", { name, least: min, most: max }));
   }
   return { field, setting, from, to };
@@ -49,7 +48,7 @@ function findSwept(name: string): Pick<Sweep, "field" | "setting"> {
   const [design = "", own = ""] = name.split(".");
   const settings = knownSettings(design);
   if (settings.includes(own)) {
-    return { field: { path: name, kind: "whole", least: 0, most: 1_000_000_000_000 }, setting: { design, name: own } };
+    return { field: { path: name, kind: "whole", min: 0, max: 1_000_000_000_000 }, setting: { design, name: own } };
   }
   const known = found.length > 1 ? found.map(({ path }) => path) : SYSTEM_FIELDS.flatMap(({ path }) => endingsOf(path));
   const names = settings.length > 0 ? settings.map((each) => `${design}.${each}`) : known;
@@ -65,7 +64,11 @@ function endingsOf(path: string): string[] {
 export interface SweepContext {
   readonly system: System;
   readonly designs: readonly Topology[];
-  readonly measured: (system: System, designs: readonly Topology[], settings?: Settings) => Promise<Measurements>;
+  readonly measured: (
+    system: System,
+    designs: readonly Topology[],
+    settings?: ClusterSettings,
+  ) => Promise<Measurements>;
   readonly interrupted: AbortSignal;
 }
 
@@ -107,7 +110,10 @@ async function choiceAt({ field, setting }: Sweep, value: number, context: Sweep
   const plain = await measured(system, others);
   const own = await measured(system, concerned, { [setting.name]: value });
   const ids = new Set(others.map(({ id }) => id));
-  const batches = [...plain.batches.filter(({ design }) => ids.has(design)), ...own.batches];
+  const batches = [
+    ...plain.batches.filter(({ design }) => ids.has(design)),
+    ...own.batches.filter(({ design }) => !ids.has(design)),
+  ];
   return chooseDesign(designs, { ...own, batches });
 }
 
@@ -131,7 +137,7 @@ function between({ from, to, field }: Sweep, low: number, high: number): number 
   return Math.round(rounded > low && rounded < high ? rounded : middle);
 }
 
-const ids = ({ choice }: Point): string[] => choice.fitting.flat().map(({ topology }) => topology.id);
+const ids = ({ choice }: Point): string[] => choice.fitting.map(({ topology }) => topology.id);
 /** A design may refuse a value of its setting. */
 const isMeasured = ({ choice }: Point): boolean => choice.fitting.length + choice.others.length > 0;
 const answerOf = (point: Point): string => ids(point).join(" ");

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import JSON5 from "json5";
 import { readSystem, type ReadSystem } from "../../evaluation/choice/read-system.ts";
+import { isStandardSystem, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { systemTemplate } from "../../report/choice/system-template.ts";
 import { didYouMean } from "../terminal/arguments.ts";
@@ -12,8 +13,11 @@ import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 
 const HINT = text("system-file-template");
 
-/** Reads an architect's system file. @throws UsageError that lists everything that is wrong with it */
+/** Reads an architect's system file, or takes the standard system of that name. @throws UsageError that lists everything that is wrong with it */
 export function readSystemFile(path: string): ReadSystem & { readonly taken: readonly Sentence[] } {
+  if (isStandardSystem(path) && !existsSync(path)) {
+    return { system: STANDARD_SYSTEMS[path], defaults: [], mistakes: [], taken: [] };
+  }
   const { content, problems, taken } = withSources(path, parse(path, readTextFile("system", path, HINT)));
   const read = readSystem(content);
   const ofFields = read.mistakes.flatMap(({ id, params, known = [] }) => [

@@ -5,7 +5,7 @@ import { designOf } from "../../report/comparison/grades.ts";
 import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import { counted, problemText } from "./wording.ts";
+import { counted } from "./wording.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 
 /** A column on the terminal. It shows one or two columns of the comparison in the same unit. */
@@ -49,34 +49,16 @@ export function printComparison(out: Terminal, { modes }: Comparison): void {
   const sure = modes.some(({ cells }) => cells.some(({ spread }) => spread?.interval !== undefined));
   const below = out.say(sure ? "compare-below-interval" : "compare-below-range");
   out.write(`\n${wrap(below, out.width, "  ").map(out.dim).join("\n")}\n`);
-  printSuspectedError(out, modes);
+  printRemainingDoubt(out, modes);
 }
 
 /** Says how many runs may still break a promise that none of these broke. */
-function printSuspectedError(out: Terminal, modes: readonly ComparedMode[]): void {
+function printRemainingDoubt(out: Terminal, modes: readonly ComparedMode[]): void {
   const runs = modes.filter(({ consistency }) => consistency.held).map(({ entry }) => entry.counts.seeds);
   if (runs.length === 0) return;
   const fewest = Math.min(...runs);
   const doubt = out.say("compare-kept", { runs: counted("run", fewest, out), share: zeroFailureUpperBound(fewest) });
   out.write(`${wrap(doubt, out.width, "  ").map(out.dim).join("\n")}\n`);
-}
-
-/** Prints only whether each mode kept its promises, one line for each. */
-export function printConsistency(out: Terminal, { modes }: Comparison): void {
-  const width = Math.max(MODE_WIDTH, ...modes.map(({ topology }) => displayWidth(nameInDesign(topology)) + 1));
-  for (const mode of withDesigns(out, modes)) {
-    const [problem] = mode.entry.problems;
-    const [paint, text] = consistencyOf(
-      out,
-      mode,
-      (what, share, seed) => out.say("start-broken-how", { what, share, seed }),
-      problem === undefined ? undefined : problemText(problem, out.language),
-    );
-    const [first = "", ...more] = wrap(text, out.width - width, "  ");
-    out.write(`${fit(nameInDesign(mode.topology), width)}${paint(first)}\n`);
-    for (const line of more) out.write(`${" ".repeat(width)}${paint(line)}\n`);
-  }
-  printSuspectedError(out, modes);
 }
 
 /** Groups the columns that fit side by side. The first group shares its lines with the consistency. */
@@ -154,7 +136,7 @@ function nameAlone(name: string): string {
 
 /** Begins a line with a mode's name and its consistency. @returns also what stands below the consistency */
 function nameWithConsistency(out: Terminal, mode: ComparedMode, name: string): [left: string, below: string] {
-  const [paint, text] = consistencyOf(out, mode, (what, share, seed) => `${share} % ${what} #${seed}`);
+  const [paint, text] = consistencyOf(out, mode);
   const inTwoLines = (room: number): [first: string, below: string] => {
     const [first = "", ...more] = wrap(text, room, "  ");
     return [paint(fit(first, room)), more.join(" ")];
@@ -170,17 +152,15 @@ function nameWithConsistency(out: Terminal, mode: ComparedMode, name: string): [
   return [left + first, below === "" ? fitted : paint(fitted)];
 }
 
-/** Says whether a mode kept its promises. `describe` says how it broke one, and `open` why that is undecided. */
+/** Says whether a mode kept its promises. */
 function consistencyOf(
   out: Terminal,
   { consistency: { held, promised, broken } }: ComparedMode,
-  describe: (what: string, share: number, seed: number) => string,
-  open = out.say("verdict-undecided"),
 ): [paint: Terminal["red"], text: string] {
   if (held) return [out.green, `✔ ${out.render(promised)}`];
-  if (broken === undefined) return [out.yellow, `? ${open}`];
+  if (broken === undefined) return [out.yellow, `? ${out.say("verdict-undecided")}`];
   const share = Math.max(1, Math.round(broken.share * 100));
-  return [out.red, `✘ ${describe(out.render(broken.title), share, broken.seed)}`];
+  return [out.red, `✘ ${share} % ${out.render(broken.title)} #${broken.seed}`];
 }
 
 function figureOf(cell: Cell | undefined, { text }: Shown): string {

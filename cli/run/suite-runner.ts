@@ -52,8 +52,6 @@ export interface SuiteRunOptions {
   readonly saved?: SavedRun | undefined;
   /** Called once for each seed when its result arrives. */
   readonly onResult?: (result: SeedResult, unexpected: boolean) => void;
-  /** Other jobs for the same threads, once no seed is left. */
-  readonly afterwards?: Iterator<OwnedJob, undefined>;
 }
 
 /** A seed to run on a worker thread. */
@@ -133,10 +131,10 @@ export class SuiteRun {
 
   /** @throws WorkerStartError */
   async run(): Promise<SuiteReport> {
-    const { interrupted, program, afterwards, started } = this.options;
+    const { interrupted, program, started } = this.options;
     const pool = new WorkerPool({ workers: this.request.workers, program, interrupted, started });
     const seeds: Iterator<OwnedJob, undefined> = { next: () => this.handOut() };
-    await pool.runAll(afterwards === undefined ? [seeds] : [seeds, afterwards]);
+    await pool.runAll([seeds]);
     if (interrupted.aborted) this.ended = "interrupted";
     const { shard } = this.request;
     return this.report(shard === undefined || shard.of === 1);

@@ -1,7 +1,8 @@
 import type { Measurements } from "../saved/measurements.ts";
 import type { System } from "../system.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { chooseDesign, type Candidate } from "./judge-needs.ts";
+import { chooseDesign } from "./choose.ts";
+import type { Candidate, Need } from "./judge-needs.ts";
 import { KnownFigures } from "./known-figures.ts";
 import { SYSTEM_FIELDS, valueOf, withValue, type Field } from "./system-fields.ts";
 
@@ -27,11 +28,15 @@ export interface NearestChange {
  * Finds the smallest changes of needs, prices and frequencies of failures that change the choice. They need no new runs. The
  * nearest come first.
  */
-export function nearestChanges(designs: readonly Topology[], measurements: Measurements): NearestChange[] {
+export function nearestChanges(
+  designs: readonly Topology[],
+  measurements: Measurements,
+  waived: readonly Need[] = [],
+): NearestChange[] {
   const { system } = measurements;
   const known = new KnownFigures();
   const bestOn = (changed: System): Candidate | undefined =>
-    chooseDesign(designs, { ...measurements, system: changed }, known).fitting[0]?.[0];
+    chooseDesign(designs, { ...measurements, system: changed }, { known, unstated: waived }).fitting[0];
   const bestWith = (field: Field, value: number): Candidate | undefined => bestOn(withValue(system, field, value));
   const choiceWith = (field: Field, value: number): string | undefined => bestWith(field, value)?.topology.id;
   const chosen = bestOn(system)?.topology.id;
@@ -58,7 +63,7 @@ export function nearestChanges(designs: readonly Topology[], measurements: Measu
 }
 
 /** Keeps two digits: more would pretend to be exact. */
-function rounded({ kind, least: min, most: max }: Field, value: number): number {
+function rounded({ kind, min, max }: Field, value: number): number {
   const short = Number(value.toPrecision(2));
   return Math.min(max, Math.max(min, kind === "number" ? short : Math.round(short)));
 }

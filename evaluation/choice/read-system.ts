@@ -1,4 +1,5 @@
 import type { Message } from "../../checkers/message.ts";
+import { MILLISECOND } from "../../host/time.ts";
 import { DEFAULT_SYSTEM, type System } from "../system.ts";
 import { namesWithin, parseValue, SYSTEM_FIELDS, valueOf, valueText, withValue, type Field } from "./system-fields.ts";
 
@@ -16,6 +17,11 @@ export interface ReadSystem {
   readonly mistakes: readonly Mistake[];
 }
 
+/** Nobody keeps more copies than this just because there are more machines. */
+const MAX_USUAL_COPIES = 5;
+/** Machines with a longer round trip are not in one rack. */
+const ZONES_APART = MILLISECOND / 2;
+
 /** Reads the parsed content of a system file. Fields that it does not contain get their defaults. */
 export function readSystem(content: unknown): ReadSystem {
   const mistakes: Mistake[] = [];
@@ -29,9 +35,16 @@ export function readSystem(content: unknown): ReadSystem {
       mistakes.push({ id: "system-file-p99", params: { place: path } });
     }
   }
+  for (const name of ["copies", "zones"] as const) {
+    const { count } = system.machines;
+    if (system.machines[name] <= count) continue;
+    mistakes.push({ id: "system-file-more-than-machines", params: { place: `machines.${name}`, count } });
+  }
   return { system, defaults: SYSTEM_FIELDS.filter(({ path }) => !given.has(path)), mistakes };
 
   function visit(value: unknown, place: string): void {
+    // Those who know their RPO as a time will write it here.
+    if (place === "needs.lost" && typeof value === "string" && /\d/.test(value)) return visit(value, "needs.lostTime");
     const field = SYSTEM_FIELDS.find(({ path }) => path === place);
     if (field !== undefined) {
       const parsed = parseValue(field, value);
@@ -51,9 +64,16 @@ export function readSystem(content: unknown): ReadSystem {
     }
   }
 
-  /** A disk whose usual latency is known has slow operations in proportion, unless the file names them too. */
+  /** Returns the default of a field, which may depend on those that are given. */
   function likely(field: Field): number {
     const standard = valueOf(DEFAULT_SYSTEM, field);
+    const count = given.get("machines.count") ?? DEFAULT_SYSTEM.machines.count;
+    if (field.path === "machines.copies") return count <= MAX_USUAL_COPIES ? count : standard;
+    if (field.path === "machines.shards") return count;
+    if (field.path === "machines.zones") {
+      return (given.get("roundTrip.node-node") ?? 0) >= ZONES_APART ? Math.min(3, count) : standard;
+    }
+    // A disk whose usual latency is known has slow operations in proportion.
     const [, stem = "", end = ""] = /^(.*\.)(p50|p99)$/.exec(field.path) ?? [];
     const other = SYSTEM_FIELDS.find(({ path }) => path === `${stem}${end === "p50" ? "p99" : "p50"}`);
     const known = stem === "" || other === undefined ? undefined : given.get(other.path);
@@ -69,7 +89,7 @@ function meantBy(name: string, names: readonly string[]): readonly string[] {
 }
 
 function rangeOf(field: Field, value: unknown): Message["params"] {
-  const { path, least: min, most: max } = field;
+  const { path, min, max } = field;
   const text = typeof value === "string" ? `"${value}"` : JSON.stringify(value);
   return { place: path, text, least: valueText(field, min), most: valueText(field, max) };
 }

@@ -1,6 +1,6 @@
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import { LARGEST_VALUE } from "../../runs/plan.ts";
-import type { System } from "../system.ts";
+import { DEFAULT_SYSTEM, type System } from "../system.ts";
 
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
@@ -21,18 +21,21 @@ export interface Field {
   /** Its place, such as "disk.sync.p50". */
   readonly path: string;
   readonly kind: "duration" | "whole" | "number";
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
 }
 
 const fields = (kind: Field["kind"], min: number, max: number, ...paths: string[]): Field[] =>
-  paths.map((path) => ({ path, kind, least: min, most: max }));
+  paths.map((path) => ({ path, kind, min, max }));
 
 const latencies = (...paths: string[]): string[] => paths.flatMap((path) => [`${path}.p50`, `${path}.p99`]);
 
 /** All fields of a system file. Their order is that of {@link System}. */
 export const SYSTEM_FIELDS: readonly Field[] = [
-  ...fields("whole", 2, 9, "machines.count"),
+  ...fields("whole", 2, 1_000, "machines.count"),
+  ...fields("whole", 2, 9, "machines.copies"),
+  ...fields("whole", 1, 100_000, "machines.shards"),
+  ...fields("whole", 1, 9, "machines.zones"),
   ...fields("whole", 1, 256, "machines.cores"),
   ...fields("duration", MICROSECOND, SECOND, "machines.requestCost"),
   ...fields("duration", MICROSECOND, 10 * SECOND, ...latencies("disk.sync", "disk.read")),
@@ -40,26 +43,20 @@ export const SYSTEM_FIELDS: readonly Field[] = [
   ...fields("whole", 10, 10_000_000, "sharedDisk.iops"),
   ...fields("duration", MICROSECOND, 2 * SECOND, "roundTrip.client-primary", "roundTrip.node-node"),
   ...fields("number", 0, 1, "load.reads"),
-  ...fields("whole", 1, 100_000, "load.rate"),
+  ...fields("whole", 1, 100_000_000, "load.rate"),
   ...fields("whole", 1, LARGEST_VALUE, "load.bytes"),
   ...fields("whole", 1, 1_000_000_000_000, "load.keys"),
+  ...fields("number", 0, 1, "load.cached"),
   ...fields("duration", MICROSECOND, HOUR, "needs.writeP99"),
+  ...fields("duration", 0, HOUR, "needs.readP99"),
   ...fields("duration", 0, 365 * DAY, "needs.readAge"),
   ...fields("number", 0, 1_000_000_000_000, "needs.lost"),
+  ...fields("duration", 0, 365 * DAY, "needs.lostTime"),
   ...fields("duration", MILLISECOND, 365 * DAY, "needs.writesBackWithin"),
   ...fields("number", 0, 525_960, "needs.minutesAYear"),
-  ...fields(
-    "number",
-    0,
-    100_000,
-    ...["process", "machine", "disk", "link", "storageServer"].map((kind) => `failuresAYear.${kind}`),
-  ),
-  ...fields(
-    "duration",
-    MILLISECOND,
-    365 * DAY,
-    ...["process", "machine", "link", "storageServer", "person"].map((kind) => `repair.${kind}`),
-  ),
+  ...fields("number", 0, 1_000_000_000_000, "needs.budget"),
+  ...fields("number", 0, 100_000, ...Object.keys(DEFAULT_SYSTEM.failuresAYear).map((kind) => `failuresAYear.${kind}`)),
+  ...fields("duration", MILLISECOND, 365 * DAY, ...Object.keys(DEFAULT_SYSTEM.repair).map((kind) => `repair.${kind}`)),
   ...fields("number", 0, 1_000_000_000, "prices.machineMonth", "prices.gigabyteMonth", "prices.trafficGigabyte"),
 ];
 
@@ -90,7 +87,7 @@ export function withValue(system: System, { path }: Field, value: number): Syste
 }
 
 /** Reads a field's value as written in a file or on the command line. Returns undefined if it is not valid. */
-export function parseValue({ kind, least: min, most: max }: Field, given: unknown): number | undefined {
+export function parseValue({ kind, min, max }: Field, given: unknown): number | undefined {
   const value = kind === "duration" ? parseDuration(given) : given;
   if (typeof value !== "number" || !(value >= min && value <= max)) return undefined;
   return kind === "whole" && !Number.isInteger(value) ? undefined : value;

@@ -1,5 +1,5 @@
 import type { Topology } from "../../topologies/topology.ts";
-import { copiesOn, machinesOf } from "../experiments.ts";
+import { copiesOf, machinesOf } from "../deployment.ts";
 import type { System } from "../system.ts";
 
 const GIGABYTE = 1_000_000_000;
@@ -7,14 +7,15 @@ const GIGABYTE = 1_000_000_000;
 const SECONDS_A_MONTH = (8_766 * 3_600) / 12;
 
 /**
- * Returns what a design costs in a month: its machines, the copies of the data, and the traffic at the system's rate.
+ * Returns what a design costs in a month: its machines, the copies of the data, and the traffic at the system's rate. The
+ * server of a shared disk costs as much as any machine.
  *
  * @param traffic bytes that it sends over the network for each operation
  */
 export function monthlyCost(topology: Topology, system: System, traffic: number): number {
   const { load, prices } = system;
-  const { nodes } = machinesOf(topology, system);
-  const stored = (copiesOn(topology, system) * load.keys * load.bytes) / GIGABYTE;
+  const machines = machinesOf(topology, system);
+  const stored = (copiesOf(topology, system) * load.keys * load.bytes) / GIGABYTE;
   const sent = (traffic * load.rate * SECONDS_A_MONTH) / GIGABYTE;
-  return nodes.length * prices.machineMonth + stored * prices.gigabyteMonth + sent * prices.trafficGigabyte;
+  return machines * prices.machineMonth + stored * prices.gigabyteMonth + sent * prices.trafficGigabyte;
 }

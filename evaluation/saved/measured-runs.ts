@@ -2,7 +2,8 @@ import { figuresAsRuns } from "../../runs/metrics/figures-as-runs.ts";
 import { COMPARED_FIGURES, type RunsOfMode } from "../../runs/metrics/measure.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { COMPARED } from "../../scenarios/claims/claim.ts";
-import { FIGURE_IDS, figureOf } from "../figures/figures.ts";
+import { FIGURE_IDS } from "../figures/definitions.ts";
+import { figureOf } from "../figures/figures.ts";
 import type { Measurements } from "./measurements.ts";
 
 const FIGURES = FIGURE_IDS.filter((id) => id in COMPARED_FIGURES);

@@ -1,12 +1,13 @@
 import * as v from "valibot";
 import { natural } from "../../runs/basic-schemas.ts";
 import { EXPERIMENT_IDS, type ExperimentId } from "../experiments.ts";
+import { SIZES, type Size } from "../scale.ts";
 import { systemSchema } from "../system-schema.ts";
 import type { System } from "../system.ts";
-import type { Lengths, SeedValues } from "../trial.ts";
+import type { SeedValues } from "../trial.ts";
 
-/** Format version of {@link Measurements}. */
-const SCHEMA = 1;
+/** Format version of {@link Measurements}. Version 1 had `lengths` instead of `size`, and fewer fields in a system. */
+const SCHEMA = 2;
 
 /**
  * The values of all seeds that have been measured on one system. Plain data for a file. More seeds can be added at any
@@ -16,7 +17,8 @@ export interface Measurements {
   readonly format: "faultline-measurements";
   readonly schema: typeof SCHEMA;
   readonly system: System;
-  readonly lengths: Lengths;
+  /** "burst" for those of version 1: short runs on a database in memory, with fewer kinds of failures. */
+  readonly size: Size | "burst";
   readonly batches: readonly Batch[];
 }
 
@@ -44,8 +46,8 @@ export interface MeasuredSeed {
 /** Says which seeds a question is about. */
 export type Series = Pick<Batch, "design" | "experiment">;
 
-export function noMeasurements(system: System, lengths: Lengths): Measurements {
-  return { format: "faultline-measurements", schema: SCHEMA, system, lengths, batches: [] };
+export function noMeasurements(system: System, size: Size): Measurements {
+  return { format: "faultline-measurements", schema: SCHEMA, system, size, batches: [] };
 }
 
 /** Returns the seeds of a series, in ascending order. */
@@ -81,16 +83,18 @@ export function withSeed(measurements: Measurements, series: Series, added: Meas
     };
   });
   const others = measurements.batches.filter((batch) => batch.design !== design || batch.experiment !== experiment);
-  return { ...measurements, batches: [...others, ...batches] };
+  // The order must not depend on which run ends first, or the same command would write different files.
+  const nameOf = (batch: Batch): string => `${batch.design} ${batch.experiment} ${batch.build}`;
+  return { ...measurements, batches: [...others, ...batches].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)) };
 }
 
 /** The schema of {@link Measurements}, for files. */
-export const measurementsSchema: v.GenericSchema<Measurements> = v.pipe(
+export const measurementsSchema: v.GenericSchema<unknown, Measurements> = v.pipe(
   v.object({
     format: v.literal("faultline-measurements"),
-    schema: v.literal(SCHEMA),
+    schema: v.picklist([1, SCHEMA]),
     system: systemSchema,
-    lengths: v.object({ warmUp: natural, measured: natural }),
+    size: v.optional(v.picklist([...SIZES, "burst"]), "burst"),
     batches: v.array(
       v.pipe(
         v.object({
@@ -108,6 +112,7 @@ export const measurementsSchema: v.GenericSchema<Measurements> = v.pipe(
       ),
     ),
   }),
+  v.transform((read): Measurements => ({ ...read, schema: SCHEMA })),
 );
 
 /** Reads measurements from a file's content. @throws v.ValiError naming the field that is wrong */

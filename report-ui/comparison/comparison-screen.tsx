@@ -1,6 +1,6 @@
 import { useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { shippedMeasurements } from "../../evaluation/saved/shipped.ts";
+import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { comparisonsOf } from "../../report/comparison/compare.ts";
 import { COLUMN_IDS } from "../../report/comparison/columns.ts";
 import { comparisonCsv, comparisonMarkdown } from "../../report/comparison/comparison-text.ts";
@@ -39,7 +39,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport }) {
   return (
     <article class="comparison">
       {decides && <Decision comparisons={comparisons} />}
-      {decides && <DesignsTable measurements={report.measurements ?? shippedMeasurements} build={report.build} />}
+      {decides && <DesignsTable measurements={comparedBy(report)} />}
       <header class="compare-head">
         <div>
           <Title>{page.say("compare-title")}</Title>

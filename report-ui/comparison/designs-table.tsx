@@ -1,26 +1,19 @@
 import { useMemo } from "preact/hooks";
-import { FIGURE_IDS } from "../../evaluation/figures/figures.ts";
+import { FIGURE_IDS } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { bestIn, designRows } from "../../report/designs/design-rows.ts";
-import { figureText } from "../../report/designs/format-figure.ts";
+import { bestIn, designRows, figureIn } from "../../report/designs/design-rows.ts";
+import { cellText } from "../../report/designs/format-figure.ts";
 import { BEST, notesOf } from "../../report/designs/notes.ts";
 import { usePage } from "../shell/page.ts";
 import { TopologyName } from "../shell/topology-name.tsx";
 
 /** Shows the figures of designs on the same system, each with its interval. */
-export function DesignsTable({
-  measurements,
-  build,
-}: {
-  readonly measurements: Measurements;
-  /** The build of this page. */
-  readonly build: string;
-}) {
+export function DesignsTable({ measurements }: { readonly measurements: Measurements }) {
   const page = usePage();
   const rows = useMemo(() => designRows(measurements), [measurements]);
   const columns = useMemo(
     () =>
-      FIGURE_IDS.filter((id) => rows.some(({ figures }) => figures.has(id))).map((id) => ({
+      FIGURE_IDS.filter((id) => rows.some((row) => figureIn(row, id) !== undefined)).map((id) => ({
         id,
         best: bestIn(id, rows),
       })),
@@ -37,25 +30,23 @@ export function DesignsTable({
             <tr>
               <th scope="col">{page.say("column-mode")}</th>
               {columns.map(({ id }) => (
-                <th key={id} scope="col" title={page.say(`explain-measured-${id}`)}>
+                <th key={id} scope="col">
                   {page.say(`measured-${id}`)}
                 </th>
               ))}
             </tr>
           </thead>
           <tbody>
-            {rows.map(({ design, figures }) => (
-              <tr key={design}>
+            {rows.map((row) => (
+              <tr key={row.design}>
                 <th scope="row">
-                  <TopologyName topology={design} />
+                  <TopologyName topology={row.design} />
                 </th>
                 {columns.map(({ id, best }) => {
-                  const figure = figures.get(id);
-                  if (figure === undefined) return <td key={id}>–</td>;
-                  const { value, below } = figureText(figure, language);
+                  const { value, below } = cellText(row, id, language);
                   return (
-                    <td key={id} class={best.has(design) ? "best" : ""}>
-                      {best.has(design) ? `${BEST}${value}` : value}
+                    <td key={id} class={best.has(row.design) ? "best" : ""}>
+                      {best.has(row.design) ? `${BEST}${value}` : value}
                       {below !== "" && <span class="interval">{below}</span>}
                     </td>
                   );
@@ -66,7 +57,7 @@ export function DesignsTable({
         </table>
       </div>
       <ul class="compare-note designs-notes">
-        {notesOf(rows, measurements, build, language).map((note) => (
+        {notesOf(rows, measurements, language).map((note) => (
           <li key={note}>{note}</li>
         ))}
       </ul>

@@ -1,42 +1,63 @@
-import { exposureOf } from "../../evaluation/experiments.ts";
-import {
-  compareFigures,
-  FIGURE_IDS,
-  figureOf,
-  lastDays,
-  MIN_SEEDS,
-  type Figure,
-  type FigureId,
-} from "../../evaluation/figures/figures.ts";
+import { mayLose } from "../../evaluation/choice/judge-needs.ts";
+import { canStrike, exposureOf } from "../../evaluation/deployment.ts";
+import { FIGURE_IDS, rtoOf, testedFailures, type FigureId } from "../../evaluation/figures/definitions.ts";
+import { compareFigures, figureOf, MIN_SEEDS, type Figure } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import type { FailureKind } from "../../evaluation/system.ts";
-import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { FAILURE_KINDS, type FailureKind } from "../../evaluation/system.ts";
+import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
 import type { Topology } from "../../topologies/topology.ts";
+
+const LATENCIES = {
+  "highest-rate": ["write-under-load", "write-p99-under-load", "read-under-load", "read-p99-under-load"],
+  "replica-rate": ["replica-write", "replica-write-p99", "replica-read", "replica-read-p99"],
+} as const;
+
+/** The figures in the order of tables. Titles are the messages `figures-ID`. */
+export const FIGURE_GROUPS = {
+  primary: ["highest-rate", "write-at-rest", ...LATENCIES["highest-rate"]],
+  replicas: ["replica-rate", ...LATENCIES["replica-rate"], "replica-age"],
+  rto: FAILURE_KINDS.map(rtoOf),
+  totals: ["lost-time", "lost-writes", "minutes-a-year", "monthly-cost"],
+} as const satisfies Readonly<Record<string, readonly FigureId[]>>;
+
+/** Why a design has no figure: it has no such part, it cannot carry the load, or no run has measured it. */
+export type Gap = "inapplicable" | "overloaded" | "untested";
 
 /** A design with its figures, for a table. */
 export interface DesignRow {
   readonly design: string;
-  /** Figures that have been measured. */
-  readonly figures: ReadonlyMap<FigureId, Figure>;
-  /** The failures that it met. */
-  readonly exposure: readonly FailureKind[];
+  readonly cells: ReadonlyMap<FigureId, Figure | Gap>;
+  /** Whether it does not promise to keep acknowledged writes. */
+  readonly mayLose: boolean;
+  /** Failures that it has to expect, but did not meet. */
+  readonly untested: readonly FailureKind[];
 }
 
-/** Returns a row for each design that has been measured, in the order of the measurements. */
+/** Returns a row for each design that has been measured, in the order of the catalogue. */
 export function designRows(measurements: Measurements): DesignRow[] {
-  const designs = [...new Set(measurements.batches.map(({ design }) => design))];
-  return designs.flatMap((design) => {
+  const measured = new Set(measurements.batches.map(({ design }) => design));
+  const designs = new Set([...[...topologies.keys()].filter((design) => measured.has(design)), ...measured]);
+  return [...designs].flatMap((design) => {
     const topology = known(design);
-    if (topology === undefined) return [];
-    const figures = FIGURE_IDS.flatMap((id) => figureOf(id, topology, measurements) ?? []);
-    return [
-      {
-        design,
-        figures: new Map(figures.map((figure) => [figure.id, figure])),
-        exposure: exposureOf(topology, measurements.system),
-      },
-    ];
+    return topology === undefined ? [] : [rowOf(topology, measurements)];
   });
+}
+
+function rowOf(topology: Topology, measurements: Measurements): DesignRow {
+  const { system } = measurements;
+  const cells = new Map<FigureId, Figure | Gap>(
+    FIGURE_IDS.map((id) => [id, figureOf(id, topology, measurements) ?? "untested"]),
+  );
+  for (const kind of FAILURE_KINDS) if (!canStrike(kind, topology, system)) cells.set(rtoOf(kind), "inapplicable");
+  if (!canStrike("replica", topology, system)) for (const id of FIGURE_GROUPS.replicas) cells.set(id, "inapplicable");
+  for (const [rate, latencies] of Object.entries(LATENCIES)) {
+    const carried = cells.get(rate as FigureId);
+    if (typeof carried !== "object" || carried.value >= system.load.rate) continue;
+    for (const id of latencies) cells.set(id, "overloaded");
+  }
+  const [expected, tested] = [exposureOf(topology, system), testedFailures(topology, measurements)];
+  const untested = expected.filter((kind) => !tested.includes(kind));
+  return { design: topology.id, cells, mayLose: mayLose(topology, expected), untested };
 }
 
 /** Measurements may come from another build, with modes that this one does not know. */
@@ -48,27 +69,28 @@ function known(design: string): Topology | undefined {
   }
 }
 
+export function figureIn({ cells }: DesignRow, id: FigureId): Figure | undefined {
+  const cell = cells.get(id);
+  return typeof cell === "object" ? cell : undefined;
+}
+
 /** Returns the designs that are best in a figure: the best one, and those that cannot be told apart from it. */
 export function bestIn(id: FigureId, rows: readonly DesignRow[]): ReadonlySet<string> {
-  const candidates = rows.flatMap(({ design, figures }) => {
-    const figure = figures.get(id);
-    return figure === undefined ? [] : [{ design, figure }];
+  const all = rows.flatMap((row) => {
+    const figure = figureIn(row, id);
+    return figure === undefined ? [] : [{ row, figure }];
   });
+  // Having lost nothing earns a star only together with the promise to lose nothing.
+  const candidates = all.filter(({ row, figure }) => figure.runs === undefined || !row.mayLose);
   const [first, ...others] = candidates;
-  if (first === undefined || others.length === 0) return new Set();
+  if (first === undefined || all.length === 1) return new Set();
   const sign = first.figure.better === "lower" ? 1 : -1;
   const best = others.reduce((a, b) => (sign * b.figure.value < sign * a.figure.value ? b : a), first);
-  // Too few seeds tell no design from another, and all would be marked.
-  if (best.figure.seeds.length < MIN_SEEDS) return new Set();
+  // Too few seeds tell no design from another.
+  if (all.some(({ figure }) => figure.seeds.length < MIN_SEEDS)) return new Set();
   return new Set(
     candidates
       .filter(({ figure }) => figure === best.figure || compareFigures(figure, best.figure).is === "same")
-      .map(({ design }) => design),
+      .map(({ row }) => row.design),
   );
-}
-
-/** Returns the builds that measured the figures of some rows, the latest first, each with its last day. */
-export function buildsOf(rows: readonly DesignRow[]): Figure["builds"] {
-  const all = rows.flatMap(({ figures }) => [...figures.values()].flatMap(({ builds }) => builds));
-  return [...lastDays(all)].sort((a, b) => (a.date === b.date ? 0 : a.date < b.date ? 1 : -1));
 }

@@ -1,7 +1,10 @@
+import type { Message } from "../../checkers/message.ts";
+import type { FigureId, Unit } from "../../evaluation/figures/definitions.ts";
 import type { Figure } from "../../evaluation/figures/figures.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import { formatCount } from "../format.ts";
 import { render, type Language } from "../messages/render.ts";
+import type { DesignRow } from "./design-rows.ts";
 
 const HOUR = 60 * MINUTE;
 
@@ -12,31 +15,38 @@ export interface FigureText {
   readonly below: string;
 }
 
-/** Formats a figure with its interval. Rare events show in how many runs they occurred: "0 of 12", "up to 22 %". */
+/** Formats a cell of a table of designs. */
+export function cellText(row: DesignRow, id: FigureId, language: Language): FigureText {
+  const cell = row.cells.get(id) ?? "untested";
+  const say = (word: string): string => render({ id: `measured-${word}`, params: {} }, language);
+  if (typeof cell === "string") return { value: cell === "inapplicable" ? "–" : say(cell), below: "" };
+  const text = figureText(cell, language);
+  return id === "lost-time" && cell.value === 0 && row.mayLose ? { ...text, below: say("no-promise") } : text;
+}
+
+/** Formats a figure with its interval. Losses show in how many runs they occurred: "0 of 12: up to 22 %". */
 export function figureText(figure: Figure, language: Language): FigureText {
-  const { unit, value, most: max, interval, runs, seeds } = figure;
-  const say = (id: string, params: Record<string, string | number>): string => render({ id, params }, language);
-  // The column of lost writes already says in how many runs something was lost.
-  if (runs !== undefined && unit !== "count") {
-    return { value: max === Infinity ? say("measured-everything", {}) : format(max, unit), below: "" };
-  }
+  const { unit, interval, runs, seeds, assumes } = figure;
+  const say = (id: string, params: Message["params"] = {}): string => render({ id, params }, language);
+  if (figure.value === Infinity) return { value: say("measured-everything"), below: say("measured-lost-disk") };
+  const value = format(figure.value, unit);
+  if (assumes !== undefined) return { value, below: say(`measured-assumes-${assumes}`) };
   if (runs !== undefined) {
+    // The column of lost writes already says in how many runs something was lost.
+    if (unit !== "count") return { value, below: "" };
     const { showing, of } = runs;
-    const share = interval ?? { low: 0, high: 1 };
-    const [low, high] = [percent(share.low), percent(share.high)];
-    const below =
-      showing === 0 ? say("measured-none-of", { of, high }) : say("measured-some-of", { showing, of, low, high });
-    if (max === Infinity) return { value: say("measured-everything", {}), below: say("measured-lost-disk", {}) };
-    return { value: format(max, unit), below };
+    const high = percent(interval?.high ?? 1);
+    return {
+      value,
+      below: showing === 0 ? say("measured-none-of", { of, high }) : say("measured-some-of", { showing, of }),
+    };
   }
-  if (value === Infinity) return { value: say("measured-everything", {}), below: "" };
-  if (interval === undefined) {
-    const values = seeds.map((seed) => seed.value);
-    const [min, greatest] = [Math.min(...values), Math.max(...values)].map((each) => format(each, unit));
-    return { value: format(value, unit), below: min === greatest ? "" : `(${min}–${greatest})` };
-  }
-  const [low, high] = [format(interval.low, unit), format(interval.high, unit)];
-  return { value: format(value, unit), below: low === high ? "" : `${shared(low, high)}–${high}` };
+  const values = seeds.map((seed) => seed.value);
+  const ends = interval ?? { low: Math.min(...values), high: Math.max(...values) };
+  const [low, high] = [format(ends.low, unit), format(ends.high, unit)];
+  if (low === high) return { value, below: "" };
+  const range = `${shared(low, high)}–${high}`;
+  return { value, below: interval === undefined ? `(${range})` : range };
 }
 
 /** Leaves out the unit of the lower limit if the upper one has the same. */
@@ -46,32 +56,26 @@ function shared(low: string, high: string): string {
 }
 
 function percent(share: number): string {
-  return `${share > 0 && share < 0.01 ? (share * 100).toFixed(1) : Math.round(share * 100)} %`;
+  return `${digits(share * 100)} %`;
 }
 
-/** Formats a value of a figure. */
-export function format(value: number, unit: Figure["unit"]): string {
-  switch (unit) {
-    case "ns":
-      return duration(value);
-    case "minutes":
-      return digits(value);
-    default:
-      return formatCount(Math.round(value));
-  }
+/** Formats a value of a figure with two significant digits: the measurements are not more exact than that. */
+export function format(value: number, unit: Unit): string {
+  return unit === "ns" ? duration(value) : digits(value);
 }
 
-function duration(value: number): string {
-  if (value === 0) return "0";
-  if (value < 10 * MICROSECOND) return `${digits(value / MICROSECOND)} µs`;
-  if (value < SECOND) return `${digits(value / MILLISECOND)} ms`;
-  if (value < 2 * MINUTE) return `${digits(value / SECOND)} s`;
-  return value < 2 * HOUR ? `${digits(value / MINUTE)} min` : `${digits(value / HOUR)} h`;
+function duration(exact: number): string {
+  if (exact === 0) return "0";
+  // Round first, or 999.7 ms would become "1,000 ms".
+  const value = Number(exact.toPrecision(2));
+  if (value < 10 * MICROSECOND) return `${digits(exact / MICROSECOND)} µs`;
+  if (value < SECOND) return `${digits(exact / MILLISECOND)} ms`;
+  if (exact < MINUTE) return `${digits(exact / SECOND)} s`;
+  return exact < 2 * HOUR ? `${digits(exact / MINUTE)} min` : `${digits(exact / HOUR)} h`;
 }
 
-/** Formats a number with two or three digits. */
 function digits(value: number): string {
-  if (value === 0 || Number.isInteger(value)) return formatCount(value);
-  if (value < 1) return value.toFixed(2);
-  return value < 10 ? value.toFixed(1) : formatCount(Math.round(value));
+  const rounded = Number(value.toPrecision(2));
+  if (rounded >= 10 || Number.isInteger(value)) return formatCount(rounded);
+  return rounded < 0.001 ? rounded.toFixed(4) : value.toPrecision(2);
 }

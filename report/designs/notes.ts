@@ -1,45 +1,57 @@
-import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { FAILURE_KINDS } from "../../evaluation/system.ts";
-import { MILLISECOND } from "../../host/time.ts";
 import type { Message } from "../../checkers/message.ts";
+import { MAX_LAG } from "../../evaluation/failures.ts";
+import { loadReductionOf } from "../../evaluation/performance.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { scaleOf } from "../../evaluation/scale.ts";
+import type { System } from "../../evaluation/system.ts";
+import { MAX_SIMULATED_MACHINES } from "../../evaluation/deployment.ts";
 import type { MessageId } from "../messages/english.ts";
 import { render, type Language } from "../messages/render.ts";
-import { buildsOf, type DesignRow } from "./design-rows.ts";
+import type { DesignRow } from "./design-rows.ts";
+import { format } from "./format-figure.ts";
 
 /** Marks the best design of a column, and those that cannot be told apart from it. */
 export const BEST = "*";
 
-/**
- * Says what a table of designs was measured on, which failures the designs met, and which build measured it.
- *
- * @param build the build that shows the table: results of another one are marked
- */
-export function notesOf(
-  rows: readonly DesignRow[],
-  { system: { machines, load, needs } }: Measurements,
-  build: string,
-  language: Language,
-): string[] {
+/** Describes a system in one line. */
+export function systemText({ machines, roundTrip, load }: System, language: Language): string {
+  const params = {
+    machines: machines.count,
+    zones: machines.zones,
+    apart: format(roundTrip["node-node"], "ns"),
+    rate: load.rate,
+    reads: Math.round(load.reads * 100),
+  };
+  return render({ id: machines.zones === 1 ? "system-one-zone" : "system-zones", params }, language);
+}
+
+/** Says how to read a table of designs, and what its figures rest on. */
+export function notesOf(rows: readonly DesignRow[], measurements: Measurements, language: Language): string[] {
   const say = (id: MessageId, params: Message["params"] = {}): string => render({ id, params }, language);
   const list = (items: readonly string[]): string => items.join(language === "zh-CN" ? "、" : ", ");
-  const all = FAILURE_KINDS.filter((kind) => rows.every(({ exposure }) => exposure.includes(kind)));
-  const some = FAILURE_KINDS.filter((kind) => !all.includes(kind));
+  const gaps = rows
+    .filter(({ untested }) => untested.length > 0)
+    .map(({ design, untested }) =>
+      say("designs-untested", { design, failures: list(untested.map((kind) => say(`failure-${kind}`))) }),
+    );
+  return [say("designs-legend", { best: BEST }), say("designs-assumed"), ...methodOf(measurements, language), ...gaps];
+}
+
+/** Says in what the runs differed from the system. */
+export function methodOf({ system, size }: Measurements, language: Language): string[] {
+  const say = (id: MessageId, params: Message["params"] = {}): string => render({ id, params }, language);
+  if (size === "burst") return [say("designs-burst")];
+  const { machines, load } = system;
+  const { cores } = loadReductionOf(system);
+  const scale = { keys: scaleOf(system, size).keys, cached: Math.round(load.cached * 100), lag: format(MAX_LAG, "ns") };
   return [
-    say("designs-legend", { best: BEST }),
-    say("designs-system", {
-      machines: machines.count,
-      rate: load.rate,
-      reads: Math.round(load.reads * 100),
-      limit: needs.writeP99 / MILLISECOND,
-    }),
-    say("designs-exposed-all", { failures: list(all.map((kind) => say(`failure-${kind}`))) }),
-    ...some.flatMap((kind) => {
-      const met = rows.filter(({ exposure }) => exposure.includes(kind)).map(({ design }) => design);
-      const params = { failure: say(`failure-${kind}`), designs: list(met) };
-      return met.length === 0 ? [] : [say("designs-exposed-some", params)];
-    }),
-    ...buildsOf(rows).map(({ build: by, date }) =>
-      say(by === build ? "designs-this-build" : "designs-other-build", { build: by, date, now: build }),
-    ),
+    say(`designs-${size}`, scale),
+    ...(cores === 1
+      ? []
+      : [say("designs-fewer-cores", { cores: Math.round(machines.cores / cores), of: machines.cores })]),
+    ...(machines.count > MAX_SIMULATED_MACHINES
+      ? [say("designs-fewer-machines", { machines: MAX_SIMULATED_MACHINES, of: machines.count })]
+      : []),
+    say("designs-optimistic"),
   ];
 }

@@ -68,6 +68,13 @@ export function crashServer(disk: SharedDisk): Effect {
   };
 }
 
+/** Cuts the power of a shared disk's server, and starts it with an empty disk when the fault ends. */
+export function wipeServer(disk: SharedDisk): Effect {
+  const effect = crashServer(disk);
+  if (effect.fired()) disk.erase();
+  return effect;
+}
+
 /** Makes the server of a shared disk forget who holds which lock. */
 export function loseLocks(disk: SharedDisk): Effect {
   const lost = disk.loseLocks();

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import type { FaultKind } from "../../topologies/fault-model.ts";
 import { name, natural, perMillion, whole } from "../basic-schemas.ts";
-import { crashServer, failCalls, fill, loseLocks, rot, slow, stall } from "./disk-faults.ts";
+import { crashServer, failCalls, fill, loseLocks, rot, slow, stall, wipeServer } from "./disk-faults.ts";
 import { fault, setting, type FaultDefinition } from "./fault-definition.ts";
 import { bringDown, drift, pause, stepClock } from "./machine-faults.ts";
 import { clog, cut, delay, PARTITION_SHAPES, reset, swizzle, worsen } from "./network-faults.ts";
@@ -44,6 +44,7 @@ export const FAULTS = {
     causesOutage: true,
     damage: "erased",
     strike: (machine) => bringDown(machine, "wipe"),
+    strikeDiskServer: wipeServer,
   }),
   pause: fault({
     strikes: "process",

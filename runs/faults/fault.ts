@@ -25,6 +25,11 @@ export interface FaultSubject {
   readonly choice: number;
   /** The number of hosts, counted on from that one; at most all. Default 1. */
   readonly count?: number;
+  /**
+   * Also strikes all nodes in the same zone as these hosts. Nodes are dealt out to this many zones in the order of their
+   * placement. Default: none.
+   */
+  readonly zones?: number;
 }
 
 /** The length of a fault that outlasts everything that clients do. It ends when the run is healed. */

@@ -108,10 +108,15 @@ export function possibleHosts({ role }: FaultSubject, { nodes, clients, roles }:
 export function hostsOf(subject: FaultSubject, population: Population): string[] {
   const candidates = holders(subject.role, population);
   const count = Math.min(subject.count ?? 1, candidates.length);
-  return Array.from(
+  const chosen = Array.from(
     { length: count },
     (_, index) => candidates[(subject.choice + index) % candidates.length] as string,
-  ).sort();
+  );
+  const { zones } = subject;
+  if (zones === undefined) return chosen.sort();
+  const { nodes } = population;
+  const struck = new Set(nodes.flatMap((node, place) => (chosen.includes(node) ? [place % zones] : [])));
+  return [...new Set([...chosen, ...nodes.filter((_, place) => struck.has(place % zones))])].sort();
 }
 
 function holders(role: FaultSubject["role"], population: Population): readonly string[] {

@@ -5,6 +5,7 @@ import { carryOut, READY_POLL, type Recorder } from "../client.ts";
 import type { ClientStep } from "../plan.ts";
 import { drawExponential } from "./exponential.ts";
 import { keyNamed, LOAD_CLIENTS, preparedLabel, ratePeriods, type FullLoad, type RatePeriod } from "./load.ts";
+import type { RecoveryWatch } from "./recovery-watch.ts";
 
 /** The pause before the next attempt, to give the cluster time to recover. */
 const PAUSE: Duration = 20 * MILLISECOND;
@@ -21,6 +22,8 @@ export interface LoadSurroundings extends Recorder {
   readonly recorded: Set<string>;
   /** The process number under which prepared values are recorded. Those of the clients follow it. */
   readonly process: number;
+  /** Undefined unless the load ends when writes work again. */
+  readonly recovery?: RecoveryWatch | undefined;
 }
 
 /**
@@ -45,7 +48,9 @@ export async function runLoadClient(
     const due = begin + Math.floor(at);
     const wait = due - clock.monotonic();
     if (wait > 0) await clock.sleep(wait);
-    under.push(requests.carryOut(due, at >= load.warmUp));
+    if (surroundings.recovery?.isOver === true) break;
+    if (requests.isFull) await requests.whenOneEnds();
+    under.push(requests.carryOut(load.inFlight === undefined ? due : clock.monotonic(), at));
   }
   await Promise.all(under);
 }
@@ -77,6 +82,7 @@ class Requests {
   private readonly free: number[] = [];
   private processes = 0;
   private count = 0;
+  private onEnd: (() => void) | undefined;
 
   constructor(host: Host, client: ClusterClient, load: FullLoad, surroundings: LoadSurroundings) {
     this.host = host;
@@ -85,20 +91,39 @@ class Requests {
     this.surroundings = surroundings;
   }
 
-  /** Tries to carry out the next operation until it succeeds or its time is up. */
-  async carryOut(due: MonotonicTime, measured: boolean): Promise<void> {
+  /** Whether this client has its share of the operations that may be in progress. */
+  get isFull(): boolean {
+    return this.processes - this.free.length >= (this.load.inFlight ?? Infinity) / LOAD_CLIENTS.length;
+  }
+
+  whenOneEnds(): Promise<void> {
+    return new Promise((resolve) => (this.onEnd = resolve));
+  }
+
+  /**
+   * Tries to carry out the next operation until it succeeds or its time is up.
+   *
+   * @param at its place in the load, counted from the beginning
+   */
+  async carryOut(due: MonotonicTime, at: Duration): Promise<void> {
     const { host, client, load, surroundings } = this;
     const { clock } = host;
     const stepOf = this.drawOperation();
-    const request = { due: surroundings.now() - (clock.monotonic() - due), measured };
+    const request = { due: surroundings.now() - (clock.monotonic() - due), measured: at >= load.warmUp };
+    const ended = surroundings.recovery?.begin(at);
     const process = this.free.pop() ?? this.nextProcess();
     const caller = { process, by: "client", workload: "register", request } as const;
     for (let attempt = 1; ; attempt++) {
-      if ((await carryOut(host, client, stepOf(attempt), caller, surroundings)) === undefined) break;
-      if (clock.monotonic() - due + PAUSE >= load.retry) break;
+      const refusal = await carryOut(host, client, stepOf(attempt), caller, surroundings);
+      const taken = clock.monotonic() - due;
+      if (refusal === undefined || taken + PAUSE >= load.retry) {
+        ended?.(refusal === undefined ? taken : Infinity);
+        break;
+      }
       await clock.sleep(PAUSE);
     }
     this.free.push(process);
+    this.onEnd?.();
   }
 
   /**

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { MILLISECOND, MINUTE, SECOND, type Duration } from "../../host/time.ts";
 import { msg, type Translatable } from "../../checkers/translatable.ts";
 import { natural, whole } from "../basic-schemas.ts";
-import { clientNetworkSchema } from "../hardware-schema.ts";
+import { clientNetworkSchema, networkSchema } from "../hardware-schema.ts";
 import { expectedOperations, fullLoad, type Load } from "./load.ts";
 
 const MAX_OPERATIONS = 1_000_000;
@@ -22,10 +22,13 @@ export const loadSchema = v.strictObject({
   keys: v.exactOptional(between(1, 10_000_000)),
   warmUp: v.exactOptional(between(0, 10 * MINUTE)),
   duration: v.exactOptional(between(MILLISECOND, 60 * MINUTE)),
-  retry: v.exactOptional(between(MILLISECOND, MINUTE)),
+  retry: v.exactOptional(between(MILLISECOND, 60 * MINUTE)),
   readFrom: v.exactOptional(v.picklist(["primary", "replica"])),
   readAge: v.exactOptional(natural),
   network: v.exactOptional(clientNetworkSchema),
+  storageNetwork: v.exactOptional(networkSchema),
+  inFlight: v.exactOptional(between(1, 100_000)),
+  recovery: v.exactOptional(v.strictObject({ from: natural, writes: between(1, 10_000) })),
 });
 
 /**

@@ -1,5 +1,6 @@
 import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
+import type { LinkProfile } from "../../sim/network/profile.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Recorder } from "../client.ts";
 import type { Cluster } from "../cluster.ts";
@@ -8,7 +9,8 @@ import { linkProfile } from "../hardware.ts";
 import { WORKLOAD_KINDS } from "../plan.ts";
 import type { UsedKeys } from "../verifier.ts";
 import { runLoadClient } from "./load-client.ts";
-import { attemptTime, fullLoad, LOAD_CLIENTS, type FullLoad, type Load } from "./load.ts";
+import { attemptTime, fullLoad, heldUpTime, LOAD_CLIENTS, type FullLoad, type Load } from "./load.ts";
+import { RecoveryWatch } from "./recovery-watch.ts";
 
 /** How many keys are read once more after a healing. Reading all would take longer than the load. */
 const MAX_VERIFIED = 2_000;
@@ -42,6 +44,7 @@ export class LoadWorld {
       recorded: new Set<string>(),
       // The verifier has the numbers before this one.
       process: LOAD_CLIENTS.length + WORKLOAD_KINDS.length,
+      recovery: load.recovery && new RecoveryWatch(load.recovery, heldUpTime(this.load)),
     };
     this.clients = LOAD_CLIENTS.map((name) =>
       simulation.host(name, (host) =>
@@ -70,17 +73,21 @@ export class LoadWorld {
   private place(): true {
     if (this.placed) return true;
     this.placed = true;
-    const { network } = this.load;
+    const { network, storageNetwork } = this.load;
     const nearPrimary = network === "primary-rack" || typeof network === "object";
     const near = nearPrimary ? [this.primary()] : [...this.cluster.machines.keys()];
     const profile = linkProfile(network === "primary-rack" ? "rack" : network);
-    for (const client of LOAD_CLIENTS) {
-      for (const node of near) {
-        this.network.override({ from: client, to: node }, profile);
-        this.network.override({ from: node, to: client }, profile);
-      }
+    for (const client of LOAD_CLIENTS) for (const node of near) this.link(client, node, profile);
+    const server = this.cluster.sharedDisk?.server.host;
+    if (server !== undefined && storageNetwork !== undefined) {
+      this.link(server, this.primary(), linkProfile(storageNetwork));
     }
     return true;
+  }
+
+  private link(one: string, other: string, profile: LinkProfile): void {
+    this.network.override({ from: one, to: other }, profile);
+    this.network.override({ from: other, to: one }, profile);
   }
 
   /** Returns the node that accepts changes now; the first node if there are several, or if none is known. */

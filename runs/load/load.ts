@@ -35,6 +35,23 @@ export interface Load {
    * when the load begins, and as far from the other nodes as that node is. Numbers describe the links to that node.
    */
   readonly network?: "primary-rack" | NetworkProfileName | NetworkNumbers;
+  /** The link between a shared disk's server and the node that is primary when the load begins. Default: as between nodes. */
+  readonly storageNetwork?: NetworkProfileName | NetworkNumbers;
+  /**
+   * The maximum number of operations in progress. Further ones wait, and count as due only when they begin. With a rate
+   * that no design reaches, this keeps a cluster saturated without overloading it. Default: no limit.
+   */
+  readonly inFlight?: number;
+  /** Ends the load as soon as writes work again after a failure. Default: it takes its whole duration. */
+  readonly recovery?: Recovery;
+}
+
+/** How to tell that writes work again. */
+export interface Recovery {
+  /** When the failure strikes, counted from the beginning of the load. */
+  readonly from: Duration;
+  /** Writes in a row that must not be held up. With many shards, a failure stops only the writes to some keys. */
+  readonly writes: number;
 }
 
 /** A moment from which on a load has another rate. */
@@ -44,7 +61,9 @@ export interface RateChange {
 }
 
 /** A load with its defaults filled in. */
-export type FullLoad = Required<Omit<Load, "readAge">> & Pick<Load, "readAge">;
+export type FullLoad = Required<Omit<Load, WithoutDefault>> & Pick<Load, WithoutDefault>;
+
+type WithoutDefault = "readAge" | "storageNetwork" | "inFlight" | "recovery";
 
 /** Fills in the defaults of a load. */
 export function fullLoad(load: Load): FullLoad {
@@ -70,6 +89,14 @@ export function attemptTime({ retry }: FullLoad): Duration {
   return Math.max(MILLISECOND, Math.floor(retry / 4));
 }
 
+/**
+ * Returns the time beyond which a write was held up by a fault. A shorter one may only have spent an attempt on a node
+ * that is down, before it found the one that has taken over.
+ */
+export function heldUpTime(load: FullLoad): Duration {
+  return Math.round(attemptTime(load) * 1.2);
+}
+
 /** A time in which a load keeps its rate. */
 export interface RatePeriod extends RateChange {
   readonly until: Duration;
@@ -93,6 +120,9 @@ export function expectedOperations(load: Load): number {
   );
   return Math.round(operations / SECOND);
 }
+
+/** Bytes that the key and its bookkeeping add to each value. */
+export const ENTRY_OVERHEAD = 32;
 
 /** Returns the name of the key with this number. */
 export function keyNamed(number: number): string {

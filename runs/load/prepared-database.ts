@@ -9,7 +9,7 @@ import type { ClientOperation } from "../../topologies/operation.ts";
 import { OperationError, type Topology } from "../../topologies/topology.ts";
 import { Cluster, PlanError } from "../cluster.ts";
 import { paddedValue, type Plan } from "../plan.ts";
-import { fullLoad, keyNamed, preparedLabel, type FullLoad } from "./load.ts";
+import { ENTRY_OVERHEAD, fullLoad, keyNamed, preparedLabel, type FullLoad } from "./load.ts";
 
 /** The files of each disk of a cluster, by the disk's name. */
 export type PreparedDisks = ReadonlyMap<string, SavedFiles>;
@@ -23,13 +23,14 @@ const LIMIT: Duration = 10 * MINUTE;
 /** Replicas of a design that cannot be asked for their content get this time to receive the last changes. */
 const CATCH_UP_TIME: Duration = 2 * SECOND;
 
-/** How many databases are kept: each takes as much memory as all disks of its cluster. */
-const KEPT = 4;
+/** Databases are kept up to this size of their values on all nodes together. The last one used is always kept. */
+const MAX_KEPT_BYTES = 128 << 20;
 
 interface Prepared {
   readonly topology: Topology;
   /** What the database depends on besides the design. */
   readonly key: string;
+  readonly bytes: number;
   readonly disks: Promise<PreparedDisks>;
 }
 
@@ -59,10 +60,18 @@ export class PreparedDatabases {
     const found = this.kept.find((each) => each.topology === topology && each.key === key) ?? {
       topology,
       key,
+      bytes: load.keys * (load.bytes + ENTRY_OVERHEAD) * (plan.cluster.replicas + 1),
       disks: prepare(topology, plan, load, drain, onEvent),
     };
     const others = this.kept.filter((each) => each !== found);
-    this.kept = [...others.slice(1 - KEPT), found];
+    let bytes = found.bytes;
+    this.kept = [
+      ...others
+        .reverse()
+        .filter((each) => (bytes += each.bytes) <= MAX_KEPT_BYTES)
+        .reverse(),
+      found,
+    ];
     try {
       return await found.disks;
     } catch (error) {
@@ -130,7 +139,7 @@ async function fill(
   progress: { written: number; refusal: string },
 ): Promise<void> {
   const client = topology.connect(host, plan.cluster);
-  const together = Math.max(1, Math.min(MAX_PAIRS, Math.floor(REQUEST_BYTES / (bytes + 32))));
+  const together = Math.max(1, Math.min(MAX_PAIRS, Math.floor(REQUEST_BYTES / (bytes + ENTRY_OVERHEAD))));
   while (progress.written < keys) {
     const count = Math.min(together, keys - progress.written);
     const operation: ClientOperation = {

@@ -22,8 +22,12 @@ export const durability: MetricGroup = {
     // Reads of a value that was not acknowledged yet, and is missing at the end.
     { name: "dirty-reads", unit: "count", better: "lower" },
   ],
-  measure({ all, registers, strikes: [strike], healedAt }, add) {
+  measure({ all, registers, strikes: [strike], healedAt, load }, add) {
     if (healedAt === undefined) return;
+    // If nothing could be read at the end, a comparison must not count that as "nothing was lost".
+    const isFinalRead = ({ by, readOnly, outcome }: RecordedOperation): boolean =>
+      by === "verifier" && readOnly && outcome === "ok";
+    if (load !== undefined && !all.some(isFinalRead)) return;
     // Only the verifier reads the final state: a client may still be reading from a replica that lags.
     const isSettled = ({ by, readOnly }: RecordedOperation): boolean => by === "verifier" || !readOnly;
     const settled = registers.filter(({ index }) => isSettled(all[index] as RecordedOperation));

@@ -19,7 +19,7 @@ export type Take = (typeof TAKES)[number];
  * ones are tried.
  */
 export const COMPARED_FIGURES = {
-  "highest-rate": { unit: "per-second", step: 1.1 },
+  "highest-rate": { unit: "per-second", step: 1 },
   "write-under-load": { unit: "ns", step: 1 },
   "write-p99-under-load": { unit: "ns", step: 1 },
   "minutes-a-year": { unit: "minutes", step: 1 },

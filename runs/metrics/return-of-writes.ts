@@ -1,16 +1,10 @@
-import { MILLISECOND, type Duration } from "../../host/time.ts";
+import { heldUpTime, type FullLoad } from "../load/load.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { MeasuredRun, MetricGroup } from "./metric.ts";
 
 /**
- * A write that takes longer than this was held up by the fault. A shorter one may only have asked a node that is down, for a
- * quarter of a second, before it found the one that has taken over.
- */
-const HELD_UP: Duration = 300 * MILLISECOND;
-
-/**
  * Writes in a row that are not held up, after which all work again. In a design with many groups, a fault stops only
- * those to some keys, so a few that succeed show nothing.
+ * those to some keys, so a few that succeed show nothing. A load may ask for more.
  */
 const IN_A_ROW = 10;
 
@@ -21,25 +15,33 @@ export const returnOfWrites: MetricGroup = {
     // did not work again before the load ended.
     { name: "write-return-time", unit: "ns", better: "lower" },
   ],
-  measure({ load, operations, strikes: [strike] }: MeasuredRun, add) {
+  measure({ load, operations, strikes }: MeasuredRun, add) {
+    // A load that waits for a recovery may meet a lesser fault first, which leads up to the failure.
+    const strike = strikes.at(load?.recovery === undefined ? 0 : -1);
     if (load === undefined || strike === undefined) return;
     const writes = operations.filter(({ readOnly, invoked }) => !readOnly && invoked >= strike.from);
-    const returned = returnOf(writes, strike.from);
+    const returned = returnOf(writes, strike.from, load);
     if (returned !== undefined) add("write-return-time", returned - strike.from);
   },
 };
 
 /** @param writes those from the fault on, in the order in which they were due */
-function returnOf(writes: readonly RecordedOperation[], from: number): number | undefined {
-  let [last, row] = [from, 0];
+function returnOf(writes: readonly RecordedOperation[], from: number, load: FullLoad): number | undefined {
+  const [heldUp, needed] = [heldUpTime(load), load.recovery?.writes ?? IN_A_ROW];
+  // A fault may need a moment to stop anything, so a load that waits for a recovery does not trust its first writes.
+  const mayEndAtOnce = load.recovery === undefined;
+  let [last, row, gaveUp] = [from, 0, false];
   for (const { invoked, outcome, completed } of writes) {
-    if (outcome === "ok" && completed - invoked <= HELD_UP) {
-      if (++row === IN_A_ROW) return last;
+    if (outcome === "ok" && completed - invoked <= heldUp) {
+      // If the client before gave up, this is the first sign that writes work again.
+      if (gaveUp) last = Math.max(last, completed);
+      gaveUp = false;
+      if (++row >= needed && (mayEndAtOnce || last > from)) return last;
       continue;
     }
-    // A client that gave up only knows that writes did not work soon enough.
-    last = Math.max(last, outcome === "ok" ? completed : invoked + HELD_UP);
+    gaveUp = outcome !== "ok";
+    if (!gaveUp) last = Math.max(last, completed);
     row = 0;
   }
-  return undefined;
+  return row >= needed ? last : undefined;
 }

@@ -1,35 +1,29 @@
 import { describe, expect, test } from "vitest";
-import { EXPERIMENTS, exposureOf, type ExperimentId } from "../../evaluation/experiments.ts";
+import { exposureOf, machinesOf } from "../../evaluation/deployment.ts";
+import { EXPERIMENT_IDS, EXPERIMENTS, type ExperimentId } from "../../evaluation/experiments.ts";
+import { MAIN_DESIGNS, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
-import type { SeedValues } from "../../evaluation/trial.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../host/time.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";
-import { runPlanOn } from "../../runs/run.ts";
-import { topologyNamed } from "../../scenarios/catalogue.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { runPlanOn, type RunPlanOptions } from "../../runs/run.ts";
+import { RetainedTrace } from "../../sim/trace.ts";
+import { named } from "./support/measured.ts";
 
 const databases = new PreparedDatabases();
 const SMALL: System = {
   ...DEFAULT_SYSTEM,
-  load: { reads: 0.5, rate: 500, bytes: 100, keys: 50 },
+  load: { ...DEFAULT_SYSTEM.load, keys: 500 },
   repair: { ...DEFAULT_SYSTEM.repair, process: 4 * SECOND },
 };
-const lengths = { warmUp: 50 * MILLISECOND, measured: 200 * MILLISECOND };
+const ZONES: System = { ...SMALL, machines: { ...SMALL.machines, zones: 3 } };
 
-const named = (id: string): Topology => topologyNamed(id) as Topology;
-
-async function measure(id: ExperimentId, design: string, system = SMALL): Promise<SeedValues> {
-  const topology = named(design);
-  const run = EXPERIMENTS[id].measure({ system, topology, lengths, seed: 1 });
-  let step = run.next();
-  while (step.done !== true) {
-    // Saved plans must be readable by every command.
-    parsePlan(step.value);
-    step = run.next(await runPlanOn(topology, step.value, { drain: new NodeDrain(), databases }));
-  }
-  return step.value;
+async function measure(id: ExperimentId, design: string, system = SMALL, more: Partial<RunPlanOptions> = {}) {
+  const trial = { system, topology: named(design), size: "quick", seed: 1 } as const;
+  const options = { drain: new NodeDrain(), databases, answersOnly: true, ...more };
+  const { metrics } = await runPlanOn(trial.topology, EXPERIMENTS[id].plan(trial), options);
+  return EXPERIMENTS[id].values(metrics, trial);
 }
 
 describe("a system", () => {
@@ -44,33 +38,87 @@ describe("a system", () => {
     expect(slow["writeP50"]).toBeGreaterThan(4 * MILLISECOND);
     expect(slow["readP50"]).toBeLessThan(MILLISECOND);
   });
+
+  test("is measured in steady state: flushes, a compaction, and reads that miss the cache", async () => {
+    const trace = new RetainedTrace();
+    const { readP50, writeP50 } = await measure("load", "single", DEFAULT_SYSTEM, { trace });
+    const count = (kind: string): number => trace.records.filter(({ data }) => data.kind === kind).length;
+    expect(count("flush-finished")).toBeGreaterThanOrEqual(4);
+    expect(count("compaction-finished")).toBeGreaterThanOrEqual(1);
+    // The disk takes longer to read a block than to sync one.
+    expect(readP50).toBeGreaterThan(writeP50 as number);
+  });
+
+  test("with slow reads does not slow down the writes of replicas, which a single node makes blindly too", async () => {
+    const read = { p50: 20 * MILLISECOND, p99: 30 * MILLISECOND };
+    const { writeP50 } = await measure("rest", "raft:read-index", { ...SMALL, disk: { ...SMALL.disk, read } });
+    expect(writeP50).toBeLessThan(MILLISECOND);
+  });
+
+  test("has the throughput that its processors allow, however few of them are simulated", async () => {
+    const { rate } = await measure("rate", "single", { ...SMALL, machines: { ...SMALL.machines, cores: 16 } });
+    const limit = (16 * SECOND) / SMALL.machines.requestCost;
+    expect(rate).toBeLessThan(limit);
+    expect(rate).toBeGreaterThan(0.75 * limit);
+  });
+
+  test("gives plans that every command can read, also with a thousand machines and a million operations", () => {
+    const machines = { ...ZONES.machines, count: 1_000, shards: 5_000, cores: 64 };
+    const huge = { ...ZONES, machines, load: { ...ZONES.load, rate: 1_000_000, keys: 1e10 } };
+    for (const system of [...Object.values(STANDARD_SYSTEMS), huge]) {
+      for (const topology of MAIN_DESIGNS) {
+        for (const id of EXPERIMENT_IDS) {
+          const plan = EXPERIMENTS[id].plan({ system, topology, size: "quick", seed: 1 });
+          expect(parsePlan(plan).cluster.replicas).toBeLessThan(12);
+        }
+      }
+    }
+    expect(["sharded:read-index", "raft:lease"].map((id) => machinesOf(named(id), huge))).toEqual([1_000, 3]);
+  });
 });
 
 describe("a failure", () => {
   test("of a single node's process lasts until it has been restarted, and loses nothing", async () => {
-    const { down, lost, everything } = await measure("process", "single");
+    const { down, lost, everything, assumed } = await measure("process", "single");
     expect(down).toBeGreaterThan(4 * SECOND);
     expect(down).toBeLessThan(5 * SECOND);
-    expect([lost, everything]).toEqual([0, 0]);
+    expect([lost, everything, assumed]).toEqual([0, 0, 0]);
   });
 
-  test("of its disk lasts until the repair, and leaves nothing but the backup", async () => {
-    const { down, everything } = await measure("disk", "single");
-    expect(down).toBe(SMALL.repair.machine);
-    expect(everything).toBe(1);
+  test.each(["single", "shared-disk:careful"])("of the only disk leaves %s nothing but the backup", async (design) => {
+    expect(await measure("disk", design)).toMatchObject({ down: SMALL.repair.machine, assumed: 1, everything: 1 });
   });
 
-  test("of the primary's machine waits for the person on call in WAL streaming, but not in Raft", async () => {
-    const [semi, raft] = [await measure("machine", "wal-stream:semi"), await measure("machine", "raft:read-index")];
-    expect(semi["person"]).toBe(1);
-    expect(semi["down"]).toBeGreaterThanOrEqual(SMALL.repair.person);
-    expect(semi["down"]).toBeLessThan(SMALL.repair.person + 10 * SECOND);
-    expect(raft["person"]).toBe(0);
-    expect(raft["down"]).toBeLessThan(3 * SECOND);
+  test("of the primary waits for the person on call, and costs asynchronous replication its lag", async () => {
+    const { person, down, lost, lostTime } = await measure("machine", "wal-stream:async");
+    expect(person).toBe(1);
+    expect(down).toBeGreaterThanOrEqual(SMALL.repair.person);
+    expect(down).toBeLessThan(SMALL.repair.person + 10 * SECOND);
+    expect(lost).toBeGreaterThan(0);
+    expect(lostTime).toBeGreaterThan(10 * MILLISECOND);
   });
 
-  test("strikes only what a design has", () => {
-    expect(exposureOf(named("single"), SMALL)).toEqual(["process", "machine", "disk", "link"]);
-    expect(exposureOf(named("shared-disk:careful"), SMALL)).toEqual(["process", "machine", "link", "storageServer"]);
+  test("of a full disk counts although the first writes still fit into the last page", async () => {
+    expect(await measure("diskFull", "single")).toMatchObject({ down: SMALL.repair.diskFull, assumed: 1 });
+  });
+
+  test("of a zone stops Raft only if all its machines are there", async () => {
+    expect(await measure("zone", "raft:read-index")).toMatchObject({ down: SMALL.repair.zone, lost: 0 });
+    expect((await measure("zone", "raft:read-index", ZONES))["down"]).toBeLessThan(3 * SECOND);
+  });
+
+  test("between distant machines is not taken for an outage without end", async () => {
+    const roundTrip = { ...SMALL.roundTrip, "node-node": 150 * MILLISECOND };
+    const { down, assumed } = await measure("machine", "raft:read-index", { ...ZONES, roundTrip });
+    expect(assumed).toBe(0);
+    expect(down).toBeLessThan(10 * SECOND);
+  });
+
+  test("strikes whatever a design has", () => {
+    const everywhere = ["process", "machine", "disk", "diskFull", "diskStall", "link", "zone"];
+    const more = (design: string) => exposureOf(named(design), SMALL).filter((kind) => !everywhere.includes(kind));
+    expect(exposureOf(named("single"), SMALL)).toEqual(everywhere);
+    expect(exposureOf(named("shared-disk:careful"), SMALL)).toEqual(expect.arrayContaining(everywhere));
+    expect([more("raft:lease"), more("shared-disk:careful")]).toEqual([["replica"], ["replica", "storageServer"]]);
   });
 });

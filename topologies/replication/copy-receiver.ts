@@ -148,12 +148,15 @@ export class CopyReceiver<Context extends CopyContext> {
   /** Opens the copy and reads all of it: an unreadable copy must not replace a readable one. */
   private async verify({ applied, digest }: CopyContent): Promise<void> {
     const { host, config, parts } = this.context;
-    const store = await parts.ReplicatedStore.open({
-      host,
-      fs: host.fs("local"),
-      directory: this.data.store(this.generation),
-      options: config.engine,
-    });
+    const store = await parts.ReplicatedStore.open(
+      {
+        host,
+        fs: host.fs("local"),
+        directory: this.data.store(this.generation),
+        options: config.engine,
+      },
+      config,
+    );
     try {
       const content = await store.digestOfContent();
       if (!samePosition(content.applied, applied) || content.digest !== digest || store.digest !== digest) {

@@ -9,6 +9,7 @@ import {
   WriteBatch,
 } from "../../engine/index.ts";
 import type { FileSystemError } from "../../host/file-system-error.ts";
+import type { ClusterConfig } from "../topology.ts";
 import { ContentDigest } from "./content-digest.ts";
 import { type LogEntry, ORIGIN, type Position, samePosition } from "./position.ts";
 import { ApplyOrderError, DigestError, ForeignDatabaseError, MalformedEntryError } from "./store-errors.ts";
@@ -60,6 +61,7 @@ export class ReplicatedStore {
   /** While checkpoints are being made, every state since the first of them started. */
   private history: WrittenState[] = [];
   private checkpoints = 0;
+  private keepsDigest = true;
 
   protected constructor(database: Database, state: StoreState) {
     this.database = database;
@@ -74,13 +76,17 @@ export class ReplicatedStore {
    * Opens a store or creates an empty one.
    *
    * @param settings the settings of a database; `parts` are the engine's
+   * @param config that of the cluster. With the setting `digest: false`, the digest of any content is zero. Keeping it
+   *   up to date reads the old value of each key that is written, which a design needs only to check its replicas
    * @throws ForeignDatabaseError if the database is not a replicated store
    * @throws any error of opening a database
    */
-  static async open(settings: DatabaseSettings): Promise<ReplicatedStore> {
+  static async open(settings: DatabaseSettings, config?: ClusterConfig): Promise<ReplicatedStore> {
     const database = await openDatabase(settings);
     try {
-      return new this(database, await storedState(database, settings.directory));
+      const store = new this(database, await storedState(database, settings.directory));
+      store.keepsDigest = config?.settings?.["digest"] !== false;
+      return store;
     } catch (error) {
       await database.close().catch(() => undefined);
       throw error;
@@ -220,7 +226,7 @@ export class ReplicatedStore {
         state = decodeState(value);
       } else {
         poll?.(key, value);
-        digest.add(key, value);
+        if (this.keepsDigest) digest.add(key, value);
         entries++;
       }
     }
@@ -296,7 +302,7 @@ export class ReplicatedStore {
     next.copy(this.digest_);
     const changed = changes.length > 1 ? new Map<string, Uint8Array | undefined>() : undefined;
     for (const change of changes) {
-      const old = this.valueBefore(change, changed);
+      const old = this.keepsDigest ? this.valueBefore(change, changed) : undefined;
       this.follow(change, old instanceof Promise ? await old : old);
     }
     const state = { applied, digestLow: next.lowWord, digestHigh: next.highWord, marker };
@@ -327,7 +333,7 @@ export class ReplicatedStore {
     if (value === undefined) {
       this.batch.delete(key);
     } else {
-      this.next.add(key, value);
+      if (this.keepsDigest) this.next.add(key, value);
       this.batch.put(key, value);
     }
   }

@@ -72,12 +72,15 @@ export class LocalCopy {
     });
     let store: ReplicatedStore | undefined;
     try {
-      store = await parts.ReplicatedStore.open({
-        host,
-        fs,
-        directory: DATA.store(generation),
-        options: config.engine,
-      });
+      store = await parts.ReplicatedStore.open(
+        {
+          host,
+          fs,
+          directory: DATA.store(generation),
+          options: config.engine,
+        },
+        config,
+      );
       const { applied } = store;
       if (log.epochAt(applied.lsn) !== applied.epoch) {
         throw new UnusableCopyError(

@@ -5,7 +5,7 @@ import type { MountableDisk, PacketCarrier, Wait } from "../../device.ts";
 import { EventKind } from "../../event-kind.ts";
 import type { IncarnationEnded, Incarnation } from "../../incarnation.ts";
 import type { Kernel } from "../../kernel.ts";
-import type { CrashReport } from "../crash.ts";
+import { settleEverything, type CrashReport } from "../crash.ts";
 import { crashChoices, type CrashChoice } from "../crash-choice.ts";
 import { cutPower } from "../cut-power.ts";
 import { DeviceQueue } from "../device-queue.ts";
@@ -13,6 +13,7 @@ import { DiskCounters } from "../disk-counters.ts";
 import { traceDisk, type DiskEvent } from "../disk-events.ts";
 import { DiskFaults } from "../disk-faults.ts";
 import { NETWORK, NVME } from "../disk-profile.ts";
+import type { DirectoryInode } from "../inode.ts";
 import { Media } from "../media.ts";
 import { MountCache } from "./mount-cache.ts";
 import { RemoteCalls } from "./remote-calls.ts";
@@ -195,6 +196,24 @@ export class SharedDisk implements MountableDisk {
     this.report(server.host, { kind: "disk-server-crashed", disk: name });
     if (event !== undefined) this.report(server.host, event);
     return report;
+  }
+
+  /** Removes all files, as if the disk had been replaced. Call it while the server is down. */
+  erase(): void {
+    const { volume } = this;
+    const empty = (directory: DirectoryInode): void => {
+      for (const [name, { inode }] of [...directory.entries]) {
+        if (inode.type === "file") {
+          volume.unlink(directory, name);
+          continue;
+        }
+        empty(inode);
+        volume.rmdir(directory, name);
+      }
+    };
+    empty(volume.root);
+    settleEverything(volume);
+    this.report(this.server.host, { kind: "disk-wiped", disk: this.name });
   }
 
   restartServer(): void {

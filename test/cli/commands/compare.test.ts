@@ -1,5 +1,16 @@
-import { expect, test } from "vitest";
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { displayWidth } from "../../../cli/terminal/terminal.ts";
+import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
+import { measured } from "../../evaluation/support/measured.ts";
 import { answer } from "../support/faultline.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-compare-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const SMALL = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, keys: 50 } };
 
 test("two designs are only called indistinguishable if either may be better", async () => {
   const { code, out } = await answer("compare raft:read-index wal-stream:semi");
@@ -20,4 +31,44 @@ test("a design without figures is told from a name that is no design", async () 
     "  faultline compare --measure sharded:lease measures it",
   ]);
   expect((await first("compare sharded:leas"))[0]).toBe("error: unknown design 'sharded:leas'");
+});
+
+test("measures what is missing, keeps what was measured before, and repeats nothing", async () => {
+  const path = join(folder, "measurements.json");
+  writeFileSync(path, JSON.stringify(measured({ "raft:read-index": { rest: { writeP50: 390_000 } } }, SMALL, 1)));
+  const command = `compare --from ${path} --measure single --seeds 1 --workers 1`;
+  const { code, out, err } = await answer(command);
+  expect(code).toBe(0);
+  expect(err).toContain(`saved in ${path}\n`);
+  expect(out).toMatch(/^single +\d/m);
+  expect(out).not.toContain("read-index");
+  const saved = readFileSync(path, "utf8");
+  expect((await answer(command)).out).toBe(out);
+  expect(readFileSync(path, "utf8")).toBe(saved);
+  const { out: all } = await answer(`compare --from ${path}`);
+  expect(all).toMatch(/^raft:read-index +50,000 +0\.39 ms/m);
+  for (const line of all.split("\n")) expect(displayWidth(line), line).toBeLessThanOrEqual(100);
+  const { out: pair } = await answer(`compare raft:read-index single --from ${path}`);
+  expect(pair).toContain("too few seeds to compare");
+  expect(pair).not.toContain("cannot be told apart\n");
+});
+
+test("never mixes new seeds with those of an earlier method, and loses neither", async () => {
+  const [path, system] = [join(folder, "old.json"), join(folder, "small.json5")];
+  copyFileSync(new URL("../../evaluation/saved/version-1.json", import.meta.url), path);
+  writeFileSync(system, "{ load: { keys: 50 } }");
+  expect((await answer(`compare --from ${path}`)).out).toContain("measurements of version 1");
+  const { err } = await answer(`compare --measure single --system ${system} --from ${path} --seeds 1 --workers 1`);
+  expect(err).toContain(`it is now ${path}.1`);
+  expect(existsSync(`${path}.1`)).toBe(true);
+  expect((await answer(`compare --from ${path}`)).out).not.toContain("raft");
+});
+
+test("says which file it cannot read, and where it is wrong", async () => {
+  const path = join(folder, "wrong.json");
+  const refused = async (words: string) => (await answer(`compare ${words}`)).err.split("\n")[0];
+  expect(await refused(`--from ${folder}/none.json`)).toContain("none.json: there is no such file");
+  writeFileSync(path, JSON.stringify({ ...measured({}), system: { ...SMALL, load: { ...SMALL.load, rate: "fast" } } }));
+  expect(await refused(`--from ${path}`)).toContain("system.load.rate");
+  expect(await refused("--seeds 3")).toBe("error: faultline compare: --seeds needs --measure");
 });

@@ -5,9 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { displayWidth } from "../../../cli/terminal/terminal.ts";
-import { noMeasurements, withSeed } from "../../../evaluation/saved/measurements.ts";
-import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
-import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { COLUMN_IDS } from "../../../report/comparison/columns.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { topologies } from "../../../scenarios/catalogue.ts";
@@ -34,19 +31,15 @@ describe("faultline start", () => {
     expect([0, 2], started.out).toContain(started.code);
   });
 
-  test("prints a line for every mode, none wider than 100 columns, and finally where the report is", () => {
+  test("fits on one screen: a recommendation first, and finally where the report is", () => {
     const lines = started.out.trimEnd().split("\n");
-    for (const id of compared) {
-      const mode = id.slice(id.indexOf(":") + 1);
-      expect(lines.filter((line) => line.trimStart().startsWith(`${mode} `)).length, id).toBeGreaterThan(0);
-    }
+    expect(lines.length).toBeLessThanOrEqual(40);
+    expect(lines[2]).toMatch(/^Choose [a-z:-]+ for 3 machines in one rack/);
     // Each command is on a line of its own, so that users can copy it.
     for (const line of lines.filter((each) => !each.includes("npx ") && !each.includes(folder))) {
       expect(displayWidth(line), line).toBeLessThanOrEqual(100);
     }
     expect(lines.at(-1)).toContain(html);
-    // The command must find the report of this run, which is not in the usual folder.
-    expect(started.out).toContain(`npx faultline why raft:read-index recovery --report ${json}\n`);
   });
 
   test("fails before it runs anything if it could not write the report", async () => {
@@ -58,17 +51,21 @@ describe("faultline start", () => {
     ]);
   });
 
-  test("says on one line for each mode which promise it kept or broke", () => {
-    const [table = ""] = started.out.split("\n\n").slice(1);
-    const marked = table.split("\n").filter((line) => /[✔✘?] /.test(line));
-    expect(marked).toHaveLength(compared.length);
-    expect(table.split("\n").length - marked.length).toBeLessThan(marked.length / 2);
-    expect(table).toMatch(/ as-written +✘ not linearizable \(100 % of the runs, smallest seed 1\)/);
+  test("gives each mode one verdict, and says in plain words what broke", () => {
+    const verdicts = started.out.split("\n\n")[2] ?? "";
+    const [held, broken] = [/✔ (\d+) modes kept/, /✘ (\d+) modes broke/].map((line) =>
+      Number(line.exec(verdicts)?.[1]),
+    );
+    const open = /\? Undecided, with so few runs: (.*)/s.exec(verdicts)?.[1]?.split(/[,;]/) ?? [];
+    expect((held as number) + (broken as number) + open.length).toBe(compared.length);
+    expect(verdicts).toMatch(/raft:as-written +a read returned an outdated value\n/);
   });
 
   test("says how little a single seed proves, and claims nothing where an expected violation has not shown yet", () => {
-    expect(started.out).toContain("\n✔: no violation in 1 run; up to 95 % of all runs may still have one\n");
-    expect(started.out).toMatch(/ as-written +\? too few seeds to decide: 1 of 12\n/);
+    expect(started.out.replaceAll(/\s+/g, " ")).toMatch(
+      /in at least 2 runs each \(up to 78 % of runs could still fail\)/,
+    );
+    expect(started.out).toMatch(/\? Undecided, with so few runs: .*as-written/);
   });
 
   test("writes a report that lists every run with its fingerprint", () => {
@@ -167,47 +164,6 @@ function statusFor(address: string, host: string): Promise<number | undefined> {
     }).on("error", reject);
   });
 }
-
-describe("faultline compare", () => {
-  const { load } = DEFAULT_SYSTEM;
-  const small = noMeasurements(
-    {
-      ...DEFAULT_SYSTEM,
-      // Slow machines, because the highest rate is looked for by trying.
-      machines: { count: 3, cores: 1, requestCost: MILLISECOND },
-      load: { ...load, rate: 200, keys: 50 },
-      repair: { ...DEFAULT_SYSTEM.repair, process: SECOND },
-    },
-    { warmUp: 10 * MILLISECOND, measured: 50 * MILLISECOND },
-  );
-  const path = join(folder, "measurements.json");
-  const another = { build: "0000000", date: "2026-01-02" };
-
-  test("measures what is missing, and prints the designs with what was measured before", async () => {
-    const series = { design: "raft:read-index", experiment: "rest" } as const;
-    const values = { writeP50: 390_000, traffic: 1_000 };
-    writeFileSync(path, JSON.stringify(withSeed(small, series, { seed: 1, ...another, values })));
-    const { code, out, err } = await answer(`compare --from ${path} --measure single --seeds 1 --workers 1`);
-    expect(code).toBe(0);
-    expect(err).toContain(`saved in ${path}\n`);
-    expect(out).toMatch(/^single +\d/m);
-    expect(out).not.toContain("read-index");
-    const { out: all } = await answer(`compare --from ${path}`);
-    expect(all).toMatch(/^ read-index +– +\*?0\.39 ms/m);
-    expect(all).toContain("measured by build 0000000 on 2026-01-02; this is ");
-    for (const line of all.split("\n")) expect(displayWidth(line), line).toBeLessThanOrEqual(100);
-    const { out: pair } = await answer(`compare raft:read-index single --from ${path}`);
-    expect(pair).toContain("write latency at rest: cannot be told apart");
-  });
-
-  test("says which file it cannot read, and where it is wrong", async () => {
-    const refused = async (words: string) => (await answer(`compare ${words}`)).err.split("\n")[0];
-    expect(await refused(`--from ${folder}/none.json`)).toContain("none.json: there is no such file");
-    writeFileSync(path, JSON.stringify({ ...small, system: { ...small.system, load: { ...load, rate: "fast" } } }));
-    expect(await refused(`--from ${path}`)).toContain("system.load.rate");
-    expect(await refused("--seeds 3")).toBe("error: faultline compare: --seeds needs --measure");
-  });
-});
 
 test("faultline ui serves the page on this machine only, until it is stopped", async () => {
   const launcher = join(import.meta.dirname, "../../../cli/faultline.js");

@@ -2,16 +2,16 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { compareSystem, type Measure, type SystemRequest } from "../../../cli/compare/compare-system.ts";
-import { missingSeeds } from "../../../cli/compare/measure-designs.ts";
+import { compareSystem } from "../../../cli/compare/compare-system.ts";
+import type { measureInto } from "../../../cli/compare/measure-designs.ts";
+import { isSameTrial } from "../../../cli/compare/saved-measurements.ts";
 import { readSystemFile } from "../../../cli/compare/system-file.ts";
 import { textTerminal } from "../../../cli/terminal/terminal.ts";
-import { withSeed } from "../../../evaluation/saved/measurements.ts";
-import type { SeedValues } from "../../../evaluation/trial.ts";
-import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
+import { SYSTEM_FIELDS, valueOf, withValue } from "../../../evaluation/choice/system-fields.ts";
+import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
+import { MILLISECOND, MINUTE } from "../../../host/time.ts";
 import type { Language } from "../../../report/messages/render.ts";
-import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { measured, named } from "../../evaluation/support/measured.ts";
 import { answer } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-system-"));
@@ -28,79 +28,79 @@ function systemFile(name: string, content: string): string {
   return name;
 }
 
-const asked: string[] = [];
-
-/** Stands in for runs: writes take one round trip, or two in WAL streaming; a single node waits for its repair. */
-const measure: Measure = (_path, before, request) => {
-  const missing = missingSeeds(before, request);
-  const roundTrip = before.system.roundTrip["node-node"];
-  const all = missing.reduce((measurements, series) => {
-    const { design, experiment, seed } = series;
-    asked.push(`${design} ${experiment} ${seed}`);
-    const trips = { single: 0, "raft:read-index": 1, "wal-stream:semi:supervised": 2 }[design] ?? 1;
-    const writeP50 = MILLISECOND + trips * roundTrip;
-    const down = design === "single" ? 10 * MINUTE : SECOND;
-    const values: SeedValues = { writeP50, writeP99: 2 * writeP50, p99: 0, traffic: 500, down, lost: 0 };
-    return withSeed(measurements, series, { seed, build: "1234567", date: "2026-12-23", values });
-  }, before);
-  return Promise.resolve(all);
+/** Stands in for runs: writes take one round trip, or two in WAL streaming; a single node is down for ten minutes. */
+const measure: typeof measureInto = (_path, { system }, request) => {
+  const changes = request.designs.map(({ id }) => {
+    const trips = { single: 0, "raft:read-index": 1, "wal-stream:semi:supervised": 2 }[id] ?? 1;
+    const writeP50 = MILLISECOND + trips * system.roundTrip["node-node"];
+    const load = { writeP50, writeP99: 2 * writeP50 };
+    const failure = id === "single" ? { machine: { down: 10 * MINUTE, lost: 5 } } : {};
+    return [id, { load, replicaLoad: load, ...failure }] as const;
+  });
+  return Promise.resolve(measured(Object.fromEntries(changes), system));
 };
 
-const designs = ["single", "wal-stream:semi:supervised", "raft:read-index"].map((id) => topologyNamed(id) as Topology);
+const designs = ["single", "wal-stream:semi:supervised", "raft:read-index"].map(named);
 
-async function compare(file: string, sweep?: string, language: Language = "en"): Promise<string> {
-  const request: SystemRequest = { file, designs, seeds: 6, workers: 1, sweep };
+async function compare(
+  file: string,
+  sweep?: string,
+  language: Language = "en",
+  /** The number of designs that are measured before an interruption. */
+  until?: number,
+): Promise<string> {
+  const request = { ...readSystemFile(file), designs, size: "quick", seeds: 6, workers: 1, sweep } as const;
   const out = textTerminal(language);
-  const context = { out, err: textTerminal(), interrupted: new AbortController().signal, commands: new Map() };
-  expect(await compareSystem(request, measure, context)).toBe(0);
+  const interrupted = until === undefined ? new AbortController().signal : AbortSignal.abort();
+  const context = { out, err: textTerminal(), interrupted, commands: new Map() };
+  await compareSystem(request, context, (path, before, wanted) =>
+    measure(path, before, { ...wanted, designs: wanted.designs.slice(0, until) }, context),
+  );
   return out.text;
 }
+
+const flowing = (text: string): string => text.replaceAll(/\s+/g, " ");
 
 describe("faultline compare --system", () => {
   test("names the design to choose, what the others miss, and the defaults", async () => {
     const file = systemFile("far.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { writeP99: "60ms" }, } // far`);
     const text = await compare(file);
-    expect(text).toContain("Choose raft:read-index.");
-    expect(text).toMatch(/single: writes do not work for 10 min when .*; allowed: 60 s/);
+    expect(text).toContain("Choose raft:read-index: no other design meets all needs.");
+    expect(text).toContain(
+      "single: 5 acknowledged writes are lost when the machine loses power; allowed: 0\n    also misses: RTO",
+    );
     expect(text).toMatch(/wal-stream:semi:supervised: 1 of 100 writes takes longer than 82 ms; allowed: 60 ms/);
     expect(text).toMatch(/needs.writeP99 from about 4\dms down: no design/);
     expect(text).toContain("roundTrip: client-primary 120us\n");
     const [, plan = ""] = /npx faultline replay (\S+single\S+)/.exec(text) ?? [];
     expect(JSON.parse(readFileSync(plan, "utf8"))).toMatchObject({ topology: "single", seed: 1 });
-    // One run has ruled out the single node.
-    expect(asked).toContain("raft:read-index machine 6");
-    expect(asked).not.toContain("single machine 2");
-    expect(await compare(file, undefined, "zh-CN")).toContain("选择 raft:read-index。");
+    expect(await compare(file, undefined, "zh-CN")).toContain("选择 raft:read-index：");
   });
 
   test("says what to choose if only a need that the file leaves open rules it out", async () => {
     const open = await compare(systemFile("open.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`));
-    expect(open).toContain("No design meets all needs.\nBut the file sets no limit for write latency.");
-    expect(open.replaceAll(/\s+/g, " ")).toContain("choose raft:read-index.");
+    expect(open).toContain("Choose raft:read-index");
+    expect(flowing(open)).toContain("sets no limit for write latency, and its default was ignored");
     const file = systemFile(
       "strict.json5",
       `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0, writeP99: "10ms" } }`,
     );
-    expect(await compare(file)).not.toContain("choose raft:read-index.");
+    expect(await compare(file)).toContain("No design meets all needs.");
   });
 
   test("recommends nothing for good before everything is measured", async () => {
     const file = systemFile("cut.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`);
-    const until = async (count: number): Promise<string> => {
-      const measureSome: Measure = (path, before, request, context) =>
-        measure(path, before, { ...request, designs: designs.slice(0, count) }, context);
-      const out = textTerminal();
-      const context = { out, err: textTerminal(), interrupted: AbortSignal.abort(), commands: new Map() };
-      const request: SystemRequest = { file, designs, seeds: 6, workers: 1, sweep: undefined };
-      expect(await compareSystem(request, measureSome, context)).toBe(130);
-      return out.text;
-    };
-    const early = await until(1);
-    expect(early).toContain("None of the designs measured so far meets all needs.");
+    const early = await compare(file, undefined, "en", 1);
+    expect(early).toContain("Not everything has been measured. So far: No design meets all needs.");
     expect(early).toContain("not measured: wal-stream:semi:supervised, raft:read-index");
-    systemFile("cut.json5", `{ needs: { lost: 0, writeP99: "1s" } }`);
-    expect(await until(3)).toContain("suits best, but not everything has been measured.");
-    for (const text of [early, await until(2)]) expect(text).not.toMatch(/choose/i);
+    expect(await compare(file, undefined, "en", 3)).toContain("Not everything has been measured. So far: Choose");
+  });
+
+  test("needs no new runs if only needs, prices or frequencies of failures change", () => {
+    for (const field of SYSTEM_FIELDS) {
+      const changed = withValue(DEFAULT_SYSTEM, field, valueOf(DEFAULT_SYSTEM, field) + 1);
+      expect(isSameTrial(changed, DEFAULT_SYSTEM), field.path).toBe(/^(?:needs|prices|failuresAYear)/.test(field.path));
+    }
   });
 
   test("shows between which values of a field the choice changes", async () => {

@@ -3,7 +3,7 @@ import { monthlyCost } from "../../../evaluation/figures/cost.ts";
 import { compareFigures, figureOf, type Figure } from "../../../evaluation/figures/figures.ts";
 import { noMeasurements, parseMeasurements, seedsOf, withSeed } from "../../../evaluation/saved/measurements.ts";
 import { DEFAULT_SYSTEM, type FailureKind } from "../../../evaluation/system.ts";
-import { SHORT, type SeedValues } from "../../../evaluation/trial.ts";
+import type { SeedValues } from "../../../evaluation/trial.ts";
 import type { ExperimentId } from "../../../evaluation/experiments.ts";
 import { MINUTE, SECOND } from "../../../host/time.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
@@ -12,7 +12,7 @@ import { shardedWalStream } from "../../../topologies/sharded/wal-stream/sharded
 import { sharedDiskCareful } from "../../../topologies/shared-disk/careful.ts";
 import { single } from "../../../topologies/single/single.ts";
 
-const none = noMeasurements(DEFAULT_SYSTEM, SHORT);
+const none = noMeasurements(DEFAULT_SYSTEM, "quick");
 const source = { build: "1234567", date: "2026-12-23" };
 
 /** Saves the values that `valuesOf` gives for each of some seeds. */
@@ -40,13 +40,13 @@ describe("two designs", () => {
 
   test("cannot be told apart if the difference does not matter, or with few seeds", () => {
     expect(compareFigures(atRest(12, 1.1), atRest(12, 1)).is).toBe("same");
-    expect(compareFigures(atRest(3, 2), atRest(3, 1)).is).toBe("same");
+    expect(compareFigures(atRest(3, 2), atRest(3, 1)).is).toBe("open");
     expect(atRest(3, 1).interval).toBeUndefined();
   });
 });
 
 describe("failures", () => {
-  const kinds: readonly FailureKind[] = ["process", "machine", "disk", "link"];
+  const kinds: readonly FailureKind[] = ["process", "machine", "disk", "diskFull", "diskStall", "link", "zone"];
   const failures = (valuesOf: (kind: FailureKind) => SeedValues) =>
     kinds.reduce((all, kind) => saved(kind, 12, () => valuesOf(kind), all), none);
 
@@ -56,17 +56,17 @@ describe("failures", () => {
       single,
       failures(() => ({ down: 2 * MINUTE })),
     );
-    expect(figure?.value).toBeCloseTo(2 * (12 + 1 + 0.02 + 2));
+    expect(figure?.value).toBeCloseTo(2 * (12 + 1 + 0.02 + 0.2 + 0.5 + 2 + 0.1));
   });
 
-  test("that lost nothing in 12 runs may still lose something in up to 22 % of them", () => {
+  test("that lost nothing in 84 runs may still lose something in up to 3.5 % of them", () => {
     const figure = figureOf(
       "lost-writes",
       single,
       failures(() => ({ down: SECOND, lost: 0, everything: 0 })),
     );
-    expect(figure?.runs).toEqual({ showing: 0, of: 12 });
-    expect(figure?.interval?.high).toBeCloseTo(0.22, 2);
+    expect(figure?.runs).toEqual({ showing: 0, of: 84 });
+    expect(figure?.interval?.high).toBeCloseTo(0.035, 3);
   });
 
   test("prove with a single run that a design can lose everything", () => {
@@ -77,7 +77,7 @@ describe("failures", () => {
         failures((kind) => ({ lost: 0, everything: kind === "disk" ? everything : 0 })),
       );
     const [all, nothing] = [lost(1) as Figure, lost(0) as Figure];
-    expect(all.most).toBe(Infinity);
+    expect(all.value).toBe(Infinity);
     expect([compareFigures(all, nothing).is, compareFigures(nothing, all).is]).toEqual(["worse", "better"]);
   });
 
@@ -107,13 +107,19 @@ test("seeds of a newer build replace the same seeds of an older one, and the oth
   expect(() => parseMeasurements({ ...mixed, batches: [{ ...mixed.batches[0], seeds: [1] }] })).toThrow("entries");
 });
 
-test("a design that shares the data out pays for three copies, however many machines it has", () => {
-  const machines = { ...DEFAULT_SYSTEM.machines, count: 9 };
+test("a design that shares the data out pays for its copies, however many machines it has", () => {
+  const machines = { ...DEFAULT_SYSTEM.machines, count: 9, copies: 5, shards: 9 };
   const prices = { machineMonth: 0, gigabyteMonth: 1, trafficGigabyte: 0 };
   const load = { ...DEFAULT_SYSTEM.load, keys: 1_000_000, bytes: 1_000 };
   const system = { ...DEFAULT_SYSTEM, machines, prices, load };
   const costs = [raftReadIndex, shardedReadIndex, shardedWalStream, sharedDiskCareful, single].map((topology) =>
     monthlyCost(topology, system, 0),
   );
-  expect(costs).toEqual([9, 3, 3, 1, 1]);
+  expect(costs).toEqual([5, 5, 5, 1, 1]);
+});
+
+test("the server of a shared disk has a price", () => {
+  const prices = { machineMonth: 1, gigabyteMonth: 0, trafficGigabyte: 0 };
+  const costs = [raftReadIndex, sharedDiskCareful].map((each) => monthlyCost(each, { ...DEFAULT_SYSTEM, prices }, 0));
+  expect(costs).toEqual([3, 4]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { shippedMeasurements } from "../../../evaluation/saved/shipped.ts";
+import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { measureTitle, claimStatement } from "../../../report/describe-claim.ts";
 import { english, isMessageId } from "../../../report/messages/english.ts";
 import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
@@ -12,7 +12,7 @@ import { metricNames, metricOf, ratios } from "../../../runs/metrics/catalogue.t
 import { FINDING_KINDS } from "../../../runs/scenario.ts";
 import { suites } from "../../../scenarios/suites.ts";
 
-const measuredDesigns = shippedMeasurements.batches.map(({ design }) => design);
+const measuredDesigns = SHIPPED["one-rack"].batches.map(({ design }) => design);
 
 function checkMeasure(measure: Measure): void {
   if (measure.of === "metric") expect(metricOf(measure.metric), measure.metric).toBeDefined();

@@ -198,7 +198,7 @@ async function openGeneration(context: StorageContext, generation: number): Prom
   let store: ReplicatedStore | undefined;
   try {
     const directory = DATA.store(generation);
-    store = await parts.ReplicatedStore.open({ host, fs, directory, options: config.engine });
+    store = await parts.ReplicatedStore.open({ host, fs, directory, options: config.engine }, config);
     const machine = new parts.StateMachine(store, new parts.Sessions(codec, settings.sessions), codec);
     await machine.load();
     return { log, machine };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { highestRate, RATES } from "../../evaluation/rates.ts";
+import { highestRate, RATES } from "../../../bench/reality/rates.ts";
 
 /** Searches for the highest rate of a design that copes with up to `max` operations per second. */
 function search(max: number, near?: number): { rate: number; attempts: number } {

@@ -1,0 +1,106 @@
+/** How a design is set up on a system: its machines, its settings, and the failures that can strike it. */
+
+import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
+import type { ClusterConfig, ClusterSettings, Placement, Topology } from "../topologies/topology.ts";
+import { FAILURE_KINDS, type FailureKind, type System } from "./system.ts";
+
+/**
+ * Settings by which designs keep logs of the usual size: PostgreSQL's segments have 16 MiB. The defaults are small, so
+ * that hunts for bugs soon come to a full log.
+ */
+const LOG_SIZES: ClusterSettings = { segmentBytes: 16 << 20, keptBytes: 64 << 20, mostKeptBytes: 256 << 20 };
+
+/** A digest of the content lets hunts compare replicas. It costs a read for each write, which `single` would not pay. */
+const NO_DIGEST: ClusterSettings = { digest: false };
+
+/** Of a larger sharded cluster, only a part is simulated, with its part of the shards and the load. */
+export const MAX_SIMULATED_MACHINES = 12;
+
+/** etcd's guide to tuning asks for an election timeout of at least ten round trips. */
+const TIMEOUT_FACTOR = 10;
+const TICK: Duration = 20 * MILLISECOND;
+
+/** Whether a design spreads its data over all machines, instead of keeping all of it on each. */
+export function isSharded(topology: Topology): boolean {
+  return topology.copies !== undefined;
+}
+
+/** Returns how many times larger a design's cluster is than the simulated one. */
+export function multipleOf(topology: Topology, { machines }: System): number {
+  return isSharded(topology) ? Math.max(1, machines.count / MAX_SIMULATED_MACHINES) : 1;
+}
+
+/** Returns the number of simulated shards. More than two on each machine would cost time and show nothing new. */
+export function shardsOf(topology: Topology, system: System): number {
+  if (!isSharded(topology)) return 1;
+  return Math.min(2 * MAX_SIMULATED_MACHINES, Math.ceil(system.machines.shards / multipleOf(topology, system)));
+}
+
+/** Returns the configuration of a design, without the engine's options. */
+export function clusterOf(topology: Topology, system: System): ClusterConfig {
+  const { count, copies } = system.machines;
+  const sharding = isSharded(topology) ? { shards: shardsOf(topology, system), copies } : {};
+  return {
+    replicas: (isSharded(topology) ? Math.min(count, MAX_SIMULATED_MACHINES) : copies) - 1,
+    engine: {},
+    settings: { ...LOG_SIZES, ...NO_DIGEST, ...sharding, ...timeoutsOf(system) },
+  };
+}
+
+/** Returns the timeouts that an operator would raise on a slow system. The others keep their defaults. */
+function timeoutsOf({ roundTrip, disk }: System): ClusterSettings {
+  const exchange = TIMEOUT_FACTOR * (roundTrip["node-node"] + disk.sync.p50);
+  const timeouts: readonly (readonly [name: string, wanted: number, usual: number])[] = [
+    ["electionTicks", Math.ceil(exchange / TICK), 20],
+    ["roundTrip", Math.max(roundTrip["node-node"], roundTrip["client-primary"]), MILLISECOND],
+    ["silence", exchange, SECOND],
+    ["patience", exchange, 2 * SECOND],
+    ["waitTimeout", exchange, 2 * SECOND],
+    ["diskPatience", TIMEOUT_FACTOR * disk.sync.p99, SECOND],
+  ];
+  return Object.fromEntries(timeouts.flatMap(([name, wanted, usual]) => (wanted > usual ? [[name, wanted]] : [])));
+}
+
+export function placementOf(topology: Topology, system: System): Placement {
+  return topology.place(clusterOf(topology, system));
+}
+
+/** Returns how many machines a design needs, including the server of a shared disk. */
+export function machinesOf(topology: Topology, system: System): number {
+  const { nodes, sharedDisk } = placementOf(topology, system);
+  return Math.round(nodes.length * multipleOf(topology, system)) + (sharedDisk === undefined ? 0 : 1);
+}
+
+/** Returns how many machines besides the primary serve each key. */
+export function replicasOf(topology: Topology, system: System): number {
+  return (topology.copies?.(clusterOf(topology, system)) ?? placementOf(topology, system).nodes.length) - 1;
+}
+
+/** Returns how many disks store each part of the data. Machines with a shared disk use the same copy. */
+export function copiesOf(topology: Topology, system: System): number {
+  const isLocal = placementOf(topology, system).nodes.some(({ mounts }) => mounts.includes("local"));
+  return isLocal ? replicasOf(topology, system) + 1 : 1;
+}
+
+/** Returns how often a failure strikes a design in a year; 0 if the design has nothing that could fail in this way. */
+export function frequencyOf(kind: FailureKind, topology: Topology, system: System): number {
+  const { failuresAYear } = system;
+  if (kind === "replica") return failuresAYear.machine * replicasOf(topology, system);
+  return canStrike(kind, topology, system) ? failuresAYear[kind] : 0;
+}
+
+/** Whether a design has what a failure strikes. Every design has a disk, of its own or shared. */
+export function canStrike(kind: FailureKind, topology: Topology, system: System): boolean {
+  if (kind === "replica") return replicasOf(topology, system) > 0;
+  return kind !== "storageServer" || placementOf(topology, system).sharedDisk !== undefined;
+}
+
+/** Returns the kinds of failures that a design has to expect on a system. */
+export function exposureOf(topology: Topology, system: System): FailureKind[] {
+  return FAILURE_KINDS.filter((kind) => frequencyOf(kind, topology, system) > 0);
+}
+
+/** Whether any design could work during a failure. None can if all machines are in the zone that is lost. */
+export function isSurvivable(kind: FailureKind, system: System): boolean {
+  return kind !== "zone" || system.machines.zones > 1;
+}

@@ -1,0 +1,98 @@
+import { MINUTE } from "../../host/time.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { exposureOf, frequencyOf } from "../deployment.ts";
+import type { ExperimentId } from "../experiments.ts";
+import { seedsOf, type Measurements } from "../saved/measurements.ts";
+import type { FailureKind, System } from "../system.ts";
+import type { SeedValues } from "../trial.ts";
+import { monthlyCost } from "./cost.ts";
+
+export type Unit = "per-second" | "ns" | "minutes" | "count" | "money";
+
+/** How a figure is calculated from experiments. */
+export interface Definition {
+  readonly unit: Unit;
+  /** The experiments that it needs. */
+  readonly from: (topology: Topology, measurements: Measurements) => readonly ExperimentId[];
+  /**
+   * @param runs the values of one seed in each of these experiments
+   * @returns undefined if the seed has no value
+   */
+  readonly of: (runs: ReadonlyMap<ExperimentId, SeedValues>, topology: Topology, system: System) => number | undefined;
+  /** Whether most runs show nothing, so that the worst one counts, and the share of those that show anything. */
+  readonly rare?: true;
+}
+
+/** Returns the failures by which a design is judged. Measurements of version 1 know only some. */
+export function testedFailures(topology: Topology, measurements: Measurements): FailureKind[] {
+  const wasRun = (experiment: FailureKind): boolean =>
+    seedsOf(measurements, { design: topology.id, experiment }).length > 0;
+  return exposureOf(topology, measurements.system).filter((kind) => measurements.size !== "burst" || wasRun(kind));
+}
+
+function value(experiment: ExperimentId, name: string, unit: Unit = "ns"): Definition {
+  return { unit, from: () => [experiment], of: (runs) => runs.get(experiment)?.[name] ?? undefined };
+}
+
+/** Infinity if data from before the failure is gone as well; undefined if a run could not tell what is lost. */
+function loss(name: string, unit: Unit): Definition {
+  const worst = (runs: readonly SeedValues[]): number | undefined => {
+    if (runs.some(({ everything }) => everything === 1)) return Infinity;
+    const known = runs.flatMap((values) => values[name] ?? []);
+    return known.length < runs.length ? undefined : Math.max(...known);
+  };
+  return { unit, from: testedFailures, of: (runs) => worst([...runs.values()]), rare: true };
+}
+
+/** Titles are the messages `measured-ID`. */
+export const DEFINITIONS = {
+  "highest-rate": value("rate", "rate", "per-second"),
+  "write-at-rest": value("rest", "writeP50"),
+  "write-under-load": value("load", "writeP50"),
+  "write-p99-under-load": value("load", "writeP99"),
+  "read-under-load": value("load", "readP50"),
+  "read-p99-under-load": value("load", "readP99"),
+
+  "replica-rate": value("replicaRate", "rate", "per-second"),
+  "replica-write": value("replicaLoad", "writeP50"),
+  "replica-write-p99": value("replicaLoad", "writeP99"),
+  "replica-read": value("replicaLoad", "readP50"),
+  "replica-read-p99": value("replicaLoad", "readP99"),
+  "replica-age": value("age", "p99"),
+
+  "rto-process": value("process", "down"),
+  "writes-back": value("machine", "down"),
+  "rto-replica": value("replica", "down"),
+  "rto-disk": value("disk", "down"),
+  "rto-diskFull": value("diskFull", "down"),
+  "rto-diskStall": value("diskStall", "down"),
+  "rto-link": value("link", "down"),
+  "rto-storageServer": value("storageServer", "down"),
+  "rto-zone": value("zone", "down"),
+
+  "lost-time": loss("lostTime", "ns"),
+  "lost-writes": loss("lost", "count"),
+  "minutes-a-year": {
+    unit: "minutes",
+    from: testedFailures,
+    of: (runs, topology, system) =>
+      [...runs].reduce(
+        (sum, [kind, { down }]) => sum + (frequencyOf(kind as FailureKind, topology, system) * (down ?? 0)) / MINUTE,
+        0,
+      ),
+  },
+  "monthly-cost": {
+    unit: "money",
+    from: () => ["load"],
+    of: (runs, topology, system) => monthlyCost(topology, system, runs.get("load")?.["traffic"] ?? 0),
+  },
+} as const satisfies Readonly<Record<string, Definition>>;
+
+export type FigureId = keyof typeof DEFINITIONS;
+
+export const FIGURE_IDS = Object.keys(DEFINITIONS) as readonly FigureId[];
+
+/** Returns the figure that says how soon writes work again after a failure. */
+export function rtoOf(kind: FailureKind): FigureId {
+  return kind === "machine" ? "writes-back" : `rto-${kind}`;
+}

@@ -1,0 +1,45 @@
+import { MICROSECOND, MILLISECOND, type Duration } from "../host/time.ts";
+import { topologies } from "../scenarios/catalogue.ts";
+import type { Topology } from "../topologies/topology.ts";
+import { DEFAULT_SYSTEM, type System } from "./system.ts";
+
+/**
+ * The modes to choose from: those that promise as much as each design can, and those that many systems use. Of two that
+ * cannot be told apart, the earlier is recommended, because there is less to build or less to assume.
+ */
+export const MAIN_DESIGNS: readonly Topology[] = [
+  "single",
+  "shared-disk:careful",
+  "wal-stream:async",
+  "wal-stream:semi",
+  "wal-stream:semi:supervised",
+  "raft:read-index",
+  "raft:lease",
+  "sharded:read-index",
+].flatMap((id) => topologies.get(id) ?? []);
+
+function inThreeZones(roundTrip: Duration, writeP99: Duration, count = 3): System {
+  const { machines, needs } = DEFAULT_SYSTEM;
+  return {
+    ...DEFAULT_SYSTEM,
+    machines: { ...machines, count, shards: count, zones: 3 },
+    roundTrip: { ...DEFAULT_SYSTEM.roundTrip, "node-node": roundTrip },
+    needs: { ...needs, writeP99 },
+  };
+}
+
+/** The systems whose measurements the product contains. Clients are always near the primary. */
+export const STANDARD_SYSTEMS = {
+  "one-rack": DEFAULT_SYSTEM,
+  "three-zones": inThreeZones(1_200 * MICROSECOND, 10 * MILLISECOND),
+  "three-regions": inThreeZones(70 * MILLISECOND, 500 * MILLISECOND),
+  "twelve-machines": inThreeZones(1_200 * MICROSECOND, 10 * MILLISECOND, 12),
+} as const satisfies Readonly<Record<string, System>>;
+
+export type StandardSystem = keyof typeof STANDARD_SYSTEMS;
+
+export const STANDARD_NAMES = Object.keys(STANDARD_SYSTEMS) as readonly StandardSystem[];
+
+export function isStandardSystem(name: string): name is StandardSystem {
+  return Object.hasOwn(STANDARD_SYSTEMS, name);
+}

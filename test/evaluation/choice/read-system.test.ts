@@ -1,0 +1,84 @@
+import { describe, expect, test } from "vitest";
+import { knownSettings } from "../../../evaluation/choice/design-settings.ts";
+import { readSystem } from "../../../evaluation/choice/read-system.ts";
+import { SYSTEM_FIELDS, valueOf, valueText } from "../../../evaluation/choice/system-fields.ts";
+import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
+import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
+
+describe("a system file", () => {
+  test("gives durations with units, and everything else its default", () => {
+    const { system, defaults, mistakes } = readSystem({
+      disk: { sync: { p50: "0.08ms" } },
+      roundTrip: { "node-node": "20 ms" },
+      repair: { machine: "1.5h" },
+      load: { reads: 0.9 },
+    });
+    expect(mistakes).toEqual([]);
+    expect(system.disk.sync.p50).toBe(80 * MICROSECOND);
+    // Slow operations are slower in proportion, unless the file names them too.
+    const { p50, p99 } = DEFAULT_SYSTEM.disk.sync;
+    expect(system.disk.sync.p99).toBeCloseTo((80 * MICROSECOND * p99) / p50, -1);
+    expect(system.roundTrip).toEqual({ ...DEFAULT_SYSTEM.roundTrip, "node-node": 20 * MILLISECOND });
+    expect(system.repair.machine).toBe(90 * MINUTE);
+    expect(defaults).toHaveLength(SYSTEM_FIELDS.length - 4);
+  });
+
+  test("may be empty, and its fields cover the whole system", () => {
+    expect(readSystem({}).system).toEqual(DEFAULT_SYSTEM);
+    const leaves = (value: object): number =>
+      Object.values(value as Record<string, number | object>).reduce<number>(
+        (sum, each) => sum + (typeof each === "number" ? 1 : leaves(each)),
+        0,
+      );
+    expect(SYSTEM_FIELDS).toHaveLength(leaves(DEFAULT_SYSTEM));
+    for (const field of SYSTEM_FIELDS) {
+      const value = valueOf(DEFAULT_SYSTEM, field);
+      expect(value, field.path).toBeGreaterThanOrEqual(field.min);
+      expect(value, field.path).toBeLessThanOrEqual(field.max);
+      expect(readSystem(nested(field.path, literal(valueText(field, value)))).system, field.path).toEqual(
+        DEFAULT_SYSTEM,
+      );
+    }
+  });
+
+  test("infers copies, shards and zones from the machines, and takes a loss as a time", () => {
+    const large = readSystem({ machines: { count: 24 }, roundTrip: { "node-node": "1ms" }, needs: { lost: "2s" } });
+    expect(large.system.machines).toMatchObject({ count: 24, copies: 3, shards: 24, zones: 3 });
+    expect(large.system.needs).toMatchObject({ lost: 0, lostTime: 2 * SECOND });
+    expect(readSystem({ machines: { count: 2 } }).system.machines).toMatchObject({ copies: 2, shards: 2, zones: 1 });
+    const { mistakes } = readSystem({ machines: { count: 2, copies: 3, zones: 3 } });
+    expect(mistakes.map(({ params }) => params["place"])).toEqual(["machines.copies", "machines.zones"]);
+  });
+
+  test("is refused with all its mistakes at once, each with its place", () => {
+    const { mistakes } = readSystem({
+      disk: { sync: { p50: 5, p99: "1h" }, read: { p50: "2ms", p99: "1ms" } },
+      load: { reads: 90, rate: 1.5 },
+      needs: [],
+      rate: 4_000,
+    });
+    expect(mistakes.map(({ id, params }) => [id, params["place"]])).toEqual([
+      ["system-file-duration", "disk.sync.p50"],
+      ["system-file-duration", "disk.sync.p99"],
+      ["system-file-number", "load.reads"],
+      ["system-file-whole", "load.rate"],
+      ["system-file-group", "needs"],
+      ["system-file-unknown", "rate"],
+      ["system-file-p99", "disk.read.p99"],
+    ]);
+    expect(mistakes.find(({ id }) => id === "system-file-unknown")?.known).toEqual(["load.rate"]);
+  });
+});
+
+/** A value as JSON has it: text only if it has a unit. */
+const literal = (text: string): string | number => (Number.isNaN(Number(text)) ? text : Number(text));
+
+const nested = (path: string, value: unknown): unknown =>
+  path.split(".").reduceRight((inner, name) => ({ [name]: inner }), value);
+
+test("the settings of designs are known by name", () => {
+  expect(knownSettings("raft")).toContain("electionTicks");
+  expect(knownSettings("wal-stream")).toContain("leaseTerm");
+  expect(knownSettings("raft")).not.toContain("reads");
+  expect(knownSettings("draft")).toEqual([]);
+});

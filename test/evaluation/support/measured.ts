@@ -1,0 +1,43 @@
+import { EXPERIMENT_IDS, EXPERIMENTS, type ExperimentId } from "../../../evaluation/experiments.ts";
+import { noMeasurements, withSeed, type Measurements } from "../../../evaluation/saved/measurements.ts";
+import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
+import type { SeedValues } from "../../../evaluation/trial.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { topologyNamed } from "../../../scenarios/catalogue.ts";
+import type { Topology } from "../../../topologies/topology.ts";
+
+export const named = (id: string): Topology => topologyNamed(id) as Topology;
+
+const GOOD: SeedValues = {
+  writeP50: MILLISECOND,
+  writeP99: 5 * MILLISECOND,
+  readP50: MILLISECOND,
+  readP99: 2 * MILLISECOND,
+  rate: 50_000,
+  p99: 0,
+  traffic: 500,
+  down: SECOND,
+  lost: 0,
+  lostTime: 0,
+  everything: 0,
+};
+
+export type Changes = Partial<Record<ExperimentId, SeedValues>>;
+
+/** Stands in for runs: measurements in which each design does well, apart from some values. */
+export function measured(
+  designs: Readonly<Record<string, Changes>>,
+  system: System = DEFAULT_SYSTEM,
+  seeds = 6,
+): Measurements {
+  let all = noMeasurements(system, "quick");
+  for (const [design, changes] of Object.entries(designs)) {
+    for (const experiment of EXPERIMENT_IDS.filter((id) => EXPERIMENTS[id].appliesTo(named(design), system))) {
+      for (let seed = 1; seed <= seeds; seed++) {
+        const values = { ...GOOD, ...changes[experiment] };
+        all = withSeed(all, { design, experiment }, { seed, build: "1234567", date: "2026-12-23", values });
+      }
+    }
+  }
+  return all;
+}

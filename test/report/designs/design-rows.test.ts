@@ -1,0 +1,45 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { parseMeasurements } from "../../../evaluation/saved/measurements.ts";
+import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
+import { bestIn, designRows, type DesignRow } from "../../../report/designs/design-rows.ts";
+import { cellText, format } from "../../../report/designs/format-figure.ts";
+import { notesOf } from "../../../report/designs/notes.ts";
+import { measured } from "../../evaluation/support/measured.ts";
+
+test("having lost nothing earns no star without the promise to lose nothing", () => {
+  const rows = designRows(measured({ "wal-stream:async": {}, "raft:read-index": {} }));
+  expect([...bestIn("lost-time", rows)]).toEqual(["raft:read-index"]);
+  expect(cellText(rows[0] as DesignRow, "lost-time", "en")).toEqual({ value: "0", below: "not promised" });
+});
+
+test("a cell without a figure says why, and is never zero", () => {
+  const [row] = designRows(measured({ single: { rate: { rate: 100 }, link: { lost: null } } })) as [DesignRow];
+  const cells = (["rto-replica", "write-p99-under-load", "lost-writes"] as const).map((id) => cellText(row, id, "en"));
+  expect(cells.map(({ value }) => value)).toEqual(["–", "overloaded", "not tested"]);
+});
+
+test("figures have two significant digits", () => {
+  expect([59_335, 209.9, 0.1437, 24.2].map((value) => format(value, "count"))).toEqual(["59,000", "210", "0.14", "24"]);
+  const times = [304 * MICROSECOND, 734 * MILLISECOND, 999.7 * MILLISECOND, 903 * SECOND, 240 * MINUTE];
+  expect(times.map((time) => format(time, "ns"))).toEqual(["0.30 ms", "730 ms", "1.0 s", "15 min", "4 h"]);
+});
+
+test("measurements of version 1 open with all their figures, and say what they did not test", () => {
+  const file = new URL("../../evaluation/saved/version-1.json", import.meta.url);
+  const old = parseMeasurements(JSON.parse(readFileSync(file, "utf8")));
+  const rows = designRows(old);
+  const raft = rows.find(({ design }) => design === "raft:read-index") as DesignRow;
+  const ids = ["highest-rate", "write-p99-under-load", "writes-back", "minutes-a-year", "rto-zone"] as const;
+  expect(ids.map((id) => cellText(raft, id, "en").value)).toEqual([
+    "42,000",
+    "0.40 ms",
+    "730 ms",
+    "0.14",
+    "not tested",
+  ]);
+  expect(notesOf(rows, old, "en")).toContain(
+    "shared-disk:careful was not tested with a replica without power, a lost disk",
+  );
+  expect(parseMeasurements(JSON.parse(JSON.stringify(old)))).toEqual(old);
+});
