@@ -29,12 +29,9 @@ import { DATA, type Storage } from "./group/storage.ts";
 export interface RaftNodeState extends NodeState {
   readonly core: CoreInspection | undefined;
   /** What the node still owes its clients and others. */
-  readonly driver?: Pick<
-    RaftDriver,
-    "compacting" | "context" | "lastRefused" | "openProposals" | "overdueAnswers" | "replacing" | "snapshots"
-  >;
+  readonly driver?: Pick<RaftDriver, "context" | "inspect" | "replacing" | "snapshots">;
   /** What the core's disk holds. */
-  readonly storage?: Pick<Storage, "damagedBefore" | "keepsDamaged" | "kept" | "log" | "machine" | "store">;
+  readonly storage?: Pick<Storage, "inspect" | "kept" | "log" | "machine" | "store">;
 }
 
 /** A Raft node: one member of one group, which serves clients. */
@@ -86,7 +83,7 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
     const { driver } = this;
     if (this.phase === "failed") return { ready: false, role: "none", fields: { failed: true }, core: undefined };
     if (driver === undefined) return { ready: false, role: "none", fields: {}, core: undefined };
-    const core = driver.inspect();
+    const core = driver.coreState();
     const { storage } = driver;
     const { store } = storage;
     const { id: identity } = core;

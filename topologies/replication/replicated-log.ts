@@ -130,15 +130,15 @@ export class ReplicatedLog {
     return segment?.first ?? this.first;
   }
 
-  /** Whether {@link dropBefore} would delete a segment. */
-  canDropBefore(lsn: number): boolean {
+  /** For invariants only. */
+  inspect(): {
+    /** Whether {@link dropBefore} would delete a segment. */
+    readonly canDropBefore: (lsn: number) => boolean;
+    /** Whether {@link dropBefore} waits for the disk to delete a segment. */
+    readonly isDropping: boolean;
+  } {
     const [, next] = this.segments;
-    return next !== undefined && this.mayDrop(next, lsn);
-  }
-
-  /** Whether {@link dropBefore} waits for the disk to delete a segment. */
-  get isDropping(): boolean {
-    return this.dropping;
+    return { canDropBefore: (lsn) => next !== undefined && this.mayDrop(next, lsn), isDropping: this.dropping };
   }
 
   /** Whether a write or sync has failed. The log can still be read but no longer written. */

@@ -108,7 +108,7 @@ export class Inspection {
     const { applied } = driver.storage.store;
     const { ownership, map, hasDecisions } = machineOf(driver);
     const traced = this.hosts.get(group)?.traced ?? 0;
-    const core = driver.inspect();
+    const core = driver.coreState();
     const last = this.views.get(group);
     if (
       last?.applied === applied &&

@@ -25,9 +25,12 @@ export class ChangeExecutor {
     this.primary = primary;
   }
 
-  /** The number of keys that are locked although no change is under way. There must never be any. */
-  get forgottenKeys(): number {
-    return this.preparing > 0 || this.primary.publication.isPublishing ? 0 : this.locks.size;
+  /** For invariants only. */
+  inspect(): {
+    /** The number of keys that are locked although no change is under way. There must never be any. */
+    readonly forgottenKeys: number;
+  } {
+    return { forgottenKeys: this.preparing > 0 || this.primary.publication.isPublishing ? 0 : this.locks.size };
   }
 
   /**

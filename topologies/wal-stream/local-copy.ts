@@ -167,9 +167,12 @@ export class LocalCopy {
     return this.durable.lsn;
   }
 
-  /** Whether {@link makeDurable} waits for the engine, which may have other flushes and compactions to finish first. */
-  get isBecomingDurable(): boolean {
-    return this.awaitingDurable > 0;
+  /** For invariants only. */
+  inspect(): {
+    /** Whether {@link makeDurable} waits for the engine, which may have flushes and compactions to finish first. */
+    readonly isBecomingDurable: boolean;
+  } {
+    return { isBecomingDurable: this.awaitingDurable > 0 };
   }
 
   async makeDurable(): Promise<void> {

@@ -85,9 +85,12 @@ export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
     return this.primary_?.ended === false ? this.primary_ : undefined;
   }
 
-  /** See {@link Founding.heard}. */
-  get heardEpoch(): number {
-    return this.founding.heard;
+  /** For invariants only. */
+  inspect(): {
+    /** See {@link Founding.heard}. */
+    readonly heardEpoch: number;
+  } {
+    return { heardEpoch: this.founding.heard };
   }
 
   /** See {@link Freshness.asOf}. */

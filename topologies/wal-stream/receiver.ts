@@ -114,9 +114,12 @@ export class Receiver {
     return this.heard_;
   }
 
-  /** Whether more is durable here than the primary was told. That must never be. */
-  get isUntold(): boolean {
-    return this.streaming && (this.entries?.flushed ?? 0) > this.reportedFlushed;
+  /** For invariants only. */
+  inspect(): {
+    /** Whether more is durable here than was reported to the primary. That must never be. */
+    readonly hasUnreported: boolean;
+  } {
+    return { hasUnreported: this.streaming && (this.entries?.flushed ?? 0) > this.reportedFlushed };
   }
 
   /** Receives messages until the connection ends. Network and disk errors do not reject the promise. */

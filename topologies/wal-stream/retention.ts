@@ -29,9 +29,12 @@ export class Retention {
     this.holds.delete(holder);
   }
 
-  /** Returns the LSN after which the log is kept for a holder. */
-  heldFor(holder: LogHolder): number | undefined {
-    return this.holds.get(holder);
+  /** For invariants only. */
+  inspect(): {
+    /** The LSN after which the log is kept for each holder. */
+    readonly holds: ReadonlyMap<LogHolder, number>;
+  } {
+    return { holds: this.holds };
   }
 
   /** The connections for which the log is kept. */

@@ -159,7 +159,7 @@ describe("replicated log", () => {
     for (let bytes = log.bytes; bytes > 0; bytes--) {
       const first = log.startOfLast(bytes);
       const before = segments(disk).length;
-      const canDrop = log.canDropBefore(first);
+      const canDrop = log.inspect().canDropBefore(first);
       await log.dropBefore(first);
       expect([canDrop, log.bytes >= bytes]).toEqual([segments(disk).length < before, true]);
     }

@@ -59,7 +59,7 @@ const formerLeadersAnswer: StepInvariant = {
       for (const [host, state] of nodes) {
         const { core, driver } = state as RaftNodeState;
         if (core === undefined || core.role === "leader") continue;
-        const { openProposals: open = 0 } = driver ?? {};
+        const open = driver?.inspect().pending.openProposals ?? 0;
         if (open > 0) return { kind: "invariant-clients-forgotten", host, term: core.term, open };
       }
       return undefined;
@@ -75,7 +75,8 @@ const answersAreNotDelayed: StepInvariant = {
       for (const [host, state] of nodes) {
         const { core, driver } = state as RaftNodeState;
         if (core === undefined || driver === undefined) continue;
-        const { overdueAnswers: open } = driver;
+        const { pending, installing } = driver.inspect();
+        const open = installing ? 0 : pending.overdue(core.applied);
         if (open > 0) return { kind: "invariant-answers-delayed", host, open, applied: core.applied };
       }
       return undefined;
@@ -92,7 +93,7 @@ const refusalsAreFinal: StepInvariant = {
       check(nodes) {
         for (const [host, state] of nodes) {
           const { core, driver } = state as RaftNodeState;
-          const refused = driver?.lastRefused;
+          const refused = driver?.inspect().pending.lastRefused;
           if (core === undefined || refused === undefined || seen.get(host) === refused) continue;
           seen.set(host, refused);
           const { index, term } = refused;
@@ -116,8 +117,9 @@ const snapshotsCanBeContinued: StepInvariant = {
       for (const [host, state] of nodes) {
         const { core, driver, storage } = state as RaftNodeState;
         if (core === undefined || driver === undefined || storage === undefined) continue;
-        const { copiesKeptFor, logKeptAfter } = driver.snapshots;
-        const copies = [...driver.snapshots.copies];
+        const { logKeptAfter } = driver.snapshots;
+        const { copies: sent, copiesKeptFor } = driver.snapshots.inspect();
+        const copies = [...sent];
         const { lsn } = storage.log.base;
         // Nobody continues from the copy of a former leader, whose own data another copy may have replaced meanwhile.
         const indices = copies.flatMap(({ need, index }) => (need.term === core.term ? (index ?? []) : []));
@@ -172,7 +174,9 @@ const copiesAreFollowedUp: StepInvariant = {
               return { kind: "invariant-copy-in-vain", host, peer, index: match };
             if (copy !== undefined && (!isOpen || match >= copy.last)) followed.delete(peer);
             // If another copy has begun, the last one may still turn out to have arrived.
-            for (const { need, index } of how === "snapshot" && !followed.has(peer) ? driver.snapshots.copies : [])
+            for (const { need, index } of how === "snapshot" && !followed.has(peer)
+              ? driver.snapshots.inspect().copies
+              : [])
               if (need.to === peer && need.term === term && index !== undefined)
                 followed.set(peer, { term, index, at: now, last });
           }
@@ -190,7 +194,8 @@ const logsBeginTogether: StepInvariant = {
     check(nodes) {
       for (const [host, state] of nodes) {
         const { core, driver, storage } = state as RaftNodeState;
-        if (core === undefined || storage === undefined || driver?.compacting !== false || driver.replacing) continue;
+        if (core === undefined || storage === undefined || driver?.inspect().compacting !== false || driver.replacing)
+          continue;
         const { first: stored } = storage.log;
         if (core.firstIndex !== stored)
           return { kind: "invariant-log-not-trimmed", host, first: core.firstIndex, stored };
@@ -241,7 +246,7 @@ const memoriesAgree: StepInvariant = {
           for (const [other, peer] of machinesIn(nodes)) {
             if (peer === machine || !samePosition(peer.store.applied, applied)) continue;
             next.set(machine, applied.lsn + BETWEEN_COMPARISONS);
-            if (textOf(machine.memory()) === textOf(peer.memory())) break;
+            if (textOf(machine.inspect().memory()) === textOf(peer.inspect().memory())) break;
             return { kind: "invariant-memories-differ", host, other, index: applied.lsn };
           }
         }
@@ -267,12 +272,13 @@ const commandsAreCarriedOutOnce: StepInvariant = {
           // All nodes remember the same after the same entry.
           if (lsn <= last) continue;
           last = lsn;
-          const again = answered.find((command) => machine.countsAsNew(command));
+          const { countsAsNew, neglectedSession, answeredCommands } = machine.inspect();
+          const again = answered.find((command) => countsAsNew(command));
           if (again !== undefined)
             return { kind: "invariant-command-repeatable", host, command: `${again.session}.${again.sequence}` };
-          const { neglectedSession: session } = machine;
+          const session = neglectedSession();
           if (session !== undefined) return { kind: "invariant-session-neglected", host, session };
-          answered = machine.answeredCommands();
+          answered = answeredCommands();
         }
         return undefined;
       },

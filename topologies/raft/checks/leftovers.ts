@@ -44,9 +44,10 @@ export function raftLeftovers(
     if (driver.snapshots.logKeptAfter !== Infinity) left.push({ kind: "leftover-hold", host });
     const { bytes } = storage.log;
     if (isLogTooLong(driver, storage)) left.push({ kind: "leftover-log", host, bytes });
-    if (storage.keepsDamaged && members?.voters.includes(member) === true) left.push({ kind: "leftover-damage", host });
+    const { keepsDamaged, damagedBefore } = storage.inspect();
+    if (keepsDamaged && members?.voters.includes(member) === true) left.push({ kind: "leftover-damage", host });
     const { generation, damaged } = storage.kept;
-    const used = [generation, damaged, storage.damagedBefore].flatMap((each) => [DATA.log(each), DATA.store(each)]);
+    const used = [generation, damaged, damagedBefore].flatMap((each) => [DATA.log(each), DATA.store(each)]);
     for (const path of copiesIn(host, directory, namesIn)) {
       if (!used.some((each) => path.endsWith(each))) left.push({ kind: "leftover-copy", host, path });
     }
@@ -64,7 +65,7 @@ function isLogTooLong(
 ): boolean {
   const { keptBytes, segmentBytes } = context.settings;
   const max = 2 * (keptBytes + segmentBytes) + LATE_BYTES;
-  return log.bytes > max && log.canDropBefore(log.startOfLast(max));
+  return log.bytes > max && log.inspect().canDropBefore(log.startOfLast(max));
 }
 
 /** Returns the paths of all copies of a group's data, complete or not: everything except the state file. */

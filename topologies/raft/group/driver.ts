@@ -5,7 +5,7 @@ import { positionOf } from "../../position.ts";
 import type { ClusterConfig } from "../../topology.ts";
 import type { Configuration, ConfigurationChange } from "../core/configuration.ts";
 import type { HardState, StoredState } from "../core/core-settings.ts";
-import type { Entry, LogPosition } from "../core/entry.ts";
+import type { Entry } from "../core/entry.ts";
 import type { CoreInspection } from "../core/inspection.ts";
 import { MessageCodec } from "../core/message-codec.ts";
 import type { Message, SnapshotMessage } from "../core/messages.ts";
@@ -47,6 +47,15 @@ export interface SharedWork {
 interface ReceivedSnapshot {
   readonly index: number;
   readonly generation: number;
+}
+
+/** What invariants read of a driver. */
+export interface DriverInspection {
+  readonly pending: Pick<PendingRequests, "lastRefused" | "openProposals" | "overdue">;
+  /** Whether a snapshot is being installed. */
+  readonly installing: boolean;
+  /** Whether old entries are being deleted. */
+  readonly compacting: boolean;
 }
 
 /**
@@ -154,28 +163,13 @@ export class RaftDriver implements DiskQueueOwner, LogCompactionOwner, MessageHa
     return this.context.settings.reads === "leader" ? positionOf(term, index) : positionOf(0, index);
   }
 
-  /** How many clients wait for the results of changes that this node has proposed. */
-  get openProposals(): number {
-    return this.pending.openProposals;
+  /** For invariants only. */
+  inspect(): DriverInspection {
+    return { pending: this.pending, installing: this.installs > 0, compacting: this.compaction.running };
   }
 
-  /** How many requests wait although everything that they need has been applied. */
-  get overdueAnswers(): number {
-    return this.installs === 0 ? this.pending.overdue(this.core.applied) : 0;
-  }
-
-  /** The last proposal whose client was told that the command will never be applied. */
-  get lastRefused(): LogPosition | undefined {
-    return this.pending.lastRefused;
-  }
-
-  /** Whether old entries are being deleted. */
-  get compacting(): boolean {
-    return this.compaction.running;
-  }
-
-  /** The core's state: the same object until the core changes, because invariants look after nearly every step. */
-  inspect(): CoreInspection {
+  /** Returns the core's state. Cached until the core changes, because invariants read it after almost every step. */
+  coreState(): CoreInspection {
     return (this.inspection ??= this.core.inspect());
   }
 

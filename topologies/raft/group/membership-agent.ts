@@ -49,7 +49,7 @@ export class MembershipAgent {
     const { id: member } = driver.core;
     let joins = !isVoter(driver.core.configuration, member);
     for (let checks = 1; !driver.ended; checks++) {
-      if (driver.inspect().committedConfiguration.configuration.removed.includes(member)) break;
+      if (driver.coreState().committedConfiguration.configuration.removed.includes(member)) break;
       if (this.hasWaitedInVain()) break;
       const votes = isVoter(driver.core.configuration, member);
       if (votes && joins) {

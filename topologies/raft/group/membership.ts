@@ -19,7 +19,7 @@ const MAX_TIMEOUTS = 2;
  * Each step is a separate configuration change in the log, so a new leader can continue where the old one stopped.
  */
 export function admit(driver: RaftDriver, member: string): ControlAnswer {
-  const core = driver.inspect();
+  const core = driver.coreState();
   const { configuration: placed, committedConfiguration } = core;
   // Check this first: any node knows it, and the member that asks may not know a leader.
   if (committedConfiguration.configuration.removed.includes(member)) return refused("removed");
@@ -48,7 +48,7 @@ function hasCaughtUp(
 /** Adds a member on a host that has none. The member then asks for its own promotion; see {@link admit}. */
 export function add(driver: RaftDriver, member: string): ControlAnswer {
   if (!driver.leads) return refused("not-leader");
-  const { configuration: placed, committedConfiguration } = driver.inspect();
+  const { configuration: placed, committedConfiguration } = driver.coreState();
   const { configuration } = placed;
   if (isVoter(committedConfiguration.configuration, member)) return DONE;
   if (isMember(configuration, member)) return refused("under-way");
@@ -65,7 +65,7 @@ export function add(driver: RaftDriver, member: string): ControlAnswer {
  */
 export function remove(driver: RaftDriver, host: string, min = 0): ControlAnswer {
   if (!driver.leads) return refused("not-leader");
-  const { configuration, committedConfiguration } = driver.inspect();
+  const { configuration, committedConfiguration } = driver.coreState();
   // Remove the newest member first: a replacement is useless once its host is to be removed.
   const member = membersOn(configuration.configuration, host).at(-1);
   if (member !== undefined) {

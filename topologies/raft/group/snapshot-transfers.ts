@@ -34,14 +34,14 @@ export class SnapshotTransfers {
     this.driver = driver;
   }
 
-  /** The snapshots that this node is sending. */
-  get copies(): Iterable<Pick<SnapshotSender, "need" | "index">> {
-    return this.senders;
-  }
-
-  /** For how many snapshots the log is kept while they are being sent. */
-  get copiesKeptFor(): number {
-    return this.kept.size;
+  /** For invariants only. */
+  inspect(): {
+    /** The snapshots that this node is sending. */
+    readonly copies: Iterable<Pick<SnapshotSender, "need" | "index">>;
+    /** For how many snapshots the log is kept while they are being sent. */
+    readonly copiesKeptFor: number;
+  } {
+    return { copies: this.senders, copiesKeptFor: this.kept.size };
   }
 
   /** The index after which transfers, and members that continue from a snapshot, need the log; Infinity if there are none. */
@@ -134,7 +134,7 @@ export class SnapshotTransfers {
 
   private isHeard({ heardAt }: PeerInspection, within: Duration): boolean {
     const { driver } = this;
-    return (driver.inspect().now - heardAt) * driver.context.settings.tick < within;
+    return (driver.coreState().now - heardAt) * driver.context.settings.tick < within;
   }
 
   private latestTo(member: string): SnapshotSender | undefined {
@@ -143,7 +143,7 @@ export class SnapshotTransfers {
 
   /** Returns the progress of a member; undefined unless this node leads the given term. */
   private peerIn(term: number, member: string): PeerInspection | undefined {
-    const core = this.driver.inspect();
+    const core = this.driver.coreState();
     return core.term === term ? core.peers.find(({ id }) => id === member) : undefined;
   }
 }

@@ -15,6 +15,18 @@ const CONFIGURATION_KEY: Uint8Array = (() => Uint8Array.of(0xff, "m".charCodeAt(
 /** The values written by earlier entries of the same batch, by {@link nameOf}. */
 export type Overlay = Map<string, Uint8Array | undefined>;
 
+/** What invariants read of a state machine. */
+export interface MachineInspection {
+  /** Returns what is kept in memory besides the data, in a fixed order, for comparison with other nodes. */
+  readonly memory: () => unknown;
+  /** Returns the commands whose results are remembered, because their clients may repeat them. */
+  readonly answeredCommands: () => readonly CommandId[];
+  /** Reports whether a command would be carried out, because nothing shows that it has been. */
+  readonly countsAsNew: (command: CommandId) => boolean;
+  /** See {@link Sessions.neglected}. */
+  readonly neglectedSession: () => number | undefined;
+}
+
 /**
  * Applies the log to the data. Commands are evaluated in log order on the result of the commands before them, so all
  * nodes arrive at the same state. Data, sessions, configuration and applied position change in one atomic write.
@@ -50,24 +62,15 @@ export class StateMachine {
     return this.applying_;
   }
 
-  /** What is kept in memory besides the data, in a fixed order, for comparison with other nodes. */
-  memory(): unknown {
-    return this.sessions.content();
-  }
-
-  /** The commands whose results are remembered, because their clients may repeat them. */
-  answeredCommands(): readonly CommandId[] {
-    return this.sessions.commands();
-  }
-
-  /** Reports whether a command would be carried out, because nothing shows that it has been. */
-  countsAsNew(command: CommandId): boolean {
-    return this.sessions.find(command) === "new";
-  }
-
-  /** See {@link Sessions.neglected}. */
-  get neglectedSession(): number | undefined {
-    return this.sessions.neglected;
+  /** For invariants only. */
+  inspect(): MachineInspection {
+    const { sessions } = this;
+    return {
+      memory: () => sessions.content(),
+      answeredCommands: () => sessions.commands(),
+      countsAsNew: (command) => sessions.find(command) === "new",
+      neglectedSession: () => sessions.neglected,
+    };
   }
 
   /** Reads and checks all data. @throws DigestError, and any error of the engine's reads */

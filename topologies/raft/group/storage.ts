@@ -48,7 +48,7 @@ export class Storage {
   private forgets = false;
   private digested: { readonly applied: Position; readonly digest: string } | undefined;
   /** The generation of damaged data that was there when the node started, or 0. Only the next start deletes it. */
-  readonly damagedBefore: number;
+  private readonly damagedBefore: number;
 
   protected constructor(context: StorageContext, current: Generation) {
     this.context = context;
@@ -141,9 +141,9 @@ export class Storage {
     return this.log.sync();
   }
 
-  /** Whether there is damaged data that will not be deleted. */
-  get keepsDamaged(): boolean {
-    return this.kept.damaged !== 0 && !this.forgets;
+  /** For invariants only. `keepsDamaged`: whether there is damaged data that will not be deleted. */
+  inspect(): { readonly damagedBefore: number; readonly keepsDamaged: boolean } {
+    return { damagedBefore: this.damagedBefore, keepsDamaged: this.kept.damaged !== 0 && !this.forgets };
   }
 
   /**

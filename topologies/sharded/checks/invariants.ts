@@ -1,7 +1,10 @@
+import type { CommandId } from "../../raft/group/command.ts";
 import type { RaftNodeState } from "../../raft/node.ts";
 import type { Position } from "../../replication/position.ts";
 import type { NodeState, StepInvariant, StepWatch } from "../../topology.ts";
 import { type Ownership, type IncomingRange, type OutgoingRange, serves } from "../shard/ownership.ts";
+import type { GroupInspection } from "../shard/group-state.ts";
+import { leftBehind, locksIn, outlived } from "./group-memory.ts";
 import { tracedGroups } from "./group-views.ts";
 import { newerMap, type ShardedNodeState } from "../inspection.ts";
 import { encodeRoutes, FIRST_TOKEN, overlaps } from "../route-table.ts";
@@ -148,14 +151,14 @@ const movesAreComplete: StepInvariant = {
     const compared = new Set<number>();
     const moving = new MovingRanges();
     /** What the former owners had finished when they stopped serving a range, by procedure. They go on with other ranges. */
-    const finished = new Map<number, ReturnType<ShardMachine["finishedCommands"]>>();
+    const finished = new Map<number, readonly CommandId[]>();
     return {
       check(nodes) {
         for (const { ownerships, groups } of nodes.values() as Iterable<ShardedNodeState>) {
           const { frozen, copied } = moving.in(ownerships);
           for (const [group, { procedure }] of frozen) {
             const machine = finished.has(procedure) ? undefined : groups.get(group)?.storage?.machine;
-            if (machine instanceof ShardMachine) finished.set(procedure, machine.finishedCommands());
+            if (machine instanceof ShardMachine) finished.set(procedure, machine.inspect().clients.finishedCommands());
           }
           for (const [group, arriving] of copied) {
             if (compared.has(arriving.procedure)) continue;
@@ -163,7 +166,12 @@ const movesAreComplete: StepInvariant = {
             const next = groups.get(group)?.storage?.machine;
             if (former === undefined || !(next instanceof ShardMachine)) continue;
             compared.add(arriving.procedure);
-            const lacking = former.lackingAt(next, arriving, finished.get(arriving.procedure) ?? []);
+            const lacking = leftBehind(
+              former.inspect(),
+              next.inspect(),
+              arriving,
+              finished.get(arriving.procedure) ?? [],
+            );
             if (lacking === undefined) continue;
             const kind = "key" in lacking ? "invariant-lock-left-behind" : "invariant-command-forgotten";
             return { kind, group, ...lacking };
@@ -215,7 +223,7 @@ const frozenLocksStay: StepInvariant = {
           const { leaving } = machine.ownership;
           if (leaving?.frozen !== true) continue;
           const { procedure } = leaving;
-          const [before, now] = [frozen.get(procedure), machine.locksIn(leaving)];
+          const [before, now] = [frozen.get(procedure), locksIn(machine.inspect(), leaving)];
           if (before === undefined) frozen.set(procedure, now);
           else if (before !== now) return { kind: "invariant-frozen-lock-changed", host, procedure, before, now };
         }
@@ -320,9 +328,10 @@ const memoryIsInOrder: StepInvariant = {
       for (const [host, state] of nodes) {
         const machine = (state as RaftNodeState).storage?.machine;
         if (!(machine instanceof ShardMachine) || machine.applying) continue;
-        const key = machine.lockConflict();
+        const group = machine.inspect();
+        const key = group.locks.conflict();
         if (key !== undefined) return { kind: "invariant-locks-collide", host, key };
-        const what = machine.outlived();
+        const what = outlived(group);
         if (what !== undefined) return { kind: "invariant-memory-outlived", host, what };
       }
       return undefined;
@@ -331,7 +340,11 @@ const memoryIsInOrder: StepInvariant = {
 };
 
 /** What a group knew about client sessions when they were last checked. */
-type SeenSessions = Pick<ShardMachine, "expiredBelow" | "ownership" | "oldestSession">;
+interface SeenSessions {
+  readonly expiredBelow: number;
+  readonly ownership: Ownership;
+  readonly oldest: number | undefined;
+}
 
 /** None of a client session's commands counts as new once the session has expired: it may have been carried out before. */
 const sessionsExpireForGood: StepInvariant = {
@@ -344,9 +357,10 @@ const sessionsExpireForGood: StepInvariant = {
           const machine = (state as RaftNodeState).storage?.machine;
           if (!(machine instanceof ShardMachine) || machine.applying) continue;
           const before = seen.get(machine);
-          const { expiredBelow, ownership, oldestSession = before?.oldestSession } = machine;
-          seen.set(machine, { expiredBelow, ownership, oldestSession });
-          const session = revivedSession(machine, before);
+          const group = machine.inspect();
+          const { expiredBelow, oldest = before?.oldest } = group.clients;
+          seen.set(machine, { expiredBelow, ownership: group.ownership, oldest });
+          const session = revivedSession(group, before);
           if (session !== undefined) return { kind: "invariant-session-revived", host, session };
         }
         return undefined;
@@ -355,15 +369,18 @@ const sessionsExpireForGood: StepInvariant = {
   },
 };
 
-function revivedSession(machine: ShardMachine, before: SeenSessions | undefined): number | undefined {
+function revivedSession(
+  { clients, ownership, countsAsNew }: GroupInspection,
+  before: SeenSessions | undefined,
+): number | undefined {
   if (before === undefined) return undefined;
-  if (machine.expiredBelow < before.expiredBelow) return before.expiredBelow - 1;
+  if (clients.expiredBelow < before.expiredBelow) return before.expiredBelow - 1;
   // Old sessions can only come back with a range.
-  const returned = machine.ownership === before.ownership ? undefined : machine.returnedSession;
+  const returned = ownership === before.ownership ? undefined : clients.returned;
   if (returned !== undefined) return returned;
-  const { oldestSession: oldest = 0 } = before;
-  const hasExpired = oldest > 0 && oldest < (machine.oldestSession ?? 0);
-  return hasExpired && machine.countsAsNew({ session: oldest, sequence: 1 }) ? oldest : undefined;
+  const { oldest = 0 } = before;
+  const hasExpired = oldest > 0 && oldest < (clients.oldest ?? 0);
+  return hasExpired && countsAsNew({ session: oldest, sequence: 1 }) ? oldest : undefined;
 }
 
 function haveDecided(nodes: ReadonlyMap<string, NodeState>): boolean {

@@ -2,9 +2,8 @@ import { compareBytes } from "../../../engine/index.ts";
 import { Codec } from "../../../host/codec.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
 import type { Change } from "../../effect.ts";
-import type { CommandId } from "../../raft/group/command.ts";
 import type { Sessions } from "../../raft/group/sessions.ts";
-import { type Overlay, StateMachine } from "../../raft/group/state-machine.ts";
+import { type MachineInspection, type Overlay, StateMachine } from "../../raft/group/state-machine.ts";
 import type { ReplicatedStore, StoreContent } from "../../replication/replicated-store.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
 import { nameOfStored, storedKey, type StoredKind } from "../../stored-values.ts";
@@ -45,6 +44,16 @@ export class StrayDataError extends Error {
 export interface StoredMap {
   readonly text: string;
   readonly index: number;
+}
+
+/** What invariants read of a group. They must change none of it. */
+export interface GroupInspection extends MachineInspection {
+  readonly seat: ShardSeat;
+  readonly clients: SessionTable;
+  readonly decisions: DecisionTable;
+  readonly changed: ChangedKeys;
+  readonly locks: LockTable;
+  readonly ownership: Ownership;
 }
 
 /**
@@ -96,9 +105,20 @@ export abstract class GroupState extends StateMachine {
     if (this.seat.group === COORDINATOR) this.noteMap(await database.get(storedKey("register", MAP_KEY)));
   }
 
-  override memory(): unknown {
-    const { clients, decisions, changed, locks, ownership, map } = this;
-    return [clients.content(), decisions.content(), changed.names(), locks.locks, ownership, map?.text];
+  override inspect(): GroupInspection {
+    const { seat, clients, decisions, changed, locks, ownership, map } = this;
+    return {
+      ...super.inspect(),
+      seat,
+      clients,
+      decisions,
+      changed,
+      locks,
+      ownership,
+      memory: () => [clients.content(), decisions.content(), changed.names(), locks.locks, ownership, map?.text],
+      answeredCommands: () => clients.commandsIn(ALL_TOKENS),
+      countsAsNew: (command) => clients.find(command) === "new",
+    };
   }
 
   /** @throws StrayDataError if the group has data outside its own ranges and the one that it is receiving */
@@ -142,84 +162,6 @@ export abstract class GroupState extends StateMachine {
     this.locks_ = locks;
     const { length } = locks.locks;
     changes.push({ key: LOCKS_KEY, value: length === 0 ? undefined : this.rows.encode(locks.locks) });
-  }
-
-  /**
-   * Finds what the group should not remember any more: locks and decisions of ranges that another group owns, and changed keys while
-   * nothing is being copied.
-   *
-   * @returns undefined if there is nothing of the kind
-   */
-  outlived(): "lock" | "decision" | "changed-key" | undefined {
-    const { locks, decisions, changed, seat } = this;
-    const { table, leaving, arriving } = this.ownership;
-    const isForeign = (token: string): boolean =>
-      table.at(token).group !== seat.group && !(arriving !== undefined && contains(arriving, token));
-    if (locks.locks.some(([, key]) => isForeign(seat.placement.tokenOf(key)))) return "lock";
-    if (decisions.size > 0 && decisions.tokens().some(isForeign)) return "decision";
-    return changed.size > 0 && leaving === undefined ? "changed-key" : undefined;
-  }
-
-  /** Returns a key that is locked by two changes of which one writes it. */
-  lockConflict(): string | undefined {
-    return this.locks.conflict();
-  }
-
-  /** All locks on keys in a range, as text. */
-  locksIn(range: TokenRange): string {
-    const { tokenOf } = this.seat.placement;
-    const locks = this.locks.locks.filter(([, key]) => contains(range, tokenOf(key)));
-    return locks.map(([kind, key, session, sequence]) => `${kind} ${key} ${session}.${sequence}`).join(", ");
-  }
-
-  /** The latest commands that this group will never carry out again, whoever asks for them. */
-  finishedCommands(): readonly CommandId[] {
-    return this.clients.finishedCommands();
-  }
-
-  /** The client session that expires next; undefined while there is room for more. */
-  get oldestSession(): number | undefined {
-    return this.clients.oldest;
-  }
-
-  /** All client sessions with lower ids have expired. */
-  get expiredBelow(): number {
-    return this.clients.expiredBelow;
-  }
-
-  /** A client session that has expired, but has come back with a range; undefined if there is none. */
-  get returnedSession(): number | undefined {
-    return this.clients.returned;
-  }
-
-  override answeredCommands(): readonly CommandId[] {
-    return this.clients.commandsIn(ALL_TOKENS);
-  }
-
-  override countsAsNew(command: CommandId): boolean {
-    return this.clients.find(command) === "new";
-  }
-
-  /**
-   * Compares what two groups know about a range besides its data.
-   *
-   * @param finished commands that this group had finished when it stopped serving the range
-   * @returns a lock of this group that the other lacks, or a command finished here that counts as new there; undefined if there is
-   *   neither
-   */
-  lackingAt(
-    other: GroupState,
-    range: TokenRange,
-    finished: readonly CommandId[],
-  ): { readonly key: string } | { readonly command: string } | undefined {
-    const { tokenOf } = this.seat.placement;
-    const lock = this.locks.locks.find(
-      ([kind, key, session, sequence, home]) =>
-        contains(range, tokenOf(key)) && !other.locks.isHeld(kind, key, { session, sequence, home }),
-    );
-    if (lock !== undefined) return { key: lock[1] };
-    const command = [...this.clients.commandsIn(range), ...finished].find((each) => other.countsAsNew(each));
-    return command === undefined ? undefined : { command: `${command.session}.${command.sequence}` };
   }
 
   /** Removes all data of a range, together with its locks and decisions. */

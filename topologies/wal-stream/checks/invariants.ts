@@ -105,7 +105,7 @@ export const changesUnlock: StepInvariant = {
     check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
       for (const [host, state] of nodes) {
         const { executor, primary } = rolesOf(state) ?? {};
-        const keys = executor?.forgottenKeys ?? 0;
+        const keys = executor?.inspect().forgottenKeys ?? 0;
         if (keys > 0) return { kind: "invariant-keys-locked", host, keys };
         const { isPublishing = true, unpublishedBytes: bytes = 0 } = primary?.publication ?? {};
         if (!isPublishing && bytes !== 0) return { kind: "invariant-bytes-waiting", host, bytes };
@@ -208,9 +208,10 @@ export const replacedStayReplaced: StepInvariant = {
       check(nodes): TraceEvent | undefined {
         for (const [host, state] of nodes) {
           const roles = state.role === "primary" ? rolesOf(state) : undefined;
-          const { primary, heardEpoch: later = 0 } = roles ?? {};
-          if (primary === undefined || known.has(primary)) continue;
+          const primary = roles?.primary;
+          if (roles === undefined || primary === undefined || known.has(primary)) continue;
           known.add(primary);
+          const { heardEpoch: later } = roles.inspect();
           if (later > primary.epoch) return { kind: "invariant-leads-again", host, epoch: primary.epoch, later };
         }
         return undefined;

@@ -54,5 +54,5 @@ export function isLogTooLong({ copy, primary, context }: NodeRoles): boolean {
   const { keptBytes, mostKeptBytes: maxKeptBytes, segmentBytes } = context.settings;
   if (log.bytes <= keptBytes + segmentBytes) return false;
   const needed = Math.min(log.startOfLast(keptBytes), (primary?.retention.needed ?? Infinity) + 1);
-  return log.canDropBefore(Math.min(store.applied.lsn + 1, Math.max(needed, log.startOfLast(maxKeptBytes))));
+  return log.inspect().canDropBefore(Math.min(store.applied.lsn + 1, Math.max(needed, log.startOfLast(maxKeptBytes))));
 }

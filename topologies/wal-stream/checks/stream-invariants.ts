@@ -31,7 +31,8 @@ export const progressIsSent: StepInvariant = {
         for (const [host, state] of nodes) {
           const { primary, replica } = rolesOf(state) ?? {};
           const receiver = replica?.receiver;
-          if (receiver?.isUntold === true) return { kind: "invariant-durable-untold", host, other: receiver.primary };
+          if (receiver?.inspect().hasUnreported === true)
+            return { kind: "invariant-durable-untold", host, other: receiver.primary };
           if (primary === undefined || primary.publication.noticed >= primary.published) {
             late.delete(host);
             continue;
@@ -64,7 +65,7 @@ export const holdsMoveOn: StepInvariant = {
         if (primary === undefined) continue;
         for (const [other, { flushed: place }] of primary.acknowledgements.all) {
           const sender = primary.connected.get(other);
-          const held = sender === undefined || sender.ended ? undefined : primary.retention.heldFor(sender);
+          const held = sender === undefined || sender.ended ? undefined : primary.retention.inspect().holds.get(sender);
           if (held !== undefined && held < place)
             return { kind: "invariant-replica-holds-log", host, other, held, place };
         }

@@ -49,7 +49,7 @@ export const logsAreTrimmed: StepInvariant = {
             continue;
           }
           // The node has begun to trim, and how long that takes depends on its disk alone.
-          if (copy.isBecomingDurable || copy.log.isDropping) continue;
+          if (copy.inspect().isBecomingDurable || copy.log.inspect().isDropping) continue;
           const { log } = copy;
           const { base, synced } = { base: log.base.lsn, synced: log.synced };
           const before = long.get(host);

@@ -6,6 +6,8 @@ import { raftLeftovers } from "../../../../topologies/raft/checks/leftovers.ts";
 import { PendingRequests } from "../../../../topologies/raft/group/pending-requests.ts";
 import { Sessions } from "../../../../topologies/raft/group/sessions.ts";
 import type { NodeState } from "../../../../topologies/topology.ts";
+import { StateMachine } from "../../../../topologies/raft/group/state-machine.ts";
+import type { ReplicatedStore } from "../../../../topologies/replication/replicated-store.ts";
 
 /** Checks an invariant after each of these states of a node or cluster, and returns what is wrong after the last. */
 function checked(name: string, ...states: readonly Readonly<Record<string, object>>[]): TraceEvent | undefined {
@@ -15,7 +17,9 @@ function checked(name: string, ...states: readonly Readonly<Record<string, objec
 }
 
 test("a leader that steps down must not leave its clients waiting", () => {
-  const node = (role: string, openProposals: number) => ({ a: { core: { role, term: 2 }, driver: { openProposals } } });
+  const node = (role: string, openProposals: number) => ({
+    a: { core: { role, term: 2 }, driver: { inspect: () => ({ pending: { openProposals } }) } },
+  });
   expect(checked("former-leaders-answer", node("leader", 3), node("follower", 0))).toBeUndefined();
   expect(checked("former-leaders-answer", node("leader", 3), node("follower", 3))).toMatchObject({ open: 3 });
 });
@@ -25,8 +29,8 @@ function sending(state: string, match: number, ...indexes: readonly (number | un
   const peers = [{ id: "b", state, match, heardAt: 5 }];
   const core = { role: "leader", term: 2, now: 6, longestSilence: 10, lastIndex: 20, firstIndex: 10, peers };
   const copies = indexes.map((index) => ({ need: { to: "b", term: 2 }, index }));
-  const snapshots = { copies, copiesKeptFor: copies.length, logKeptAfter: Infinity };
-  const driver = { snapshots, replacing: false, compacting: false };
+  const snapshots = { inspect: () => ({ copies, copiesKeptFor: copies.length }), logKeptAfter: Infinity };
+  const driver = { snapshots, replacing: false, inspect: () => ({ compacting: false }) };
   return { a: { core, driver, storage: { log: { base: { lsn: 9 }, first: 10 } } } };
 }
 
@@ -42,8 +46,10 @@ test("a member that needs a snapshot is sent one, and the log after it stays unt
     peer: "b",
   });
   const { core, driver, storage } = sending("probe", 9).a;
-  const held = (more: object) =>
-    checked(name, { a: { core, storage, driver: { ...driver, snapshots: { ...driver.snapshots, ...more } } } });
+  const held = ({ logKeptAfter = Infinity, ...more }: Readonly<Record<string, unknown>>) => {
+    const snapshots = { logKeptAfter, inspect: () => ({ ...driver.snapshots.inspect(), ...more }) };
+    return checked(name, { a: { core, storage, driver: { ...driver, snapshots } } });
+  };
   expect(held({ logKeptAfter: 8 })).toMatchObject({ first: 10, needed: 9 });
   expect(held({ copiesKeptFor: 1, logKeptAfter: 12 })).toMatchObject({ kind: "invariant-log-held", first: 13 });
   // Found by seed 105 of shard-chaos on sharded:lease: a former leader still sent a copy when it had received one itself.
@@ -64,7 +70,7 @@ test("a member that has received a snapshot must not need another one at once", 
 test("the log must be trimmed in memory too", () => {
   const { core, driver, storage } = sending("probe", 9).a;
   const node = (firstIndex: number, compacting = false) => ({
-    a: { core: { ...core, firstIndex }, driver: { ...driver, compacting }, storage },
+    a: { core: { ...core, firstIndex }, driver: { ...driver, inspect: () => ({ compacting }) }, storage },
   });
   expect(checked("logs-begin-together", node(10), node(1, true))).toBeUndefined();
   expect(checked("logs-begin-together", node(1))).toMatchObject({ first: 1, stored: 10 });
@@ -75,9 +81,7 @@ test("requests are answered once their entries are applied, and refused only if 
     const requests = new PendingRequests(() => 0, 1);
     begin(requests);
     const core = { applied: 7, log: { termAt: (index: number) => (index < 6 ? 1 : 2) } };
-    return {
-      a: { core, driver: { overdueAnswers: requests.overdue(core.applied), lastRefused: requests.lastRefused } },
-    };
+    return { a: { core, driver: { inspect: () => ({ pending: requests, installing: false }) } } };
   };
   const waiting = (index: number) => pending((requests) => void requests.proposal(index, 2));
   expect(checked("answers-are-not-delayed", waiting(8))).toBeUndefined();
@@ -128,14 +132,7 @@ describe("a client repeats a command", () => {
   const codec = new Codec();
   /** A node with this data after an entry. */
   const node = (lsn: number, sessions: Sessions) => {
-    const machine = {
-      applying: false,
-      store: { applied: { epoch: 1, lsn } },
-      memory: () => sessions.content(),
-      answeredCommands: () => sessions.commands(),
-      countsAsNew: (command: Parameters<Sessions["find"]>[0]) => sessions.find(command) === "new",
-      neglectedSession: sessions.neglected,
-    };
+    const machine = new StateMachine({ applied: { epoch: 1, lsn } } as ReplicatedStore, sessions, codec);
     return { a: { storage: { machine } } };
   };
   /** The sessions of two clients, of which the first has the result of one command. */
@@ -176,12 +173,12 @@ describe("a client repeats a command", () => {
 test("a log is left over if it is kept for a copy that nobody receives, or was never compacted; and damaged data if a voter keeps it", () => {
   const left = (bytes: number, logKeptAfter: number, keepsDamaged = false): readonly TraceEvent[] => {
     const settings = { keptBytes: 512, segmentBytes: 256 };
-    const log = { bytes, startOfLast: () => 9, canDropBefore: (lsn: number) => lsn >= 6 };
+    const log = { bytes, startOfLast: () => 9, inspect: () => ({ canDropBefore: (lsn: number) => lsn >= 6 }) };
     const committedConfiguration = { index: 1, configuration: { voters: ["a"], learners: [], removed: [] } };
     const state = {
       core: { id: "a", committedConfiguration },
       driver: { context: { settings }, snapshots: { logKeptAfter } },
-      storage: { log, kept: { generation: 1, damaged: 0 }, damagedBefore: 0, keepsDamaged },
+      storage: { log, kept: { generation: 1, damaged: 0 }, inspect: () => ({ damagedBefore: 0, keepsDamaged }) },
       fields: {},
     };
     return raftLeftovers(new Map([["a", state as unknown as NodeState]]), () => []);

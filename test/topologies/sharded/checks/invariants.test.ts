@@ -121,11 +121,11 @@ describe("a client session that has expired", () => {
   });
 
   /** Checks the sessions of a group after each of these states. */
-  const checked = (...states: readonly Readonly<Partial<ShardMachine>>[]): unknown => {
+  const checked = (...states: readonly object[]): unknown => {
     const watch = moveInvariants.find(({ name }) => name === "sessions-expire-for-good")?.watch();
     const machine = Object.create(ShardMachine.prototype) as ShardMachine;
     const found = states.map((state, traced) => {
-      for (const [name, value] of Object.entries({ applying: false, expiredBelow: 0, ownership: traced, ...state }))
+      for (const [name, value] of Object.entries({ applying: false, inspect: () => ({ ownership: traced, ...state }) }))
         Object.defineProperty(machine, name, { value, configurable: true });
       const groups = new Map([[1, { traced, storage: { machine } }]]);
       return watch?.check(
@@ -136,9 +136,8 @@ describe("a client session that has expired", () => {
   };
 
   test("must not begin anew", () => {
-    const full = (oldestSession: number, isNew: boolean): Partial<ShardMachine> => ({
-      oldestSession,
-      returnedSession: undefined,
+    const full = (oldestSession: number, isNew: boolean): object => ({
+      clients: { expiredBelow: 0, oldest: oldestSession },
       countsAsNew: () => isNew,
     });
     expect(checked(full(7, true), full(8, false))).toBeUndefined();
@@ -146,10 +145,8 @@ describe("a client session that has expired", () => {
   });
 
   test("must not come back with a range", () => {
-    const bounded = (expiredBelow: number, returnedSession?: number): Partial<ShardMachine> => ({
-      expiredBelow,
-      oldestSession: undefined,
-      returnedSession,
+    const bounded = (expiredBelow: number, returnedSession?: number): object => ({
+      clients: { expiredBelow, returned: returnedSession },
     });
     expect(checked(bounded(7), bounded(8))).toBeUndefined();
     expect(checked(bounded(7), bounded(6))).toMatchObject({ kind: "invariant-session-revived", session: 6 });
@@ -191,11 +188,11 @@ describe("a range that moves from group 1 to group 2", () => {
   test("keeps its locks while it is frozen", () => {
     const changed = (frozen: boolean): unknown => {
       const watching = watch("frozen-locks-stay");
-      const seen = ["account a 7.3", ""].map((locks, traced) => {
+      const seen = [[["account", "a", 7, 3]], []].map((locks, traced) => {
         const machine = Object.create(ShardMachine.prototype, {
           applying: { value: false },
           ownership: { value: { leaving: { ...leaving, frozen } } },
-          locksIn: { value: () => locks },
+          inspect: { value: () => ({ locks: { locks }, seat: { placement: { tokenOf: String } } }) },
         }) as ShardMachine;
         const groups = new Map([[1, { traced, storage: { machine } }]]);
         return watching.check(new Map([["a", { groups }]]) as never);

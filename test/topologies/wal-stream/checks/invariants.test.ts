@@ -291,7 +291,7 @@ test("a log is left over if its node could delete a part of it", () => {
   const settings = { keptBytes: 512, mostKeptBytes: 4_096, segmentBytes: 256 };
   const leftovers = (bytes: number, applied: number): readonly TraceEvent[] => {
     // The newest 512 bytes begin with entry 9, and the second segment with entry 6.
-    const log = { bytes, startOfLast: () => 9, canDropBefore: (lsn: number) => lsn >= 6 };
+    const log = { bytes, startOfLast: () => 9, inspect: () => ({ canDropBefore: (lsn: number) => lsn >= 6 }) };
     const copy = { log, store: { applied: { epoch: 1, lsn: applied } } };
     const context = { settings, parts: defaultWalStreamParts };
     const roles = { data: { metadata: { generation: 1 } }, copy, context };

@@ -28,8 +28,8 @@ test("both ends of a stream tell what is new", () => {
   const context = { settings: { noticeDelay: SECOND } };
   const leader = (noticed: number, ticked: number): NodeState =>
     inside(primary({}), { primary: { context, published: 5, publication: { noticed } } }, ticked * SECOND);
-  const follower = (isUntold: boolean): NodeState =>
-    inside(replica({}), { replica: { receiver: { isUntold, primary: "a" } } });
+  const follower = (hasUnreported: boolean): NodeState =>
+    inside(replica({}), { replica: { receiver: { inspect: () => ({ hasUnreported }), primary: "a" } } });
   expect(violationOf(progressIsSent, { b: follower(false), c: replica({}) })).toBeUndefined();
   expect(violationOf(progressIsSent, { b: follower(true) })).toEqual({
     kind: "invariant-durable-untold",
@@ -50,7 +50,7 @@ test("a primary keeps its log for a replica only from what that has acknowledged
       primary: {
         acknowledgements: { all: new Map([["b", { flushed: 9 }]]) },
         connected: new Map([["b", { ended }]]),
-        retention: { heldFor: () => held },
+        retention: { inspect: () => ({ holds: { get: () => held } }) },
       },
     });
   expect(violationOf(holdsMoveOn, { a: keeping(9) })).toBeUndefined();
@@ -199,7 +199,7 @@ test("a log that is too long is trimmed while its node writes on", () => {
     steps: number,
     { writes = true, trims = false, needed = undefined as number | undefined },
   ): unknown => {
-    const copy = { store: { applied: { lsn: 99 } }, log: {} };
+    const copy = { store: { applied: { lsn: 99 } }, log: {}, inspect: () => ({ isBecomingDurable: false }) };
     const state = (ticked: number): NodeState =>
       inside(primary({}), { copy, context: { settings }, primary: { retention: { needed } } }, ticked);
     const watch = logsAreTrimmed.watch();
@@ -211,7 +211,7 @@ test("a log that is too long is trimmed while its node writes on", () => {
         base: { lsn: base },
         synced,
         startOfLast: (bytes: number) => synced + 1 - bytes / 256,
-        canDropBefore: (lsn: number) => lsn >= base + 2,
+        inspect: () => ({ canDropBefore: (lsn: number) => lsn >= base + 2 }),
       };
       return watch.check(new Map([["a", state(ticked)]]));
     }).at(-1);
