@@ -83,7 +83,7 @@ export class CopyReceiver<Context extends CopyContext> {
   }
 
   /** Reports whether a file arrived as it was sent. */
-  protected isValid(checksum: number, sent: number): boolean {
+  private isValid(checksum: number, sent: number): boolean {
     return checksum === sent;
   }
 

@@ -152,7 +152,7 @@ export class LogAppender {
   }
 
   /** Reports whether the newest segment is full. */
-  protected isFull(writer: LogWriter): boolean {
+  private isFull(writer: LogWriter): boolean {
     return writer.offset >= this.context.segmentBytes;
   }
 
@@ -160,7 +160,7 @@ export class LogAppender {
    * Makes a finished segment durable. Without this sync, a power loss could remove its end while entries in the next
    * segment survive, which leaves a gap.
    */
-  protected retire(writer: LogWriter): Promise<void> {
+  private retire(writer: LogWriter): Promise<void> {
     return writer.sync();
   }
 

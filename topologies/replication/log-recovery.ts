@@ -64,7 +64,7 @@ export class LogRecovery {
   }
 
   /** Reports whether the end of a segment may be torn. Only the newest one was being written during the crash. */
-  protected mayBeTorn(limit: number | undefined): boolean {
+  private mayBeTorn(limit: number | undefined): boolean {
     return limit === undefined;
   }
 
@@ -72,7 +72,7 @@ export class LogRecovery {
    * Makes a new log's directory durable. Without this sync, a power loss could remove the whole log with its synced
    * entries.
    */
-  protected syncParentDirectory(): Promise<void> {
+  private syncParentDirectory(): Promise<void> {
     return this.context.fs.syncDirectory(parentPath(this.context.directory));
   }
 

@@ -334,12 +334,12 @@ export class ReplicatedLog {
   }
 
   /** Reports whether an entry continues the log: it leaves no gap and its epoch is not lower. */
-  protected continues({ epoch, lsn }: Position, last: Position): boolean {
+  private continues({ epoch, lsn }: Position, last: Position): boolean {
     return lsn === last.lsn + 1 && epoch >= last.epoch;
   }
 
   /** Reports whether all entries before the segment `next` are before `lsn`. */
-  protected mayDrop(next: LogSegment, lsn: number): boolean {
+  private mayDrop(next: LogSegment, lsn: number): boolean {
     return next.first <= lsn;
   }
 

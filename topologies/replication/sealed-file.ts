@@ -150,7 +150,7 @@ export abstract class SealedFile<Content> {
    * Without this sync, the rename could become durable before the content, which would leave the node without a valid
    * file.
    */
-  protected syncContent(handle: { sync(): Promise<void> }): Promise<void> {
+  private syncContent(handle: { sync(): Promise<void> }): Promise<void> {
     return handle.sync();
   }
 

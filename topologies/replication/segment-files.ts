@@ -96,7 +96,7 @@ export class SegmentFiles {
    * Makes a truncation durable, and also the data before it: what the previous process wrote may only be in the page
    * cache.
    */
-  protected syncCut(handle: { sync(): Promise<void> }): Promise<void> {
+  private syncCut(handle: { sync(): Promise<void> }): Promise<void> {
     return handle.sync();
   }
 }

@@ -40,7 +40,7 @@ export class RaftMember extends RaftNode {
    * Returns a position that the session has seen but the data will never include, because a failover before the upgrade
    * dropped it.
    */
-  protected leftBehind({ atLeast, earlier = [] }: RequestTerms): number | undefined {
+  private leftBehind({ atLeast, earlier = [] }: RequestTerms): number | undefined {
     const seen = atLeast === undefined ? earlier : [...earlier, atLeast];
     return seen.find((position) => this.history.contains(epochOf(position), placeOf(position)) === false);
   }

@@ -150,7 +150,7 @@ export class Upgrade {
    * Returns how many nodes must commit to the same foundation: a majority, so that there is only one, and enough to
    * include every acknowledged change.
    */
-  protected enough(): number {
+  private enough(): number {
     return Math.max(Math.floor(this.nodes.length / 2) + 1, this.failover.enough);
   }
 

@@ -56,7 +56,7 @@ export class Acknowledgements {
   }
 
   /** Reports whether a replica's acknowledgements count. */
-  protected counts(progress: ReplicaProgress): boolean {
+  private counts(progress: ReplicaProgress): boolean {
     return progress.streaming;
   }
 

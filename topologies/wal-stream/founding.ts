@@ -60,7 +60,7 @@ export class Founding {
   }
 
   /** Reports whether enough nodes have answered. All must: a silent one may have the data. */
-  protected areAll(answers: number, peers: number): boolean {
+  private areAll(answers: number, peers: number): boolean {
     return answers === peers;
   }
 }

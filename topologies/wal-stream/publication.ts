@@ -144,7 +144,7 @@ export class Publication {
    * Reports whether a client may be told that its change is as safe as it asked for. Waiting too long never counts as
    * success.
    */
-  protected mayAnswer({ lsn, level }: { readonly lsn: number; readonly level: SyncMode }): boolean {
+  private mayAnswer({ lsn, level }: { readonly lsn: number; readonly level: SyncMode }): boolean {
     return this.primary.acknowledgements.reached(level) >= lsn;
   }
 

@@ -74,12 +74,12 @@ export class Reads {
    * Returns the position of the data up to an entry. An epoch counts only once the node has all entries from before its
    * start. Otherwise a node that lags behind would appear to be ahead of clients that read in earlier epochs.
    */
-  protected positionAt(lsn: number): number {
+  private positionAt(lsn: number): number {
     return positionOf(this.owner.history.epochReachedAt(lsn), lsn);
   }
 
   /** Reports whether the data is at most `bound` nanoseconds old, even if this node's clock is inaccurate. */
-  protected isFresh(asOf: number | undefined, now: number, bound: Duration): boolean {
+  private isFresh(asOf: number | undefined, now: number, bound: Duration): boolean {
     if (asOf === undefined) return false;
     const { clockError } = this.owner.context.settings;
     return Math.ceil(((now - asOf) * (1_000_000 + clockError)) / 1_000_000) <= bound;

@@ -65,7 +65,7 @@ export class Rewind {
   }
 
   /** Removes the diverged entries from the log. */
-  protected truncate(ancestor: number): Promise<void> {
+  private truncate(ancestor: number): Promise<void> {
     return this.copy.log.truncateAfter(ancestor);
   }
 

@@ -144,7 +144,7 @@ export class Sender implements LogHolder {
    * Decides what a replica gets. This depends on where its log diverges from this one, not on how many entries it has
    * received.
    */
-  protected decide({ promised, history, last, wholeFrom, empty }: Hello): Decision {
+  private decide({ promised, history, last, wholeFrom, empty }: Hello): Decision {
     const { primary } = this;
     const { log } = primary.copy;
     if (promised > primary.epoch) {

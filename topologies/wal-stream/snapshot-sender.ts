@@ -53,7 +53,7 @@ export class SnapshotSender {
    * Keeps the log from before the checkpoint is made. If it were trimmed in between, the replica could not continue
    * from the copy.
    */
-  protected keepLog(lsn: number): void {
+  private keepLog(lsn: number): void {
     this.sender.keepLog(lsn);
   }
 }

@@ -204,7 +204,7 @@ export abstract class CoreRoles implements CoreContext {
   }
 
   /** Reports whether the removal of a member is committed. Until then it can still be undone. */
-  protected isRemoved(member: string): boolean {
+  private isRemoved(member: string): boolean {
     return this.log.committedConfiguration.configuration.removed.includes(member);
   }
 

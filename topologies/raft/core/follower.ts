@@ -81,7 +81,7 @@ export class Follower extends RoleState {
     return isVoter(log.configuration.configuration, id) || isVoter(log.committedConfiguration.configuration, id);
   }
 
-  protected isOwnRead(context: number): boolean {
+  private isOwnRead(context: number): boolean {
     return this.core.ownsContext(context);
   }
 
@@ -121,7 +121,7 @@ export class Follower extends RoleState {
   }
 
   /** Appends entries that follow an existing one, and truncates the log first if it conflicts with them. */
-  protected take(entries: readonly Entry[]): void {
+  private take(entries: readonly Entry[]): void {
     const { log, durability } = this.core;
     let at = log.firstMissing(entries);
     const first = entries[at];
@@ -140,7 +140,7 @@ export class Follower extends RoleState {
    *
    * @param last the last entry known to match the leader's log; entries after it may come from another leader
    */
-  protected commitKnown(commit: number, last: number): number {
+  private commitKnown(commit: number, last: number): number {
     return Math.min(commit, last);
   }
 

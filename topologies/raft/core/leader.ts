@@ -181,7 +181,7 @@ export class Leader extends RoleState {
   }
 
   /** Returns why the configuration cannot be changed now. */
-  protected changeProblem(): ProposalRefusal | undefined {
+  private changeProblem(): ProposalRefusal | undefined {
     // Without a committed entry in this term, two leaders could make changes whose majorities do not overlap (the 2015
     // erratum to dissertation 4.1).
     if (!this.hasCommittedInTerm()) return "term-not-committed";

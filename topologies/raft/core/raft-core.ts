@@ -302,7 +302,7 @@ export class RaftCore extends CoreRoles {
     return Math.max(this.handedCommitted, Math.min(this.log.commit, this.durability.index));
   }
 
-  protected holdsLease(leader: Leader): boolean {
+  private holdsLease(leader: Leader): boolean {
     const end = leader.leaseEnd();
     return end !== undefined && this.now_ <= end;
   }

@@ -83,7 +83,7 @@ export class SnapshotSender {
    * Keeps the log from before the checkpoint is made. If it were compacted in between, the follower could not continue
    * from the snapshot.
    */
-  protected keepLog(holder: string, index: number | undefined): void {
+  private keepLog(holder: string, index: number | undefined): void {
     this.driver.snapshots.keepLog(holder, index);
   }
 

@@ -255,7 +255,7 @@ export class ProcedureRunner {
   }
 
   /** Copies a range to its new owner while clients use it, then freezes it and copies what has changed since. */
-  protected async copy({ id: procedure, route, target }: Move): Promise<StepResult> {
+  private async copy({ id: procedure, route, target }: Move): Promise<StepResult> {
     const { host, mapStore } = this;
     const source = route[3];
     const attempt = host.random("copies").below(2 ** 32);

@@ -136,7 +136,7 @@ export abstract class ProcedureMachine extends GroupState {
   }
 
   /** Whether a part of the copy is the next one. Earlier parts may arrive again. */
-  protected isNext({ parts }: IncomingRange, part: number): boolean {
+  private isNext({ parts }: IncomingRange, part: number): boolean {
     return part === parts;
   }
 
@@ -176,7 +176,7 @@ export abstract class ProcedureMachine extends GroupState {
     return DONE;
   }
 
-  protected async callOff(procedure: number, changes: StoredChange[], overlay: Overlay): Promise<ShardOutcome> {
+  private async callOff(procedure: number, changes: StoredChange[], overlay: Overlay): Promise<ShardOutcome> {
     const { leaving, arriving } = this.ownership;
     if (arriving?.procedure === procedure) {
       await this.clear(arriving, changes, overlay);

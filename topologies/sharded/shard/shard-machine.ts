@@ -225,7 +225,7 @@ export class ShardMachine extends ProcedureMachine {
   }
 
   /** The refusal if the client's routes to the keys are outdated. */
-  protected staleRoute(keys: readonly string[], epochs: readonly number[]): ShardOutcome | undefined {
+  private staleRoute(keys: readonly string[], epochs: readonly number[]): ShardOutcome | undefined {
     const elsewhere = this.notOwned(keys);
     if (elsewhere !== undefined) return elsewhere;
     const other = keys.find((key, index) => !this.isCurrent(epochs[index], this.routeOf(key).epoch));
