@@ -1,4 +1,9 @@
 /** The public module "faultline/scenarios", for writing scenarios of your own. */
+import type { Arbitrary } from "fast-check";
+import type { Plan } from "../runs/plan.ts";
+import { planArbitrary as planArbitraryOf } from "../runs/shrink/plan-arbitrary.ts";
+import { completeScenario, type ScenarioFile } from "./complete-scenario.ts";
+
 export type { RandomStream } from "../host/random.ts";
 export { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
 export type { ClusterConfig, ReadTarget } from "../topologies/topology.ts";
@@ -11,7 +16,6 @@ export type { Load } from "../runs/load/load.ts";
 export type { ClientPlan, ClientStep, HealingPlan, Plan, PlannedOperation, WorkloadKind } from "../runs/plan.ts";
 export type { Expectation, FindingKind, Scenario } from "../runs/scenario.ts";
 export type { ExpectationDraft, FaultDraft, PlanDraft, ScenarioFile } from "./complete-scenario.ts";
-export { planArbitrary } from "./scenario-arbitrary.ts";
 export { traceScenario, type TraceScenarioOptions } from "./trace-scenario.ts";
 export {
   OperationTraceError,
@@ -37,3 +41,8 @@ export {
 export { scanClients, type ScanOptions } from "./workloads/scan.ts";
 export { setClients, type SetOptions } from "./workloads/set.ts";
 export { ycsbClients, type YcsbOptions, type YcsbWorkload } from "./workloads/ycsb.ts";
+
+/** Creates an arbitrary of fast-check like that of `runs/shrink/`, also for a scenario that leaves something out. */
+export function planArbitrary(scenario: ScenarioFile, topology: string): Arbitrary<Plan> {
+  return planArbitraryOf(completeScenario(scenario), topology);
+}

@@ -58,8 +58,8 @@ export class MalformedBytesError extends Error {
 
 /** Writes an encoding piece by piece into a buffer that grows. */
 export class ByteWriter {
-  private buffer: Uint8Array = NO_BYTES;
-  private used = 0;
+  protected buffer: Uint8Array = NO_BYTES;
+  protected used = 0;
 
   byte(value: number): void {
     this.reserve(1);

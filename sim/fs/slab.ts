@@ -1,5 +1,3 @@
-import { nativeView, type NativeBuffer } from "./native-buffer.ts";
-
 /**
  * Memory for copies of written data. Copies are packed into large blocks, called slabs, to avoid allocating an array
  * for each.
@@ -8,6 +6,20 @@ import { nativeView, type NativeBuffer } from "./native-buffer.ts";
 const SLAB_BYTES = 256 * 1024;
 const LARGEST_PACKED = 64 * 1024;
 const KEPT_FREE = 16;
+
+/** The Buffer of Node.js, whose `compare` is native code. */
+interface NativeBuffer extends Uint8Array {
+  compare(other: Uint8Array, start: number, end: number, ownStart: number, ownEnd: number): number;
+}
+
+declare const Buffer: { from(bytes: ArrayBufferLike): NativeBuffer } | undefined;
+
+const native = typeof Buffer === "undefined" ? undefined : Buffer;
+
+/** Returns a Buffer that shares the bytes; undefined if the platform has none. */
+function nativeView(bytes: Uint8Array): NativeBuffer | undefined {
+  return native?.from(bytes.buffer);
+}
 
 export class Slab {
   readonly bytes: Uint8Array;

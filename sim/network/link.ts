@@ -1,7 +1,6 @@
 import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import type { Fabric, NetworkCard } from "./fabric.ts";
-import { drawLongTailed } from "./latency.ts";
 import { LinkCounters, type DropCause } from "./link-counters.ts";
 import type { NetworkTraceEvent } from "./network-events.ts";
 import type { Packet, PacketKind } from "./packet.ts";
@@ -244,4 +243,22 @@ function hashOf(text: string, seed: number): number {
   let hash = seed;
   for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   return hash;
+}
+
+/**
+ * Draws a value in whole nanoseconds from an approximately exponential distribution, without computing a logarithm,
+ * which engines round differently. The number of leading zeros of a uniform random word is the integer part of its
+ * negative binary logarithm, and the bits after the first one approximate the fraction linearly. So the density halves
+ * from each step to the next and is constant within a step.
+ *
+ * @param mean the mean of the distribution, in nanoseconds, at most 2^31
+ * @returns a value from 0 to 22 times the mean
+ */
+export function drawLongTailed(random: RandomStream, mean: Duration): Duration {
+  const word = random.uint32();
+  const zeros = Math.clz32(word);
+  const fraction = zeros >= 31 ? 0 : ((word << (zeros + 1)) >>> 16) & 0xffff;
+  const units = zeros * 0x1_0000 + (0x1_0000 - fraction);
+  // The mean is 1 for the number of zeros and 1/2 for the fraction.
+  return Math.floor((mean * units) / 0x1_8000);
 }

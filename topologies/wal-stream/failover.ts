@@ -174,3 +174,14 @@ function unclear(node: string, answer: ControlAnswer | undefined): OperationErro
   if (answer !== undefined) return new OperationError("unknown", answer.code, `${node}: ${answer.reason}; check again`);
   return new OperationError("unknown", "no-answer", `${node} has not answered; check again`);
 }
+
+/** An operator who treats all replicas as equal and promotes the first one that answers. */
+export class AnyReplica extends Failover {
+  protected override needed(): number {
+    return 1;
+  }
+
+  protected override choose(candidates: readonly NodeStatus[]): NodeStatus {
+    return candidates[0] as NodeStatus;
+  }
+}

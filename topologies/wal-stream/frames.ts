@@ -1,13 +1,5 @@
 import { crc32c, maskCrc } from "../../engine/base/crc32c.ts";
-import {
-  getFixed32,
-  getFixed64,
-  MAX_VARINT_BYTES,
-  putFixed32,
-  putFixed64,
-  putVarint,
-} from "../../engine/base/coding.ts";
-import { copyRange, withCapacity } from "../../engine/index.ts";
+import { ByteWriter, getFixed32, getFixed64, putFixed32, putFixed64 } from "../../engine/base/coding.ts";
 import { partOf } from "../../host/slab.ts";
 
 /**
@@ -60,9 +52,8 @@ const LARGEST_KEPT = 1 << 18;
  * Writes frames into a buffer that it reuses, which is safe because connections copy what they send. Each host uses one
  * instance.
  */
-export class FrameWriter {
-  private buffer: Uint8Array = new Uint8Array(1_024);
-  private used = HEADER;
+export class FrameWriter extends ByteWriter {
+  protected override buffer: Uint8Array = new Uint8Array(1_024);
 
   /** Starts a frame. */
   begin(kind: number, cluster: number): void {
@@ -75,40 +66,12 @@ export class FrameWriter {
     this.used = HEADER;
   }
 
-  byte(value: number): void {
-    this.reserve(1);
-    this.buffer[this.used++] = value;
-  }
-
-  fixed32(value: number): void {
-    this.reserve(4);
-    putFixed32(this.buffer, this.used, value);
-    this.used += 4;
-  }
-
-  varint(value: number): void {
-    this.reserve(MAX_VARINT_BYTES);
-    this.used = putVarint(this.buffer, this.used, value);
-  }
-
-  /** Writes a byte string after its length. */
-  bytes(value: Uint8Array): void {
-    this.varint(value.length);
-    this.reserve(value.length);
-    copyRange(value, 0, value.length, this.buffer, this.used);
-    this.used += value.length;
-  }
-
   /** @returns the frame, which the next one overwrites */
-  finish(): Uint8Array {
+  override finish(): Uint8Array {
     const frame = this.buffer.subarray(0, this.used);
     putFixed32(frame, 14, frame.length - HEADER);
     putFixed32(frame, CHECKSUM, checksumOf(frame));
     return frame;
-  }
-
-  private reserve(more: number): void {
-    this.buffer = withCapacity(this.buffer, this.used, this.used + more);
   }
 }
 

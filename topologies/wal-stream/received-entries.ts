@@ -1,5 +1,4 @@
 import type { Position } from "../replication/position.ts";
-import { ExpectedDigests } from "./expected-digests.ts";
 import { GroupWriter } from "./group-writer.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import type { ReplicaOwner } from "./receiver.ts";
@@ -13,6 +12,35 @@ interface Stream {
   readonly differs: () => void;
   /** Ends the stream because of a failure of the disk or the data. */
   readonly failed: (error: unknown) => void;
+}
+
+/** The maximum number of digests that are remembered. */
+const MAX_DIGESTS = 64;
+
+/** Remembers the primary's digests by LSN until the replica has applied the same entries and can compare its own. */
+class ExpectedDigests {
+  private readonly digests = new Map<number, string>();
+
+  /** @param digest the digest of the primary's content up to `lsn` */
+  expect(lsn: number, digest: string, applied: number): void {
+    const { digests } = this;
+    if (lsn < applied) return;
+    digests.set(lsn, digest);
+    if (digests.size > MAX_DIGESTS) for (const oldest of digests.keys()) if (digests.delete(oldest)) return;
+  }
+
+  /**
+   * Compares the replica's digest with the primary's at the same position, if that is known.
+   *
+   * @returns the primary's digest if it differs
+   */
+  mismatch({ store, digest }: LocalCopy): string | undefined {
+    const { digests } = this;
+    const { lsn: applied } = store.applied;
+    const expected = digests.get(applied);
+    for (const lsn of digests.keys()) if (lsn <= applied) digests.delete(lsn);
+    return digest === undefined || expected === digest ? undefined : expected;
+  }
 }
 
 /** The entries of a stream: writes them to the replica's log, and applies those that the primary has published. */

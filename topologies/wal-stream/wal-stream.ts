@@ -12,7 +12,6 @@ import type { ClusterConfig, OnCall, OperatorAction, ReplicaReport, Topology } f
 import { complexityOf } from "./checks/complexity.ts";
 import { acknowledgementsAreTrue } from "./checks/acknowledgement-invariant.ts";
 import { StreamCaller } from "./control-protocol.ts";
-import { AnyReplica } from "./any-replica.ts";
 import type { Failover, FailoverRequest } from "./failover.ts";
 import { epochsAreRemembered, restartedGoOn, restartsAreWhole, roundsAreNew } from "./checks/history-invariants.ts";
 import {
@@ -28,6 +27,7 @@ import {
   rolesOf,
 } from "./checks/invariants.ts";
 import { streamLeftovers } from "./checks/leftovers.ts";
+import { AnyReplica } from "./failover.ts";
 import { WalStreamNode } from "./node.ts";
 import { onCall } from "./on-call.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "./parts.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { NamedStream } from "../../../sim/random.ts";
-import { drawLongTailed } from "../../../sim/network/latency.ts";
+import { drawLongTailed } from "../../../sim/network/link.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { bytesOf, World } from "./support/world.ts";
 

@@ -1,4 +1,5 @@
 import { type Codec, CodecError } from "../../../host/codec.ts";
+import { isNatural } from "../../protocol.ts";
 import { type Configuration, configurationFrom } from "./configuration.ts";
 import { type Entry, kindNumber, kindOfNumber } from "./entry.ts";
 import type { Message, MessageKind } from "./messages.ts";
@@ -218,8 +219,4 @@ function entriesOf(flat: unknown, prevIndex: number, prevTerm: number, leaderTer
     before = term;
   }
   return entries;
-}
-
-function isNatural(value: unknown): value is number {
-  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 }

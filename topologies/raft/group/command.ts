@@ -1,6 +1,7 @@
 import { type Codec, CodecError } from "../../../host/codec.ts";
 import { decodeOperation } from "../../decode-operation.ts";
 import type { KeyedOperation } from "../../effect.ts";
+import { isNatural } from "../../protocol.ts";
 
 /** Identifies a command by its client session and its number in that session (dissertation 6.3). */
 export interface CommandOrigin {
@@ -74,8 +75,4 @@ export function decodeCommand(codec: Codec, index: number, payload: Uint8Array):
     throw new MalformedCommandError(index, "its session is invalid");
   }
   return { kind: "operation", operation, origin: { session, sequence, received } };
-}
-
-function isNatural(value: unknown): value is number {
-  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 }

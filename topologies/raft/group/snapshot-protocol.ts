@@ -2,6 +2,7 @@ import { type Codec, CodecError } from "../../../host/codec.ts";
 import { SnapshotError } from "../../replication/copy-receiver.ts";
 import type { CopiedFile } from "../../replication/copy-sender.ts";
 import { type Configuration, configurationFrom } from "../core/configuration.ts";
+import { isNatural } from "../../protocol.ts";
 
 /** The port on which nodes accept snapshots. */
 export const SNAPSHOT_PORT = 7201;
@@ -102,8 +103,4 @@ function partOf(fields: unknown): SnapshotPart | undefined {
 function isFile(value: unknown): value is CopiedFile {
   const { name, bytes } = (value ?? {}) as Readonly<Record<string, unknown>>;
   return typeof name === "string" && isNatural(bytes);
-}
-
-function isNatural(value: unknown): value is number {
-  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 }

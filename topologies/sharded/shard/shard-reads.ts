@@ -9,7 +9,6 @@ import { Reads } from "../../raft/group/reads.ts";
 import { nameOfStored, registersFrom, storedKey } from "../../stored-values.ts";
 import { compareKeys } from "../../key-order.ts";
 import { placeOf } from "../../position.ts";
-import { LoadMeter } from "./load-meter.ts";
 import { positionIn, refused, type ShardOutcome } from "../outcome.ts";
 import { decodeLocks, type ShardSeat } from "./group-state.ts";
 import { decodeOwnership, type Ownership, serves } from "./ownership.ts";
@@ -17,6 +16,7 @@ import type { StoredRow } from "../procedure-command.ts";
 import { contains, isBefore, overlaps, type Route, type RouteTable, type TokenRange } from "../route-table.ts";
 import type { ShardMachine } from "./shard-machine.ts";
 import { OWNERSHIP_KEY, LOCKS_KEY } from "./stored-rows.ts";
+import type { TokenLoads } from "../coordinator/balancer.ts";
 
 /** Requests that change nothing. */
 export type ShardRead =
@@ -31,6 +31,27 @@ export type ShardRead =
   | { readonly load: true }
   /** The middle one of the tokens that have keys in a range. */
   | { readonly middle: TokenRange };
+
+/** The most tokens counted between two looks. Requests for further tokens are not counted. */
+const MAX_TOKENS = 1_024;
+
+/** Counts the requests for each token of a group. */
+class LoadMeter {
+  private counts = new Map<string, number>();
+
+  note(token: string): void {
+    const { counts } = this;
+    const count = counts.get(token);
+    if (count !== undefined || counts.size < MAX_TOKENS) counts.set(token, (count ?? 0) + 1);
+  }
+
+  /** Returns the counts since the last call, most requested first, and resets them. */
+  take(): TokenLoads {
+    const loads = [...this.counts].sort(([, a], [, b]) => b - a);
+    this.counts = new Map();
+    return loads;
+  }
+}
 
 /**
  * Answers reads from a group's data. Reads the routes and locks from the same view as the data, because a move or a lock may take

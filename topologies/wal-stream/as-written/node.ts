@@ -10,17 +10,46 @@ import { DATABASE_DIRECTORY } from "../../read-write-node.ts";
 import { refusalOf } from "../../refusal.ts";
 import { ContentDigest } from "../../replication/content-digest.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
-import { decodeChanges } from "../../replication/stored-changes.ts";
+import { decodeChanges, encodeChanges } from "../../replication/stored-changes.ts";
 import { NOT_PRIMARY } from "../../routed-client.ts";
 import { serveClients } from "../../serve.ts";
 import type { ClusterConfig, NodeState, TopologyNode } from "../../topology.ts";
-import { DrawnPrimary } from "./primary.ts";
-import { WAL_PORT, WalSender } from "./wal-sender.ts";
+import { WAL_PORT, WalSender, SendError } from "./wal-sender.ts";
+import type { Change } from "../../effect.ts";
 
 /** The port on which a node reports its content. */
 export const SURVEY_PORT = 7401;
 /** The time between two attempts of a replica to reach the primary for the first time. */
 const RETRY: Duration = 20 * MILLISECOND;
+
+/**
+ * The document's `PrimaryDB`: writes locally, then sends the entry. If sending fails, `put` returns an error although
+ * the write is in the database.
+ */
+class DrawnPrimary extends OperationExecutor {
+  private readonly sender: WalSender;
+
+  constructor(host: Host, database: Database, sender: WalSender) {
+    super(host, database, DATABASE_DIRECTORY);
+    this.sender = sender;
+  }
+
+  override async execute(operation: ClientOperation): Promise<ClientReply> {
+    try {
+      return await super.execute(operation);
+    } catch (error) {
+      if (!(error instanceof SendError)) throw error;
+      // The document does not say what an error of `put` means for the write, so clients may not rely on either.
+      return { ok: false, outcome: "unknown", code: "send-failed", message: error.message };
+    }
+  }
+
+  protected override async apply(changes: readonly Change[]): Promise<number> {
+    const position = await super.apply(changes);
+    await this.sender.sendEntry(encodeChanges(changes));
+    return position;
+  }
+}
 
 /** A node of the document's WAL streaming. The first node is the primary, and nothing ever changes that. */
 export class DrawnNode implements TopologyNode {
