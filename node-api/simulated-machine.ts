@@ -43,7 +43,7 @@ export class SimulatedMachine {
     if (!CRASH_MODELS.includes(crashModel))
       throw new InvalidOptionError("crashModel", crashModel, CRASH_MODELS.join(", "));
     this.kernel = new WakingKernel(seed, () => this.wake());
-    const disk = new VirtualDisk(this.kernel, "disk", { crashModel, writeBack: { least: NEVER, most: NEVER } });
+    const disk = new VirtualDisk(this.kernel, "disk", { crashModel, writeBack: { min: NEVER, max: NEVER } });
     const start = async (host: LocalHost): Promise<void> =>
       void (this.host = Object.assign(host, { standalone: true }));
     this.machine = new Machine(this.kernel, NO_NETWORK, "machine", start, { mounts: { local: disk } });

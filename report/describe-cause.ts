@@ -2,7 +2,7 @@ import type { Message } from "../checkers/message.ts";
 import { shareOf, type Cause, type TriedMoment } from "../runs/cause.ts";
 import { formatMoment } from "./format.ts";
 
-/** If more futures than this fail, chance can hardly avoid the failure any more. */
+/** Above this share of failing reruns, the failure counts as inevitable. */
 const SURE = 0.9;
 
 /** If at least this many fail from the beginning, no later moment made them likely. */

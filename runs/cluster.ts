@@ -197,7 +197,7 @@ export function attributeTimes({
   attributeCacheMin: min,
   attributeCacheMax: max,
 }: MountPlan): Pick<MountOptions, "fileAttributes" | "directoryAttributes"> {
-  const times = { least: min, most: max };
+  const times = { min, max };
   return min === max ? { fileAttributes: times, directoryAttributes: times } : { fileAttributes: times };
 }
 

@@ -10,7 +10,8 @@ import { dependentClients, registerGroups } from "./workloads/mixed.ts";
 import { scanClients } from "./workloads/scan.ts";
 
 /**
- * Nothing fails, so every request must succeed. Under faults, a node that always refuses one kind of read looks like a careful one.
+ * Nothing fails, so every request must succeed. Runs with faults allow refusals, so they cannot catch a node that
+ * always refuses.
  */
 export const calmRequests: Scenario = {
   name: "calm-requests",

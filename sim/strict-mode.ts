@@ -11,7 +11,7 @@ export class StrictModeError extends Error {
   }
 }
 
-/** Tells whether simulated code is running. */
+/** Reports whether simulated code is running. */
 interface Guard {
   readonly active: boolean;
 }
@@ -23,7 +23,7 @@ interface Guard {
 export class StrictMode {
   private readonly guard: Guard;
 
-  /** @param guard tells whether simulated code is running */
+  /** @param guard reports whether simulated code is running */
   constructor(guard: Guard) {
     this.guard = guard;
   }

@@ -6,7 +6,7 @@ import { type NoReply, sendRequest } from "./send-request.ts";
 import { OperationError, type Answer } from "./topology.ts";
 
 /** How long a client waits for an answer before it reports the result as unknown, unless its timeout is given. */
-export const REQUEST_DEADLINE: Duration = 5 * SECOND;
+export const REQUEST_TIMEOUT: Duration = 5 * SECOND;
 
 /**
  * Sends a client's requests to nodes and reports their results. It never retries, because only the design knows whether
@@ -18,7 +18,7 @@ export class NodeCaller {
   private readonly protocol = new ClientProtocol();
 
   /** @param timeout how long to wait for an answer if a request has no timeout of its own */
-  constructor(host: Host, timeout: Duration = REQUEST_DEADLINE) {
+  constructor(host: Host, timeout: Duration = REQUEST_TIMEOUT) {
     this.host = host;
     this.timeout = timeout;
   }

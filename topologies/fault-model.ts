@@ -53,7 +53,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [...COMMON, ...LATE, ...FOREIGN
 export const COMMON_FAULTS: readonly DrawnKind[] = COMMON;
 
 /**
- * The same with messages from strangers. A design tolerates them if its nodes check each request before they use it. Designs of users may
+ * The same with messages from foreign hosts. A design tolerates them if its nodes check each request before they use it. Designs of users may
  * rely on their own nodes alone, so each must name this kind.
  */
 export const COMMON_AND_FOREIGN: readonly DrawnKind[] = [...COMMON, ...FOREIGN];

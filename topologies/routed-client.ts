@@ -1,6 +1,6 @@
 import type { Host } from "../host/host.ts";
 import { MILLISECOND, type Duration } from "../host/time.ts";
-import { NodeCaller, REQUEST_DEADLINE } from "./cluster-client.ts";
+import { NodeCaller, REQUEST_TIMEOUT } from "./cluster-client.ts";
 import { isReadOnly, type ClientOperation } from "./operation.ts";
 import { epochOf } from "./position.ts";
 import type { RequestTerms } from "./protocol.ts";
@@ -34,7 +34,7 @@ export class RoutedClient implements ClusterClient {
    * @param nodes every node that can be the primary, the most likely one first
    * @param timeout how long to try to carry out an operation
    */
-  constructor(host: Host, nodes: readonly string[], timeout: Duration = REQUEST_DEADLINE) {
+  constructor(host: Host, nodes: readonly string[], timeout: Duration = REQUEST_TIMEOUT) {
     this.host = host;
     this.nodes = nodes;
     this.caller = new NodeCaller(host, timeout);

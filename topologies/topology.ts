@@ -198,7 +198,7 @@ export interface OperatorAction {
    */
   readonly effect?: (subject: string, config: ClusterConfig) => (nodes: ReadonlyMap<string, NodeState>) => boolean;
   /**
-   * The codes with which a sound cluster may refuse the action, for example because the subject already has the role. Before the
+   * The codes with which a healthy cluster may refuse the action, for example because the subject already has the role. Before the
    * first fault, any other failure is a finding. Undefined if nothing is promised.
    */
   readonly refusals?: readonly string[];

@@ -30,7 +30,7 @@ const NEVER = 1e15;
  */
 export class NoWriteBackDisk extends VirtualDisk {
   constructor(kernel: Kernel, name: string, profile: DiskProfile, crashModel: CrashModel, slabs: SlabPool) {
-    super(kernel, name, { profile, crashModel, slabs, writeBack: { least: NEVER, most: NEVER } });
+    super(kernel, name, { profile, crashModel, slabs, writeBack: { min: NEVER, max: NEVER } });
   }
 
   override completesWithoutCaller(): boolean {

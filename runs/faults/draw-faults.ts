@@ -112,7 +112,7 @@ export function drawChaos(random: RandomStream, options: ChaosOptions): Pick<Pla
   return { faults: drawn, healing };
 }
 
-/** One plan in 8 has packets that arrive seconds late, and one in 8 has messages from strangers. */
+/** One plan in 8 has packets that arrive seconds late, and one in 8 has messages from foreign hosts. */
 const LATE_ONE_IN = 8;
 const FOREIGN_ONE_IN = 8;
 

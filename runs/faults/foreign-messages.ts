@@ -17,11 +17,11 @@ const REQUESTS = [
   ...["txn", "scan", "promise", "promote", "seal", "convert", "join", "remove", "advance"],
   ...["open", "change", "lock", "release", "settle", "forget", "expect", "fill", "hand-over", "call-off"],
 ] as const;
-/** How many of them a stranger sends to each port. */
+/** How many of them a foreign host sends to each port. */
 const TRIES = 3;
 
 /**
- * What strangers say. No node may understand it: a fault must not carry out an operation that no client asked for. Connections
+ * What foreign hosts send. No node may understand it: a fault must not carry out an operation that no client asked for. Connections
  * deliver messages whole and undamaged, so there are no damaged ones of the cluster's own.
  */
 function greetings(random: RandomStream): readonly Uint8Array[] {
@@ -47,7 +47,7 @@ function greetings(random: RandomStream): readonly Uint8Array[] {
 
 /**
  * Has a program that does not belong to the cluster connect to each port of a host, once for each thing that it can say, and once
- * without a word, like a load balancer that looks whether a port is open.
+ * without a word, like a load balancer that checks whether a port is open.
  *
  * @param name of the program's machine
  */

@@ -5,7 +5,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 type Sign = { readonly call: DiskCall; readonly edge: "begins" | "ends" } | { readonly events: readonly string[] };
 
 /**
- * The moments of a node's life at which a fault does the most harm. While a call is under way, a crash decides whether it takes
+ * The moments in a node's work at which a fault does the most harm. While a call is under way, a crash decides whether it takes
  * effect; right after it, the node relies on it.
  */
 const SIGNS = {

@@ -225,7 +225,7 @@ export class Nemesis {
     if (simulation.kernel.tracing) {
       for (const host of hosts) simulation.kernel.traceWorld(host, { kind: "fault-began", fault: fault.kind });
     }
-    // Look before it strikes: a node that goes down holds no role any more.
+    // Read the roles before it strikes: a node that goes down holds no role any more.
     const primary = this.primaries().some((host) => hosts.includes(host));
     const from = simulation.kernel.now;
     this.guard.beforeStrike();

@@ -193,10 +193,10 @@ export function possibleFate(
   chosen: SizeAfterCrash,
   floor: number,
 ): PageFate {
-  const { least: min, most: max } =
+  const { min, max } =
     crashModel === "ordered"
       ? orderedVersions(file, page, touching, chosen.entries, floor)
-      : { least: 0, most: touching.length };
+      : { min: 0, max: touching.length };
   const version = Math.max(min, Math.min(fate.version, max));
   const tears = version === fate.version && version < max;
   return { version, torn: tears ? fate.torn : 0, garbage: fate.garbage && version === 0 };
@@ -219,7 +219,7 @@ function orderedVersions(
   touching: readonly number[],
   entries: number,
   floor: number,
-): { readonly least: number; readonly most: number } {
+): { readonly min: number; readonly max: number } {
   const { durableSize, entries: log } = file.unsynced;
   let min = 0;
   let max = touching.length;
@@ -232,7 +232,7 @@ function orderedVersions(
     if (at < floor || (at < entries && (cuts || isNew))) min = index + 1;
     else if (freesPage && max === touching.length) max = index;
   });
-  return { least: min, most: max };
+  return { min, max };
 }
 
 /** Applies an entry only to the sectors in `mask`. */

@@ -9,7 +9,7 @@ import type { Volume } from "./volume.ts";
 /** What a disk has lost with its power. */
 interface PowerCut {
   readonly report: CrashReport;
-  /** Tells a trace about it; undefined if nobody keeps one. */
+  /** Reports it to a trace; undefined if nobody keeps one. */
   readonly event: DiskEvent | undefined;
 }
 

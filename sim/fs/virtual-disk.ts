@@ -57,7 +57,7 @@ export function volumeOptions(options: VirtualDiskOptions): VolumeOptions {
   };
 }
 
-export const DEFAULT_WRITE_BACK: WriteBackOptions = { least: 5 * SECOND, most: 30 * SECOND };
+export const DEFAULT_WRITE_BACK: WriteBackOptions = { min: 5 * SECOND, max: 30 * SECOND };
 
 /**
  * A disk inside a machine. It survives restarts of the machine's node; after a power loss, it still has all synced

@@ -10,8 +10,8 @@ import type { Volume } from "./volume.ts";
 
 export interface WriteBackOptions {
   /** Minimum and maximum time from the first change until it is written. */
-  readonly least: Duration;
-  readonly most: Duration;
+  readonly min: Duration;
+  readonly max: Duration;
 }
 
 /**
@@ -57,7 +57,7 @@ export class WriteBack {
   private arm(): void {
     if (this.pending) return;
     this.pending = true;
-    const { least: min, most: max } = this.options;
+    const { min, max } = this.options;
     this.kernel.complete(this.random.between(min, max), EventKind.DISK_WRITE_BACK, undefined, {
       fire: () => {
         this.awake();

@@ -22,7 +22,7 @@ async function ordeal(
   const world = simulation({ seed });
   const disk = new VirtualDisk(world.kernel, "disk", {
     crashModel,
-    writeBack: { least: MILLISECOND, most: 20 * MILLISECOND },
+    writeBack: { min: MILLISECOND, max: 20 * MILLISECOND },
   });
   const ledger = new Ledger();
   const chance = world.kernel.random("test");

@@ -75,7 +75,7 @@ test.each([
   const settings = { placement: "ranges", shards: 2, boundaries: "m" } as const;
   const story = new Story(topology, { settings, replicas: 3, sentences: {} });
   const forms = distortRequests();
-  await story.tell(async ({ cluster }) => {
+  await story.run(async ({ cluster }) => {
     for (const key of ["a", "b", "n", "z"]) expect(await story.write(key, "1")).toContain("ok");
     expect(await story.execute("deposit", { op: "deposit", keys: ["a", "z"], amount: 10 })).toContain("ok");
     const [, node = ""] = cluster.machines.keys();

@@ -1,6 +1,6 @@
 import type { Host } from "../../host/host.ts";
 import type { Duration, MonotonicTime } from "../../host/time.ts";
-import { NodeCaller, REQUEST_DEADLINE } from "../cluster-client.ts";
+import { NodeCaller, REQUEST_TIMEOUT } from "../cluster-client.ts";
 import { isReadOnly, type ClientOperation } from "../operation.ts";
 import type { RequestTerms } from "../protocol.ts";
 import { OperationError, type Answer, type ClusterClient, type ClusterConfig, type ReadTarget } from "../topology.ts";
@@ -33,7 +33,7 @@ export class RaftClient implements ClusterClient {
   private readonly open = new Set<number>();
 
   /** @param timeout how long to try to carry out an operation */
-  constructor(host: Host, config: ClusterConfig, mode: ModeSettings, timeout: Duration = REQUEST_DEADLINE) {
+  constructor(host: Host, config: ClusterConfig, mode: ModeSettings, timeout: Duration = REQUEST_TIMEOUT) {
     this.host = host;
     this.nodes = nodeNames(config);
     this.caller = new NodeCaller(host);

@@ -17,7 +17,7 @@ import { RaftClient } from "./raft-client.ts";
 import { idleRate, settingsOf, type ModeSettings } from "./group/settings.ts";
 
 /** Long enough to read all data of a node. */
-const SURVEY_DEADLINE = 5 * SECOND;
+const SURVEY_TIMEOUT = 5 * SECOND;
 /** 50 election timeouts: long enough for a connected majority to elect a leader after the faults have ended. */
 const PROGRESS = 20 * SECOND;
 const CONVERGENCE = 30 * SECOND;
@@ -91,7 +91,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
 /** Reports the content of every node. */
 function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
   const caller = new RaftCaller(host, config);
-  return surveyed(nodeNames(config), (node) => caller.survey(node, SURVEY_DEADLINE));
+  return surveyed(nodeNames(config), (node) => caller.survey(node, SURVEY_TIMEOUT));
 }
 
 export const raftReadIndex = raft({

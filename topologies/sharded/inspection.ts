@@ -53,7 +53,7 @@ interface View {
 }
 
 /**
- * Finds the state of a node and its replicas. Invariants look after nearly every step, and most nodes have not changed since, so
+ * Finds the state of a node and its replicas. Invariants read it after almost every step, and most nodes have not changed since, so
  * each state stays the same object until it changes.
  */
 export class Inspection {

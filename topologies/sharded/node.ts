@@ -33,7 +33,10 @@ const RETRY: Duration = 100 * MILLISECOND;
 /** Events that one incarnation of a node traces at most. */
 const MAX_TRACED = 2 ** 32;
 
-/** The host of one replica. Counts the events that it traces, without those of its engine: invariants need not look after these. */
+/**
+ * The host of one replica. Counts the events that it traces. Engine events are not counted, because they need no new
+ * check of invariants.
+ */
 export class GroupHost extends ScopedHost {
   traced = this.incarnation * MAX_TRACED;
 

@@ -137,14 +137,14 @@ class Operator {
     const since = host.clock.monotonic();
     let begun: number | undefined;
     /** Whether the request may have been recorded although its answer was lost. */
-    let inDoubt = false;
+    let maybeApplied = false;
     for (;;) {
       const read = await mapStore.read();
       if (read !== undefined && begun === undefined) {
         const next = requested(read.map, request, this.shards());
         if (!("code" in next)) {
           const replaced = await mapStore.replace(read, next);
-          inDoubt ||= replaced === undefined;
+          maybeApplied ||= replaced === undefined;
           if (replaced === true) {
             begun = next.lastProcedure;
             host.trace({ kind: "shard-change-requested", procedure: begun, what: next.procedures.at(-1)?.kind });
@@ -152,8 +152,8 @@ class Operator {
           // Somebody else has changed the map at the same moment.
           else if ((await mapStore.read())?.map.generation !== read.map.generation) continue;
         } else if (next.code !== "group-busy") {
-          if (inDoubt && (await this.isThere(read.map, request))) return;
-          throw new OperationError(inDoubt ? "unknown" : "failed", next.code, next.message);
+          if (maybeApplied && (await this.isThere(read.map, request))) return;
+          throw new OperationError(maybeApplied ? "unknown" : "failed", next.code, next.message);
         }
       } else if (
         read !== undefined &&
@@ -167,7 +167,7 @@ class Operator {
         throw new OperationError("failed", "called-off", "the groups could not do it in time; try again");
       }
       if (host.clock.monotonic() - since > TIMEOUT) {
-        const isOpen = begun !== undefined || inDoubt;
+        const isOpen = begun !== undefined || maybeApplied;
         const code = isOpen ? "under-way" : "no-coordinator";
         throw new OperationError(isOpen ? "unknown" : "failed", code, "it is not done in time");
       }

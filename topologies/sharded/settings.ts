@@ -28,7 +28,7 @@ const DEFAULTS = {
   virtualNodes: 16,
   /** How often the coordinator balances the load. 0: never. */
   balanceEvery: 0,
-  /** A range with more requests than this between two looks is hot. */
+  /** A range with more requests than this between two samples is hot. */
   hotAbove: 200,
   /** The size in bytes of the parts in which a range moves to another group. */
   partBytes: 1 << 16,

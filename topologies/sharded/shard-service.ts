@@ -27,7 +27,7 @@ export interface ServedReplica {
   readonly reads: ShardReads;
 }
 
-/** A node as its service needs it. */
+/** What {@link ShardService} needs from its node. */
 export interface ServedNode {
   readonly host: Host;
   readonly settings: ShardedSettings;

@@ -10,7 +10,7 @@ import { groupScope } from "./group-scope.ts";
 import type { ShardedSettings } from "./settings.ts";
 
 /** Long, because a node reads all of its data to answer. */
-const DEADLINE = 5 * SECOND;
+const SURVEY_TIMEOUT = 5 * SECOND;
 
 /** A node's answer for one of its replicas. */
 export interface ReplicaSurvey {
@@ -65,5 +65,5 @@ async function partsOf(host: Host, config: ClusterConfig, group: number): Promis
   const hosts = await new GroupMembers(host, config, group).hosts();
   if (hosts === undefined) return undefined;
   const caller = new RaftCaller(new ScopedHost(host, groupScope(group)), config);
-  return Promise.all(hosts.map(async (node) => ({ group, node, answer: await caller.survey(node, DEADLINE) })));
+  return Promise.all(hosts.map(async (node) => ({ group, node, answer: await caller.survey(node, SURVEY_TIMEOUT) })));
 }

@@ -44,8 +44,8 @@ export class NodeContext {
   }
 
   /** Sends a request to another node. @returns undefined if no valid answer arrived */
-  ask(node: string, request: PeerRequest, deadline: Duration): Promise<PeerReply | undefined> {
-    return askPeer(this.host, this.protocol, node, request, deadline);
+  ask(node: string, request: PeerRequest, timeout: Duration): Promise<PeerReply | undefined> {
+    return askPeer(this.host, this.protocol, node, request, timeout);
   }
 }
 
@@ -55,11 +55,11 @@ export async function askPeer(
   protocol: PeerProtocol,
   node: string,
   request: PeerRequest,
-  deadline: Duration,
+  timeout: Duration,
 ): Promise<PeerReply | undefined> {
   try {
     const endpoint = { host: node, port: PEER_PORT };
-    return protocol.decodeReply(await host.net.request(endpoint, protocol.encode(request), { deadline }));
+    return protocol.decodeReply(await host.net.request(endpoint, protocol.encode(request), { deadline: timeout }));
   } catch (error) {
     if (isNetworkError(error) || error instanceof ProtocolError) return undefined;
     throw error;

@@ -251,8 +251,8 @@ export class SharedDiskNode implements TopologyNode {
     const { context } = this;
     const { host, fs, switches } = context;
     try {
-      const looked = await Promise.race([fs.statfs().then(() => true), host.clock.sleep(DISK_TIMEOUT)]);
-      if (looked !== true) return refused("disk-unreachable", `${host.name} gets no answer from the disk`);
+      const answered = await Promise.race([fs.statfs().then(() => true), host.clock.sleep(DISK_TIMEOUT)]);
+      if (answered !== true) return refused("disk-unreachable", `${host.name} gets no answer from the disk`);
       if (await this.isEmpty())
         return refused("no-database", "there is no database on the disk that it could take over");
       host.trace({ kind: "promotion-began" });

@@ -21,7 +21,7 @@ export interface BootstrapState {
 }
 
 /**
- * Reports whether two foundations are equal. If two operators have different ones, they found the cluster in different
+ * Reports whether two bootstrap states are equal. If two operators have different ones, they found the cluster in different
  * states.
  */
 export function sameBootstrapState(a: BootstrapState, b: BootstrapState): boolean {

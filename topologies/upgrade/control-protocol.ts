@@ -35,7 +35,7 @@ export interface UpgradeStatus {
   /** "undecided": its disk is empty, and it does not know yet what the other nodes run. */
   readonly protocol: "undecided" | "wal-stream" | "raft";
   readonly frozen: boolean;
-  /** The foundation with which it will start Raft, or has started it. */
+  /** The bootstrap state with which it will start Raft, or has started it. */
   readonly foundation?: BootstrapState | undefined;
   /** Whether it is a primary or leader that serves clients. It may refuse changes because it is frozen. */
   readonly leads: boolean;
@@ -47,10 +47,10 @@ export type ControlRequest =
   | { readonly ask: "status" }
   /** Stop accepting changes. */
   | { readonly ask: "freeze" }
-  /** Commit to starting Raft with this foundation. */
+  /** Commit to starting Raft with this bootstrap state. */
   | { readonly ask: "seal"; readonly foundation: BootstrapState }
   /**
-   * Switch to Raft with this foundation. `decided` means that another node already runs Raft. In that case, a node
+   * Switch to Raft with this bootstrap state. `decided` means that another node already runs Raft. In that case, a node
    * without the required data joins as a new member.
    */
   | { readonly ask: "convert"; readonly foundation: BootstrapState; readonly decided: boolean };

@@ -10,7 +10,7 @@ import type { ClusterConfig } from "../topology.ts";
 import type { LocalCopy } from "../wal-stream/local-copy.ts";
 import type { BootstrapState } from "./bootstrap-state.ts";
 
-/** A node's data does not match the foundation. */
+/** A node's data does not match the bootstrap state. */
 export class ConversionError extends Error {
   override readonly name = "ConversionError";
 }
@@ -38,7 +38,7 @@ export class Conversion {
   }
 
   /**
-   * @param copy the copy to convert; its log ends at the foundation's last entry and must not change
+   * @param copy the copy to convert; its log ends at the bootstrap state's last entry and must not change
    * @param promised the highest epoch that may have been used; Raft's terms start after it, because entries of an epoch
    *   and a term with the same number could be confused
    * @throws ConversionError, and any error of reading the copy or writing the new one

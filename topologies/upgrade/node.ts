@@ -27,7 +27,7 @@ import { type BootstrapState, historyBehind, sameBootstrapState } from "./bootst
 import { defaultUpgradeParts, type UpgradeParts } from "./parts.ts";
 import { ProgramHost } from "./program-host.ts";
 import { UPGRADE_DIRECTORY, type NodeProtocol, type ProtocolFile } from "./protocol-file.ts";
-import { type UpgradeFence, RestrainedNode } from "./upgrade-fence.ts";
+import { type UpgradeFence, FencedNode } from "./upgrade-fence.ts";
 import { decided, DescribedBootstrapState, streamStatus } from "./upgrade-statuses.ts";
 import { decodeMessage } from "../replication/control-messages.ts";
 
@@ -49,7 +49,7 @@ export interface UpgradeModes {
 /** The program that runs WAL streaming, and its host. */
 interface Streaming {
   readonly host: ProgramHost;
-  readonly node: RestrainedNode;
+  readonly node: FencedNode;
 }
 
 type Outcome = Pick<ControlAnswer, "done" | "code">;
@@ -73,7 +73,7 @@ export class UpgradableNode implements TopologyNode {
   private readonly steps = new Mutex();
   private streaming: Streaming | undefined;
   private raft: RaftNode | undefined;
-  /** The foundation from which this incarnation has completely created Raft's data. */
+  /** The bootstrap state from which this incarnation has completely created Raft's data. */
   private preparedFor: BootstrapState | undefined;
   private failed = false;
   private readonly described = new DescribedBootstrapState();
@@ -169,7 +169,7 @@ export class UpgradableNode implements TopologyNode {
     const host = new ProgramHost(this.host);
     fence.frozen = frozen;
     fence.sealedBy = sealed === undefined ? undefined : SEALER;
-    const node = new RestrainedNode(host, config, modes.stream, parts.walStream, fence);
+    const node = new FencedNode(host, config, modes.stream, parts.walStream, fence);
     this.streaming = { host, node };
     await node.run();
     this.streaming = undefined;
@@ -332,7 +332,7 @@ export class UpgradableNode implements TopologyNode {
   }
 
   /**
-   * Checks that the node is committed to a foundation, or commits it now. "not-level" means that its data does not
+   * Checks that the node is committed to a bootstrap state, or commits it now. "not-level" means that its data does not
    * match and never will.
    */
   private async sealedFor(bootstrap: BootstrapState, isDecided: boolean): Promise<Outcome> {
@@ -347,7 +347,7 @@ export class UpgradableNode implements TopologyNode {
     return this.seal(bootstrap);
   }
 
-  /** Reports whether the node still has the copy named in the foundation, and its log ends there. */
+  /** Reports whether the node still has the copy named in the bootstrap state, and its log ends there. */
   private isFounder({ node }: Streaming, { last, copies }: BootstrapState): boolean {
     const { copy, context } = node;
     const own = context.metadata.current?.copy;

@@ -108,20 +108,20 @@ export class Sharding {
     const procedure = PROCEDURE;
     const [route] = encodeRoutes([{ from, to, epoch: epoch + 1, group }]);
     if (route === undefined) return;
-    const expected = await this.tell(group, { do: "expect", procedure, route, attempt });
+    const expected = await this.commandGroup(group, { do: "expect", procedure, route, attempt });
     if (expected === "over") return;
     if (expected !== true) {
       const max = rowsPerPart(this.settings.partBytes);
       for (let part = 0; part * max < own.length; part++) {
         const some = own.slice(part * max, (part + 1) * max);
-        await this.tell(group, { do: "fill", procedure, attempt, part, rows: some });
+        await this.commandGroup(group, { do: "fill", procedure, attempt, part, rows: some });
       }
       // Clients begin new sessions with the shards, and no transaction is open.
       const luggage = { clients: [0, []], decisions: [], locks: [] };
       const part = Math.ceil(own.length / max);
-      await this.tell(group, { do: "fill", procedure, attempt, part, rows: [], luggage });
+      await this.commandGroup(group, { do: "fill", procedure, attempt, part, rows: [], luggage });
     }
-    await this.tell(group, { do: "hand-over", procedure, route });
+    await this.commandGroup(group, { do: "hand-over", procedure, route });
   }
 
   private async isRecorded(): Promise<boolean> {
@@ -152,7 +152,7 @@ export class Sharding {
   }
 
   /** @returns the value of the answer, or "over" if another operator has finished the procedure */
-  private async tell(group: number, ask: ShardRequest["ask"]): Promise<unknown> {
+  private async commandGroup(group: number, ask: ShardRequest["ask"]): Promise<unknown> {
     return this.untilOneDoes(`group ${group} does not answer`, async () => {
       const { reply } = await this.mapStore.ask(group, ask);
       if (reply.ok) return { value: reply.value };

@@ -6,7 +6,7 @@ import type { Host } from "../../host/host.ts";
 import type { ClusterConfig } from "../topology.ts";
 import type { ModeSettings } from "../wal-stream/settings.ts";
 
-/** What a node no longer does during an upgrade. The protocol file stores the durable part. */
+/** Restrictions on a node during an upgrade. The protocol file stores the durable part. */
 export interface UpgradeFence {
   /** Whether the node refuses changes as a primary. */
   frozen: boolean;
@@ -21,7 +21,7 @@ export interface UpgradeFence {
 export const UPGRADING = "upgrading";
 
 /** Returns the classes of a node that respects the fence. */
-export function restrained(parts: WalStreamParts, fence: UpgradeFence): WalStreamParts {
+export function withFence(parts: WalStreamParts, fence: UpgradeFence): WalStreamParts {
   return {
     ...parts,
     Primary: class extends parts.Primary {
@@ -41,11 +41,11 @@ export function restrained(parts: WalStreamParts, fence: UpgradeFence): WalStrea
 }
 
 /** A WAL streaming node that respects the fence. */
-export class RestrainedNode extends WalStreamNode {
+export class FencedNode extends WalStreamNode {
   private readonly fence: UpgradeFence;
 
   constructor(host: Host, config: ClusterConfig, mode: ModeSettings, parts: WalStreamParts, fence: UpgradeFence) {
-    super(host, config, mode, restrained(parts, fence));
+    super(host, config, mode, withFence(parts, fence));
     this.fence = fence;
   }
 

@@ -2,15 +2,15 @@ import { ORIGIN } from "../replication/position.ts";
 import type { NodeState } from "../topology.ts";
 import type { UpgradeStatus, StreamStatus } from "./control-protocol.ts";
 import type { BootstrapState } from "./bootstrap-state.ts";
-import type { RestrainedNode } from "./upgrade-fence.ts";
+import type { FencedNode } from "./upgrade-fence.ts";
 
-/** Returns the foundation of Raft once at least one node runs it. */
+/** Returns the bootstrap state of Raft once at least one node runs it. */
 export function decided(statuses: readonly UpgradeStatus[]): BootstrapState | undefined {
   return statuses.find(({ protocol }) => protocol === "raft")?.foundation;
 }
 
 /** Returns what a node with WAL streaming tells others about itself. */
-export function streamStatus(node: RestrainedNode): StreamStatus {
+export function streamStatus(node: FencedNode): StreamStatus {
   const { cluster, epoch, promised, whole, copying } = node.status();
   const { copy, history } = node;
   const last = copy?.log.last ?? ORIGIN;
@@ -28,20 +28,20 @@ export function streamStatus(node: RestrainedNode): StreamStatus {
   };
 }
 
-/** Describes a foundation for invariants, which look after nearly every step. */
+/** Describes a bootstrap state for invariants, which read it after almost every step. */
 export class DescribedBootstrapState {
-  private last: { readonly foundation: BootstrapState; readonly fields: NodeState["fields"] } | undefined;
+  private last: { readonly bootstrap: BootstrapState; readonly fields: NodeState["fields"] } | undefined;
 
   of(bootstrap: BootstrapState | undefined): NodeState["fields"] {
     if (bootstrap === undefined) return {};
-    if (this.last?.foundation !== bootstrap) {
+    if (this.last?.bootstrap !== bootstrap) {
       const { last, digest, epochs } = bootstrap;
       const fields = {
         foundation: `${last.epoch}/${last.lsn} ${digest}`,
         foundationEnd: last.lsn,
         foundationEpoch: epochs.at(-1)?.epoch,
       };
-      this.last = { foundation: bootstrap, fields };
+      this.last = { bootstrap, fields };
     }
     return this.last.fields;
   }

@@ -9,7 +9,7 @@ import { commonFrozenState } from "./common-frozen-state.ts";
 import { decided } from "./upgrade-statuses.ts";
 
 /** How long a node may take for one step, including stopping its role and copying files that cannot be shared. */
-const COMMAND_DEADLINE: Duration = 5 * SECOND;
+const COMMAND_TIMEOUT: Duration = 5 * SECOND;
 /** How long the nodes may take to reach the same entry once they are frozen. */
 const LEVELLING: Duration = 10 * SECOND;
 /** How long the nodes that run Raft may take to elect a leader, and the others to join them. */
@@ -35,7 +35,7 @@ class FailoverStep extends Failover {
  * 2. Level: wait until all nodes have the same data, with a failover if there is no primary. From then on the data no
  *    longer changes.
  * 3. Seal: each node commits to starting Raft with this data, and neither leads nor follows any more. This requires a
- *    majority that includes a node with all acknowledged changes, so two different foundations cannot both succeed.
+ *    majority that includes a node with all acknowledged changes, so two different bootstrap states cannot both succeed.
  * 4. Convert: each node creates Raft's data and runs Raft. All sealed nodes have the same data and no votes, so any
  *    majority of them can elect a leader.
  * 5. A node that was not sealed joins as a new member once another node runs Raft.
@@ -71,7 +71,7 @@ export class Upgrade {
     await this.finish(bootstrap);
   }
 
-  /** Returns the foundation of an earlier attempt: the one that most of the sealed nodes have committed to. */
+  /** Returns the bootstrap state of an earlier attempt: the one that most of the sealed nodes have committed to. */
   private begun(seen: readonly UpgradeStatus[]): BootstrapState | undefined {
     const bound = seen.flatMap(({ foundation: bootstrap }) => (bootstrap === undefined ? [] : [bootstrap]));
     const count = (each: BootstrapState): number => bound.filter((other) => sameBootstrapState(each, other)).length;
@@ -127,7 +127,7 @@ export class Upgrade {
   }
 
   /**
-   * Seals one node after the other, so that concurrent operators with different foundations meet at the first node.
+   * Seals one node after the other, so that concurrent operators with different bootstrap states meet at the first node.
    * Otherwise each could seal half of the nodes.
    */
   private async seal(bootstrap: BootstrapState): Promise<void> {
@@ -140,14 +140,14 @@ export class Upgrade {
         continue;
       }
       refusedBy ??= this.unfinished(node, answer);
-      // If no node is committed to this foundation, there is no need to try the others.
+      // If no node is committed to this bootstrap state, there is no need to try the others.
       if (bound === 0) break;
     }
     if (bound < this.enough()) throw refusedBy as OperationError;
   }
 
   /**
-   * Returns how many nodes must commit to the same foundation: a majority, so that there is only one, and enough to
+   * Returns how many nodes must commit to the same bootstrap state: a majority, so that there is only one, and enough to
    * include every acknowledged change.
    */
   private enough(): number {
@@ -194,7 +194,7 @@ export class Upgrade {
     request: Exclude<ControlRequest, { ask: "status" }>,
   ): Promise<ControlAnswer | undefined> {
     this.step(request.ask, node);
-    return this.caller.command(node, request, COMMAND_DEADLINE);
+    return this.caller.command(node, request, COMMAND_TIMEOUT);
   }
 
   private missing(seen: readonly UpgradeStatus[]): string {

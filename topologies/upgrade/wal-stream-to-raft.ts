@@ -30,7 +30,7 @@ import { defaultUpgradeParts, type UpgradeParts } from "./parts.ts";
 import { Upgrade } from "./upgrade.ts";
 
 /** Long enough to read all data of a node. */
-const SURVEY_DEADLINE = 5 * SECOND;
+const SURVEY_TIMEOUT = 5 * SECOND;
 
 /** One disk may be lost permanently. WAL streaming tolerates that, and so does Raft with at least three nodes. */
 const FAULT_MODEL = toleratesLostDisks(1);
@@ -132,8 +132,8 @@ function leftovers(nodes: ReadonlyMap<string, NodeState>, namesIn: NamesIn): rea
 function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
   const [raft, stream] = [new RaftCaller(host, config), new StreamCaller(host, config)];
   return surveyed(nodeNames(config), async (node): Promise<SurveyAnswer | undefined> => {
-    const answer = await raft.survey(node, SURVEY_DEADLINE);
-    if (answer === undefined) return stream.survey(node, SURVEY_DEADLINE);
+    const answer = await raft.survey(node, SURVEY_TIMEOUT);
+    if (answer === undefined) return stream.survey(node, SURVEY_TIMEOUT);
     return answer.busy ? answer : { ...answer, position: positionOf(LAST_EPOCH, answer.position) };
   });
 }

@@ -6,7 +6,7 @@ import { StreamCaller, DISK_FAILED, type ControlAnswer, type NodeStatus } from "
 import { comparePositions, nextRound } from "./epoch-history.ts";
 
 /** How long a node may take to stop its role and make that durable. */
-const COMMAND_DEADLINE: Duration = 2 * SECOND;
+const COMMAND_TIMEOUT: Duration = 2 * SECOND;
 /** How long a node may take to receive a copy of all data, and how often the operator checks it. */
 const COPY_TIMEOUT: Duration = 10 * SECOND;
 const CHECK_PERIOD: Duration = 100 * MILLISECOND;
@@ -89,9 +89,9 @@ export class Failover {
     const { clock } = this.host;
     this.step("resync", subject);
     // Nobody has asked it to do anything yet.
-    if ((await this.caller.copy(subject, COMMAND_DEADLINE)) === undefined)
+    if ((await this.caller.copy(subject, COMMAND_TIMEOUT)) === undefined)
       throw refusal("no-answer", `${subject} does not answer`);
-    const answer = await this.caller.command(subject, { ask: "resync" }, COMMAND_DEADLINE);
+    const answer = await this.caller.command(subject, { ask: "resync" }, COMMAND_TIMEOUT);
     if (answer === undefined || answer.code === DISK_FAILED) throw unclear(subject, answer);
     if (!answer.done) throw refusal(answer.code, answer.reason);
     const since = clock.monotonic();
@@ -139,7 +139,7 @@ export class Failover {
     const answers = await Promise.all(
       this.nodes.map((node) => {
         this.step("fence", node);
-        return this.caller.command(node, { ask: "promise", epoch, by }, COMMAND_DEADLINE);
+        return this.caller.command(node, { ask: "promise", epoch, by }, COMMAND_TIMEOUT);
       }),
     );
     return answers.flatMap((answer) => (answer?.done === true ? [answer.status] : []));
@@ -147,7 +147,7 @@ export class Failover {
 
   private async promote(node: string, promised: number, by: string): Promise<void> {
     this.step("promote", node);
-    const answer = await this.caller.command(node, { ask: "promote", promised, by }, COMMAND_DEADLINE);
+    const answer = await this.caller.command(node, { ask: "promote", promised, by }, COMMAND_TIMEOUT);
     if (answer === undefined || answer.code === DISK_FAILED) throw unclear(node, answer);
     if (!answer.done) throw refusal(answer.code, answer.reason);
   }

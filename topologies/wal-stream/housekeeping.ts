@@ -34,11 +34,11 @@ export class Housekeeping {
     const failure = this.node.copy?.failure;
     if (failure !== undefined) this.node.fail(failure.error);
     this.trim();
-    this.doubt(now);
+    this.checkLeadership(now);
   }
 
   /** Checks whether missing replicas follow a later primary. */
-  private doubt(now: MonotonicTime): void {
+  private checkLeadership(now: MonotonicTime): void {
     const { primary, context } = this.node;
     const { current } = context.metadata;
     if (primary === undefined || current === undefined || now - this.leaderCheckedAt < LEADER_CHECK_INTERVAL) return;

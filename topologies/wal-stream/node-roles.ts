@@ -20,7 +20,7 @@ import type { Replica } from "./replica.ts";
 /** The time between two checks of a full disk. */
 const RETRY: Duration = 50 * MILLISECOND;
 
-/** The phase of a node's life. */
+/** What a node is doing. */
 export type NodePhase = "starting" | "replica" | "primary" | "full" | "failed" | "stopping";
 
 /**

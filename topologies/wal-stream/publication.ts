@@ -124,9 +124,9 @@ export class Publication {
   /** Answers all clients after the end of the term. Their changes may have been carried out, or may still be. */
   end(code: string): void {
     this.noticeTimer?.cancel();
-    for (const pending of this.unacknowledged.splice(0)) this.tell(pending, { published: false, code });
+    for (const pending of this.unacknowledged.splice(0)) this.settleChange(pending, { published: false, code });
     for (const pending of this.unpublished.splice(0)) {
-      this.tell(pending, { published: false, code });
+      this.settleChange(pending, { published: false, code });
       pending.release();
     }
   }
@@ -150,7 +150,7 @@ export class Publication {
 
   /** Tells a client that its change may have happened. The change stays in the log and may still be published. */
   protected timedOut(pending: PendingChange): void {
-    this.tell(pending, { published: false, code: "replication-timeout" });
+    this.settleChange(pending, { published: false, code: "replication-timeout" });
   }
 
   /** Returns the last LSN that may be published. */
@@ -232,7 +232,7 @@ export class Publication {
   private acknowledge(pending: PendingChange): void {
     const { lsn, level } = pending;
     this.protect(lsn, level);
-    this.tell(pending, { published: true, lsn });
+    this.settleChange(pending, { published: true, lsn });
   }
 
   /** Notes that clients know of an entry. */
@@ -242,7 +242,7 @@ export class Publication {
     this.acknowledged_ = Math.max(this.acknowledged_, lsn);
   }
 
-  private tell(pending: PendingChange, outcome: ChangeOutcome): void {
+  private settleChange(pending: PendingChange, outcome: ChangeOutcome): void {
     if (pending.answered) return;
     pending.answered = true;
     const { context, epoch } = this.primary;

@@ -179,7 +179,7 @@ export class Receiver {
       if (applied > this.reportedApplied || now - this.lastSent >= settings.heartbeat) this.acknowledge(false);
     } else if (!this.over && now - this.lastSent >= settings.copySilence / HEARTBEATS) {
       // Also while it waits: a primary that has lost power only resets a connection on which something is sent.
-      this.tell(HEARTBEAT);
+      this.sendMessage(HEARTBEAT);
     }
   }
 
@@ -326,7 +326,7 @@ export class Receiver {
     const { clock } = context.host;
     this.reportedApplied = copy.store.applied.lsn;
     this.reportedFlushed = entries.flushed;
-    this.tell({
+    this.sendMessage({
       kind: "ack",
       received: entries.last.lsn,
       flushed: this.reportedFlushed,
@@ -337,7 +337,7 @@ export class Receiver {
     });
   }
 
-  private tell(message: StreamMessage): void {
+  private sendMessage(message: StreamMessage): void {
     // The reading task sees connection errors as well.
     this.send(message).catch((error: unknown) => {
       if (!isNetworkError(error)) this.owner.context.host.fatal(error);

@@ -12,10 +12,10 @@ import { STREAM_PORT } from "./stream-protocol.ts";
 /** The first and the longest pause before the next search for the primary. */
 const FIRST_PAUSE: Duration = 20 * MILLISECOND;
 const LONGEST_PAUSE: Duration = 320 * MILLISECOND;
-const CONNECT_DEADLINE: Duration = 500 * MILLISECOND;
+const CONNECT_TIMEOUT: Duration = 500 * MILLISECOND;
 /** The longest time between the beginnings of two searches, unless the node has followed a primary in between. */
 export function longestSearch(config: ClusterConfig): Duration {
-  return statusTimeoutOf(config) + CONNECT_DEADLINE + LONGEST_PAUSE;
+  return statusTimeoutOf(config) + CONNECT_TIMEOUT + LONGEST_PAUSE;
 }
 
 /** A node's time as a replica: it repeatedly looks for the primary and follows it. */
@@ -115,7 +115,7 @@ export class Replica {
     const { host } = this.owner.context;
     let patient = true;
     return new Promise((resolve) => {
-      const timer = host.clock.timer(CONNECT_DEADLINE, () => {
+      const timer = host.clock.timer(CONNECT_TIMEOUT, () => {
         patient = false;
         resolve(undefined);
       });

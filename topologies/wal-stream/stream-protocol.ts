@@ -48,7 +48,7 @@ export const HEARTBEAT: Acknowledgement = {
   ping: false,
 };
 
-/** Whether a message tells nothing but that its sender is still there. */
+/** Whether a message says nothing but that its sender is still there. */
 export function isHeartbeat(message: StreamMessage): boolean {
   return message.kind === "ack" && message.received === 0 && !message.consistent && !message.ping;
 }

@@ -12,7 +12,7 @@ import type { ClusterConfig, OnCall, OperatorAction, ReplicaReport, Topology } f
 import { complexityOf } from "./checks/complexity.ts";
 import { acknowledgementsAreTrue } from "./checks/acknowledgement-invariant.ts";
 import { StreamCaller } from "./control-protocol.ts";
-import type { Failover, FailoverRequest } from "./failover.ts";
+import { AnyReplica, type Failover, type FailoverRequest } from "./failover.ts";
 import { epochsAreRemembered, restartedGoOn, restartsAreWhole, roundsAreNew } from "./checks/history-invariants.ts";
 import {
   acknowledgedIsReplicated,
@@ -27,7 +27,6 @@ import {
   rolesOf,
 } from "./checks/invariants.ts";
 import { streamLeftovers } from "./checks/leftovers.ts";
-import { AnyReplica } from "./failover.ts";
 import { WalStreamNode } from "./node.ts";
 import { onCall } from "./on-call.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "./parts.ts";
@@ -37,7 +36,7 @@ import { holdsMoveOn, progressIsSent, silenceEndsStreams } from "./checks/stream
 import { logsAreTrimmed, searchesGoOn } from "./checks/upkeep-invariants.ts";
 
 /** Long enough to read all data of a node. */
-const SURVEY_DEADLINE = 5 * SECOND;
+const SURVEY_TIMEOUT = 5 * SECOND;
 /** Long enough for a primary to return, or for an operator to promote another node, and for the replicas to find it. */
 const PROGRESS = 30 * SECOND;
 const CONVERGENCE = 30 * SECOND;
@@ -187,7 +186,7 @@ export function walStream({
 /** Reports the content of every node. */
 function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
   const caller = new StreamCaller(host, config);
-  return surveyed(nodeNames(config), (node) => caller.survey(node, SURVEY_DEADLINE));
+  return surveyed(nodeNames(config), (node) => caller.survey(node, SURVEY_TIMEOUT));
 }
 
 export const walStreamAsync = walStream({

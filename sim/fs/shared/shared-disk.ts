@@ -51,8 +51,8 @@ export interface MountOptions {
    * Minimum and maximum time for which cached attributes are used. Default: 3 to 60 s for files, 30 to 60 s for
    * directories.
    */
-  readonly fileAttributes?: { readonly least: Duration; readonly most: Duration };
-  readonly directoryAttributes?: { readonly least: Duration; readonly most: Duration };
+  readonly fileAttributes?: { readonly min: Duration; readonly max: Duration };
+  readonly directoryAttributes?: { readonly min: Duration; readonly max: Duration };
   /** Disables the attribute cache and sends every write immediately. Default: false. */
   readonly noAttributeCache?: boolean;
   /** Sends and commits every write before it returns. Default: false. */
@@ -66,7 +66,7 @@ export interface MountOptions {
   /** Unsent bytes of a file at which the client starts sending them. Default: 8 MiB. */
   readonly dirtyBytes?: number;
   /** Minimum and maximum time from the first unsent write until it is sent. Default: 5 to 30 s. */
-  readonly flushAfter?: { readonly least: Duration; readonly most: Duration };
+  readonly flushAfter?: { readonly min: Duration; readonly max: Duration };
 }
 
 export interface SharedDiskOptions extends VirtualDiskOptions {
@@ -282,15 +282,15 @@ export class SharedDisk implements MountableDisk {
       maxTimeout: mount.maxTimeout ?? 120 * SECOND,
       retransmissions: mount.retransmissions ?? 9,
     });
-    const timesOf = (given: MountOptions["fileAttributes"], min: Duration): { least: Duration; most: Duration } =>
-      mount.noAttributeCache === true ? { least: 0, most: 0 } : (given ?? { least: min, most: 60 * SECOND });
+    const timesOf = (given: MountOptions["fileAttributes"], min: Duration): { min: Duration; max: Duration } =>
+      mount.noAttributeCache === true ? { min: 0, max: 0 } : (given ?? { min, max: 60 * SECOND });
     const files = timesOf(mount.fileAttributes, 3 * SECOND);
     const directories = timesOf(mount.directoryAttributes, 30 * SECOND);
     const cache = new MountCache(kernel, {
-      fileMin: files.least,
-      fileMax: files.most,
-      directoryMin: directories.least,
-      directoryMax: directories.most,
+      fileMin: files.min,
+      fileMax: files.max,
+      directoryMin: directories.min,
+      directoryMax: directories.max,
     });
     const client = new SharedClient(
       {
@@ -312,8 +312,8 @@ export class SharedDisk implements MountableDisk {
       {
         transferBytes: mount.transferBytes ?? 1024 * 1024,
         dirtyBytes: mount.dirtyBytes ?? 8 * 1024 * 1024,
-        flushAfterMin: mount.flushAfter?.least ?? 5 * SECOND,
-        flushAfterMax: mount.flushAfter?.most ?? 30 * SECOND,
+        flushAfterMin: mount.flushAfter?.min ?? 5 * SECOND,
+        flushAfterMax: mount.flushAfter?.max ?? 30 * SECOND,
         sync: mount.sync ?? mount.noAttributeCache ?? false,
         closeToOpen: mount.closeToOpen ?? true,
         lookupCache: mount.lookupCache ?? "all",

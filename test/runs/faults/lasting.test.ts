@@ -7,34 +7,34 @@ import { single } from "../../../topologies/single/single.ts";
 import { planned, StruckCluster } from "../support/struck-cluster.ts";
 
 /** Describes one aspect of a world as text. */
-type Look = (world: StruckCluster) => string | Promise<string>;
+type Probe = (world: StruckCluster) => string | Promise<string>;
 
-const running: Look = (world) => (world.machine("primary").running ? "up" : "down");
-const paused: Look = (world) => (world.machine("primary").paused ? "paused" : "going");
-const wall: Look = (world) => {
+const running: Probe = (world) => (world.machine("primary").running ? "up" : "down");
+const paused: Probe = (world) => (world.machine("primary").paused ? "paused" : "going");
+const wall: Probe = (world) => {
   // Subtract true time: the rest is how far the clock is ahead, in seconds.
   const ahead = world.machine("primary").clock.wall() - Math.floor(world.simulation.kernel.now / MICROSECOND);
   const one = world.machine("client-2").clock.wall() - Math.floor(world.simulation.kernel.now / MICROSECOND);
   return `${Math.round((ahead - one) / 1_000_000)} s ahead`;
 };
-const pace: Look = async (world) => {
+const pace: Probe = async (world) => {
   const { clock } = world.machine("primary");
   const before = clock.monotonic();
   const since = world.simulation.kernel.now;
   await new Promise<void>((resolve) => world.simulation.at(MILLISECOND, resolve));
   return `${Math.round(((clock.monotonic() - before) / (world.simulation.kernel.now - since)) * 1000)} ‰`;
 };
-const link: Look = async (world) => {
+const link: Probe = async (world) => {
   const delay = await world.carry("client-1", "primary");
   return delay === undefined ? "nothing arrives" : delay > 4 * MILLISECOND ? "slow" : "quick";
 };
-const room: Look = (world) => (world.cluster.localDisks.get("primary")?.volume.freeBytes === 0 ? "full" : "room");
-const slowness: Look = (world) => {
+const room: Probe = (world) => (world.cluster.localDisks.get("primary")?.volume.freeBytes === 0 ? "full" : "room");
+const slowness: Probe = (world) => {
   const { queue } = world.cluster.localDisks.get("primary") as VirtualDisk;
   return `${queue.cached(0) / queue.profile.cacheHit} times`;
 };
 /** Times a write to an otherwise idle disk, which takes a few hundred microseconds. */
-const writes: Look = async (world) => {
+const writes: Probe = async (world) => {
   const since = world.simulation.kernel.now;
   const done = world.succeeds({ op: "write", key: "k", value: "v" });
   const late = new Promise<string>((resolve) => world.simulation.at(25 * MILLISECOND, () => resolve("no answer")));
@@ -44,10 +44,10 @@ const writes: Look = async (world) => {
   });
   return Promise.race([late, answered]);
 };
-const server: Look = (world) => (world.cluster.sharedDisk?.server.running === true ? "up" : "down");
+const server: Probe = (world) => (world.cluster.sharedDisk?.server.running === true ? "up" : "down");
 
 describe("a fault lasts from its start to its end, and leaves the world as it was", () => {
-  const cases: readonly [Fault, Look, string, string][] = [
+  const cases: readonly [Fault, Probe, string, string][] = [
     [{ kind: "kill" }, running, "up", "down"],
     [{ kind: "power-loss" }, running, "up", "down"],
     [{ kind: "wipe" }, running, "up", "down"],
@@ -138,7 +138,7 @@ describe("if several faults of a kind overlap", () => {
     planned(faults[2], { at: 110, lasts: 20 }),
   ];
 
-  const cases: readonly [readonly [Fault, Fault, Fault], Look, readonly string[]][] = [
+  const cases: readonly [readonly [Fault, Fault, Fault], Probe, readonly string[]][] = [
     [same({ kind: "disk-full" }), room, ["full", "full", "full", "full", "full", "room"]],
     [same({ kind: "disk-stall" }), writes, ["no answer", "no answer", "no answer", "no answer", "no answer", "quick"]],
     [

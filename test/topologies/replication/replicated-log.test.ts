@@ -108,7 +108,7 @@ describe.each(DISKS)("replicated log on a $name", (provider) => {
               await log.reset(model.base);
               break;
             case "read":
-              expect(await readLog(log)).toEqual(model.told);
+              expect(await readLog(log)).toEqual(model.described);
               break;
             case "reopen":
               await log.close();
@@ -120,9 +120,9 @@ describe.each(DISKS)("replicated log on a $name", (provider) => {
           expect(log.base).toEqual(model.base);
           expect(log.epochs()).toEqual(model.boundaries);
           for (const each of model.entries) expect(log.epochAt(each.lsn)).toBe(each.epoch);
-          if (kind === "reopen") expect(await readLog(log)).toEqual(model.told);
+          if (kind === "reopen") expect(await readLog(log)).toEqual(model.described);
         }
-        expect(await readLog(log)).toEqual(model.told);
+        expect(await readLog(log)).toEqual(model.described);
         await log.close();
       }),
       { numRuns: provider.name === "memory" ? 150 : 10 },

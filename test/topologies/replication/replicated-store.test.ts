@@ -295,7 +295,7 @@ describe("replicated store", () => {
 /** Runs a store on a machine that is repeatedly killed or loses power. The log itself is never lost. */
 async function ordeal(seed: string, deaths: number): Promise<number> {
   const world = simulation({ seed });
-  const disk = new VirtualDisk(world.kernel, "disk", { writeBack: { least: MILLISECOND, most: 20 * MILLISECOND } });
+  const disk = new VirtualDisk(world.kernel, "disk", { writeBack: { min: MILLISECOND, max: 20 * MILLISECOND } });
   const chance = world.kernel.random("test");
   const failures: unknown[] = [];
   const entries: Write[][] = [];

@@ -16,7 +16,7 @@ function leaderOf(story: ShardStory, group: number): string {
 
 describe("each part of the proposal as written", () => {
   test("reads from any replica can return values overwritten long ago", async () => {
-    await new ShardStory(withSwitch("any-replica")).tell(async (story) => {
+    await new ShardStory(withSwitch("any-replica")).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "old" });
       await story.sleep(500);
       const leader = leaderOf(story, 1);
@@ -31,7 +31,7 @@ describe("each part of the proposal as written", () => {
   });
 
   test("a hash finds shards that own ranges: moving a range loses a key that another shard stores, and a scan misses it", async () => {
-    await new ShardStory(withSwitch("hash-over-ranges")).tell(async (story) => {
+    await new ShardStory(withSwitch("hash-over-ranges")).run(async (story) => {
       const keys = ["a", "b", "c", "m", "n", "z"];
       for (const key of keys) expect(await story.do({ op: "write", key, value: key })).toBe("ok");
       const found = (await story.do({ op: "scan", from: "a", limit: 9 })).match(/\["\w"/g) ?? [];
@@ -46,7 +46,7 @@ describe("each part of the proposal as written", () => {
   });
 
   test("a fixed primary accepts no more changes once another node leads", async () => {
-    await new ShardStory(withSwitch("fixed-primary")).tell(async (story) => {
+    await new ShardStory(withSwitch("fixed-primary")).run(async (story) => {
       expect(await story.do({ op: "write", key: "a", value: "1" })).toBe("ok");
       const leader = leaderOf(story, 1);
       story.machine(leader).kill();
@@ -58,7 +58,7 @@ describe("each part of the proposal as written", () => {
   });
 
   test("without the single coordinator, all data is served but no range can move", async () => {
-    await new ShardStory(withSwitch("one-coordinator"), { ...THREE_RANGES, copies: 2 }).tell(async (story) => {
+    await new ShardStory(withSwitch("one-coordinator"), { ...THREE_RANGES, copies: 2 }).run(async (story) => {
       const coordinator = leaderOf(story, 0);
       story.machine(coordinator).pause();
       const served = await Promise.all(["a", "m", "z"].map((key) => story.do({ op: "write", key, value: "1" })));
@@ -69,7 +69,7 @@ describe("each part of the proposal as written", () => {
   });
 
   test("all parts together work while nothing fails and nobody reads", async () => {
-    await new ShardStory(shardedAsWritten, {}).tell(async (story) => {
+    await new ShardStory(shardedAsWritten, {}).run(async (story) => {
       for (const key of ["a", "m", "z"]) expect(await story.do({ op: "write", key, value: "1" })).toBe("ok");
     });
   });

@@ -18,7 +18,7 @@ function groupOf(story: ShardStory, token: string): number | undefined {
 
 describe("when a group is down", () => {
   test("all other groups keep serving, even without the coordinator", async () => {
-    await new ShardStory(shardedReadIndex, APART).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, APART).run(async (story) => {
       for (const key of ["a", "z"]) expect(await story.do({ op: "write", key, value: "1" })).toBe("ok");
       for (const lost of ["node-1", "node-2"]) story.machine(lost).kill();
       expect(await story.do({ op: "read", key: "z" })).toBe('ok "1"');
@@ -31,7 +31,7 @@ describe("when a group is down", () => {
   });
 
   test("a client that still has its first route finds a range that this group gave away", async () => {
-    await new ShardStory(shardedReadIndex, APART).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, APART).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       expect(await story.change({ change: "move", at: "", target: 2 })).toBe("done");
       story.machine("node-2").kill();
@@ -44,7 +44,7 @@ describe("when a group is down", () => {
 
   test("others release the lock of a vanished client whose change this group would have decided before a move", async () => {
     const settings = { placement: "ranges", boundaries: "h p", shards: 3, copies: 1 } as const;
-    await new ShardStory(shardedReadIndex, settings, "1", 3).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, settings, "1", 3).run(async (story) => {
       const opened = await story.ask(1, { do: "open", after: 0 });
       const change = { session: opened.ok ? (opened.value as number) : 0, sequence: 1, home: "a" };
       const origin = { ...change, sequence: 2, received: 1 };
@@ -58,7 +58,7 @@ describe("when a group is down", () => {
   });
 
   test("a move to this group is called off, and the old owner serves the range again", async () => {
-    await new ShardStory(shardedReadIndex, APART).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, APART).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       story.machine("node-3").kill();
       const moved = story.operate("move-shard", "node-2");
@@ -90,7 +90,7 @@ describe("a range that nobody serves while it moves", () => {
   };
 
   test("soon stays with its owner if both the coordinator and the next owner fail", async () => {
-    await new ShardStory(shardedReadIndex, APART).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, APART).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       const moved = story.operate("move-shard", "node-2");
       await story.until(() => isFrozen(story) === true);
@@ -103,7 +103,7 @@ describe("a range that nobody serves while it moves", () => {
   });
 
   test("soon stays with its owner if too many keys have changed meanwhile", async () => {
-    await new ShardStory(shardedReadIndex, APART).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, APART).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       story.simulation.network.override({ host: "node-1" }, { latency: 150 * MILLISECOND });
       const moved = story.operate("move-shard", "node-2");
@@ -120,7 +120,7 @@ describe("a range that nobody serves while it moves", () => {
 });
 
 test("after a power loss of all nodes during moves, no change is lost or carried out twice", async () => {
-  await new ShardStory(shardedReadIndex, THREE_RANGES).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, THREE_RANGES).run(async (story) => {
     const nodes = [...story.cluster.machines.keys()];
     let counted = 0;
     for (let round = 0; round < 4; round++) {

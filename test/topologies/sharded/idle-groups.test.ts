@@ -5,7 +5,7 @@ import { ShardStory } from "./support/shard-story.ts";
 /** The number of simulated events while nobody uses a cluster of three nodes for five seconds. */
 async function eventsWhileIdle(shards: number): Promise<number> {
   let events = 0;
-  await new ShardStory(shardedReadIndex, { shards }).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, { shards }).run(async (story) => {
     const { kernel } = story.simulation;
     await story.sleep(1_000);
     const before = kernel.event;

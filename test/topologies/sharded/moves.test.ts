@@ -36,7 +36,7 @@ const TWO_RANGES = { placement: "ranges", boundaries: "m", shards: 2 } as const;
 
 describe("an operator can", () => {
   test("split a range in the middle of its keys, and merge it again", async () => {
-    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }).run(async (story) => {
       for (const key of ["a", "b", "c", "d"]) await story.do({ op: "write", key, value: key });
       const leader = leaderOf(story, 1);
       expect(await story.operate("split-shard", leader)).toBe("done");
@@ -49,7 +49,7 @@ describe("an operator can", () => {
   });
 
   test("move a range to another group, with its data and the results of earlier changes", async () => {
-    await new ShardStory(shardedReadIndex, TWO_RANGES).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, TWO_RANGES).run(async (story) => {
       await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
       await story.do({ op: "write", key: "b", value: "1" });
       const opened = await story.ask(1, { do: "open", after: 0 });
@@ -72,7 +72,7 @@ describe("an operator can", () => {
   });
 
   test("do nothing that makes no sense", async () => {
-    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }).run(async (story) => {
       const leader = leaderOf(story, 1);
       expect(await story.operate("split-shard", leader)).toBe("failed: too-small");
       expect(await story.operate("merge-shards", leader)).toBe("failed: no-neighbour");
@@ -85,7 +85,7 @@ describe("an operator can", () => {
 
 // An operator looks at the map now and then, and may see the range where it was before.
 test("an operator learns that a range has moved even if somebody moves it back at once", async () => {
-  await new ShardStory(shardedReadIndex, TWO_RANGES).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, TWO_RANGES).run(async (story) => {
     const outcome = story.operate("move-shard", leaderOf(story, 1));
     await story.until(() => owners(story) === ":2 m:2");
     expect(await story.change({ change: "move", at: "", target: 1 })).toBe("done");
@@ -96,7 +96,7 @@ test("an operator learns that a range has moved even if somebody moves it back a
 
 // When it asks again, another group already owns the range, which looks like a failure.
 test("an operator that loses the answer to its request still learns that the range has moved", async () => {
-  await new ShardStory(shardedReadIndex, TWO_RANGES).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, TWO_RANGES).run(async (story) => {
     const { network } = story.simulation;
     const operator = { host: "operator-1" };
     const agreed = (): number => (story.state(story.leaderOf(0)) as ShardedNodeState).groups.get(0)?.core?.commit ?? 0;
@@ -117,7 +117,7 @@ test("an operator that loses the answer to its request still learns that the ran
 
 test("a range that moves without the results of earlier changes breaks an invariant", async () => {
   const forgetful = shardBugs.find(({ id }) => id === "SR-9")?.topology ?? shardedReadIndex;
-  const outcome = new ShardStory(forgetful, TWO_RANGES).tell(async (story) => {
+  const outcome = new ShardStory(forgetful, TWO_RANGES).run(async (story) => {
     await story.do({ op: "write", key: "b", value: "1" });
     await story.operate("move-shard", leaderOf(story, 1));
   });
@@ -132,7 +132,7 @@ test("a group that keeps the data of a range that has moved away is noticed when
       },
     },
   });
-  const outcome = new ShardStory(hoarding, TWO_RANGES).tell(async (story) => {
+  const outcome = new ShardStory(hoarding, TWO_RANGES).run(async (story) => {
     await story.do({ op: "write", key: "b", value: "1" });
     await story.operate("move-shard", leaderOf(story, 1));
     await hoarding.survey?.(story.host, story.cluster.config);
@@ -152,7 +152,7 @@ test("a group that keeps its decisions about a range that has moved away breaks 
       },
     },
   });
-  const outcome = new ShardStory(clinging, TWO_RANGES).tell(async (story) => {
+  const outcome = new ShardStory(clinging, TWO_RANGES).run(async (story) => {
     await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
     await story.operate("move-shard", leaderOf(story, 1));
   });
@@ -161,7 +161,7 @@ test("a group that keeps its decisions about a range that has moved away breaks 
 
 test("clients keep changing a range while it is copied, and the new owner has all their changes", async () => {
   const settings = { ...TWO_RANGES, chunkBytes: 1_024 };
-  await new ShardStory(shardedReadIndex, settings).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, settings).run(async (story) => {
     const value = "x".repeat(2_000);
     const keys = Array.from({ length: 70 }, (_, index) => `a${String(index).padStart(3, "0")}`);
     for (const key of keys) await story.do({ op: "write", key, value });
@@ -182,7 +182,7 @@ test("clients keep changing a range while it is copied, and the new owner has al
 describe("the balancer", () => {
   test("moves load away from a busy group without an operator", async () => {
     const settings = { ...TWO_RANGES, balanceEvery: 200 * MILLISECOND, hotAbove: 20 };
-    await new ShardStory(shardedReadIndex, settings).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, settings).run(async (story) => {
       const shared = (): boolean => new Set(owners(story).split(" m:")[0]?.match(/\d/g)).size === 2;
       for (let round = 0; !shared(); round++) {
         expect(round).toBeLessThan(2_000);
@@ -210,7 +210,7 @@ test("a balancer that makes the load less equal breaks an invariant", async () =
       },
     },
   });
-  const outcome = new ShardStory(unfair, settings).tell(async (story) => {
+  const outcome = new ShardStory(unfair, settings).run(async (story) => {
     for (let round = 0; round < 100; round++) {
       await story.do({ op: "read", key: "a" });
       await story.sleep(5);
@@ -221,7 +221,7 @@ test("a balancer that makes the load less equal breaks an invariant", async () =
 
 describe("a move outlives", () => {
   test("the coordinator that began it", async () => {
-    await new ShardStory(shardedReadIndex, TWO_RANGES).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, TWO_RANGES).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       const moved = story.operate("move-shard", leaderOf(story, 1));
       await story.until(() => story.events("shard-map-changed").length > 0 || owners(story) !== ":1 m:2");
@@ -236,7 +236,7 @@ describe("a move outlives", () => {
 describe("a group's replicas", () => {
   test("move to another node without interrupting service", async () => {
     const story = new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 3);
-    await story.tell(async () => {
+    await story.run(async () => {
       await story.do({ op: "write", key: "a", value: "1" });
       const hosts = (): string[] =>
         [...story.cluster.inspect()].flatMap(([node, state]) =>
@@ -263,7 +263,7 @@ describe("a group's replicas", () => {
   // Undoing the move would remove the new replica too, and leave the group with two.
   test("stay complete if the new one falls silent just after it has taken over", async () => {
     const story = new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 3);
-    await story.tell(async () => {
+    await story.run(async () => {
       const members = (): readonly string[] => {
         const states = [...story.cluster.inspect().values()] as ShardedNodeState[];
         const cores = states.flatMap(({ groups }) => groups.get(1)?.core ?? []);
@@ -284,7 +284,7 @@ describe("a group's replicas", () => {
   });
 
   test("are closed if a move is given up before the group has added them", async () => {
-    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 4).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 4).run(async (story) => {
       const { cluster } = story;
       // Group 1 has its replicas on nodes 2 to 4. Without two of them, it cannot add another one.
       const moved = story.change({ change: "relocate", group: 1, from: "node-2", to: "node-5" });
@@ -305,7 +305,7 @@ describe("a group's replicas", () => {
   });
 
   test("leave no data behind, even if their old node loses power just after they have gone", async () => {
-    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 3).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 3).run(async (story) => {
       const { cluster } = story;
       const kept = (node: string): string[] => cluster.namesIn(node, "/group-1/raft");
       let [from, to] = ["node-2", "node-1"];
@@ -326,7 +326,7 @@ describe("a group's replicas", () => {
 
   // Both operators choose the same free node for the same group. The replica that moves there is only one of theirs.
   test("cannot both move to the same node: one of two operators is told that nothing has happened", async () => {
-    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 3).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 3).run(async (story) => {
       const groupsOn = (node: string): number => (story.state(node) as ShardedNodeState | undefined)?.groups.size ?? 0;
       const full = [...story.cluster.machines.keys()].filter((node) => groupsOn(node) === 2);
       const outcome = await Promise.all(full.map((node) => story.operate("drain-node", node)));
@@ -338,7 +338,7 @@ describe("a group's replicas", () => {
   });
 
   test("are found again by a node that has lost its disk", async () => {
-    await new ShardStory(shardedReadIndex).tell(async (story) => {
+    await new ShardStory(shardedReadIndex).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       story.machine("node-2").wipe();
       story.machine("node-2").restart();
@@ -351,7 +351,7 @@ describe("a group's replicas", () => {
   });
 
   test("are asked at the same time by a node that has lost its disk", async () => {
-    await new ShardStory(shardedReadIndex, { shards: 12 }).tell(async (story) => {
+    await new ShardStory(shardedReadIndex, { shards: 12 }).run(async (story) => {
       const far = deliverAfter(50 * MILLISECOND);
       story.simulation.network.addRule(({ from, to }) => (from === "node-2" || to === "node-2" ? far : PASS));
       story.machine("node-2").wipe();
@@ -367,7 +367,7 @@ describe("a group's replicas", () => {
 
 test("an operator adds a spare node, empties an old one, and switches it off without losing anything", async () => {
   const settings = { placement: "ranges", boundaries: "m", shards: 2, founders: 3 } as const;
-  await new ShardStory(shardedReadIndex, settings, "1", 3).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, settings, "1", 3).run(async (story) => {
     const groupsOn = (node: string): number =>
       (story.cluster.inspect().get(node) as ShardedNodeState | undefined)?.groups.size ?? 0;
     for (const key of ["a", "z"]) expect(await story.do({ op: "write", key, value: "1" })).toBe("ok");

@@ -31,7 +31,7 @@ async function find(
 
 describe("a client that still has its first route", () => {
   test("is sent on by every former owner once, and then finds the key", async () => {
-    await apart().tell(async (story) => {
+    await apart().run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       const client = shardedReadIndex.connect(story.host, story.cluster.config);
       for (const target of [2, 3, 4]) expect(await story.change({ change: "move", at: "", target })).toBe("done");
@@ -42,7 +42,7 @@ describe("a client that still has its first route", () => {
   });
 
   test("finds every key within as many requests, however often ranges were split, merged and moved", async () => {
-    await apart().tell(async (story) => {
+    await apart().run(async (story) => {
       const keys = ["a", "h", "n", "x"];
       for (const key of keys) await story.do({ op: "write", key, value: key });
       const connect = (): ClusterClient => shardedReadIndex.connect(story.host, story.cluster.config);

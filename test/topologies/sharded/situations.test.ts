@@ -9,7 +9,7 @@ const TWO_RANGES = { placement: "ranges", boundaries: "m", shards: 2 } as const;
 const EVERYTHING = { from: "", to: undefined };
 
 test("a node that slept through several moves catches up, and then serves the newest data", async () => {
-  await new ShardStory(shardedReadIndex, TWO_RANGES).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, TWO_RANGES).run(async (story) => {
     await story.do({ op: "write", key: "a", value: "0" });
     const leaders = [0, 1, 2].map((group) => story.leaderOf(group));
     const sleeper = [...story.cluster.machines.keys()].find((node) => !leaders.includes(node)) ?? leaders[1] ?? "";
@@ -29,7 +29,7 @@ test("a node that slept through several moves catches up, and then serves the ne
 });
 
 test("after many moves, a range is stored only by its owner", async () => {
-  await new ShardStory(shardedReadIndex, TWO_RANGES).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, TWO_RANGES).run(async (story) => {
     for (const key of ["a", "b", "c", "d"]) await story.do({ op: "write", key, value: key });
     for (let move = 0; move < 5; move++) {
       const owner = story.ownerOf("a") ?? 0;
@@ -44,7 +44,7 @@ test("after many moves, a range is stored only by its owner", async () => {
 
 test("while the owner of a moving range is down, all other ranges are served, and the move ends when it is back", async () => {
   // Each group runs on a node of its own; the coordinator's group has the first node.
-  await new ShardStory(shardedReadIndex, { ...TWO_RANGES, copies: 1 }).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, { ...TWO_RANGES, copies: 1 }).run(async (story) => {
     await story.do({ op: "write", key: "a", value: "1" });
     const moved = story.operate("move-shard", "node-2");
     await story.until(() => story.events("shard-change-began").length > 0);
@@ -61,7 +61,7 @@ test("while the owner of a moving range is down, all other ranges are served, an
 });
 
 test("a coordinator that returns after it was replaced during a move changes nothing", async () => {
-  await new ShardStory(shardedReadIndex, TWO_RANGES, "1", 4).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, TWO_RANGES, "1", 4).run(async (story) => {
     await story.do({ op: "write", key: "a", value: "1" });
     const coordinator = story.leaderOf(0);
     const moved = story.operate("move-shard", story.leaderOf(1));
@@ -84,7 +84,7 @@ test("a coordinator that returns after it was replaced during a move changes not
 
 test("nodes join and leave at once, and every group keeps its copies and its data", async () => {
   const settings = { ...TWO_RANGES, founders: 3 };
-  await new ShardStory(shardedReadIndex, settings, "1", 4).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, settings, "1", 4).run(async (story) => {
     for (const key of ["a", "z"]) await story.do({ op: "write", key, value: key });
     /** Repeats a step that other operators have disturbed. */
     const insist = async (action: string, node: string, end: string): Promise<void> => {
@@ -112,7 +112,7 @@ test("nodes join and leave at once, and every group keeps its copies and its dat
 
 test("a node that joins while a group is down waits for this group", async () => {
   const settings = { ...TWO_RANGES, copies: 1, shards: 3, founders: 2 };
-  await new ShardStory(shardedReadIndex, settings).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, settings).run(async (story) => {
     story.machine("node-2").kill();
     let outcome: string | undefined;
     const joined = story.operate("add-node", "node-3").then((answer) => (outcome = answer));
@@ -124,7 +124,7 @@ test("a node that joins while a group is down waits for this group", async () =>
 });
 
 test("the coordinator's leadership is renewed while it is connected, expires when it is cut off, and can be handed over", async () => {
-  await new ShardStory(shardedReadIndex, TWO_RANGES).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, TWO_RANGES).run(async (story) => {
     const nodes = [...story.cluster.machines.keys()];
     const leaders = (): string[] =>
       nodes.filter((node) => (story.state(node) as ShardedNodeState | undefined)?.groups.get(0)?.role === "leader");
@@ -146,7 +146,7 @@ test("the coordinator's leadership is renewed while it is connected, expires whe
 });
 
 test("ranges are split at the newest key while clients insert, and a scan finds every key once", async () => {
-  await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }).run(async (story) => {
     const keys = Array.from({ length: 12 }, (_, index) => `k${String(index).padStart(2, "0")}`);
     for (const key of keys) {
       const split = story.change({ change: "split", at: key });

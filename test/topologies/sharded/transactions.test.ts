@@ -22,7 +22,7 @@ async function lockZ(story: ShardStory) {
 
 describe.each([shardedReadIndex, shardedLease].map((mode) => [mode.id, mode] as const))("%s", (_id, mode) => {
   test("changes keys of several groups together, and reads them together", async () => {
-    await new ShardStory(mode).tell(async (story) => {
+    await new ShardStory(mode).run(async (story) => {
       await story.do({ op: "deposit", keys: ["a", "m", "z"], amount: 10 });
       expect(await story.do(TRANSFER)).toBe("ok");
       expect(await story.do({ op: "read-accounts", keys: ["a", "m", "z"] })).toBe('ok {"a":7,"m":10,"z":13}');
@@ -42,14 +42,14 @@ describe.each([shardedReadIndex, shardedLease].map((mode) => [mode.id, mode] as 
   });
 
   test("scans from one group to the next, in order of key", async () => {
-    await new ShardStory(mode).tell(async (story) => {
+    await new ShardStory(mode).run(async (story) => {
       for (const key of ["z", "a", "p", "m", "h"]) await story.do({ op: "write", key, value: key });
       expect(await story.do({ op: "scan", from: "b", limit: 3 })).toBe('ok [["h","h"],["m","m"],["p","p"]]');
     });
   });
 
   test("a client that vanishes before its change is decided blocks others only briefly, and changes nothing", async () => {
-    await new ShardStory(mode).tell(async (story) => {
+    await new ShardStory(mode).run(async (story) => {
       await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
       const change = await lockZ(story);
       expect(await story.do({ op: "read-accounts", keys: ["z"] })).toBe('ok {"z":10}');
@@ -68,7 +68,7 @@ describe.each([shardedReadIndex, shardedLease].map((mode) => [mode.id, mode] as 
   });
 
   test("a decided change reaches every group even if its client vanishes", async () => {
-    await new ShardStory(mode).tell(async (story) => {
+    await new ShardStory(mode).run(async (story) => {
       await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
       const change = await lockZ(story);
       const origin = { ...change, received: 1 };
@@ -87,7 +87,7 @@ describe.each([shardedReadIndex, shardedLease].map((mode) => [mode.id, mode] as 
   });
 
   test("nothing is left of a change whose client vanished, even if nobody needs its keys", async () => {
-    await new ShardStory(mode).tell(async (story) => {
+    await new ShardStory(mode).run(async (story) => {
       await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
       const change = await lockZ(story);
       const decide = { do: "change", operation: TRANSFER, epochs: [1], foreign: [["z", "10"]] } as const;
@@ -103,7 +103,7 @@ describe.each([shardedReadIndex, shardedLease].map((mode) => [mode.id, mode] as 
   });
 
   test("a change sent twice is carried out once, and a change for an old epoch never", async () => {
-    await new ShardStory(mode).tell(async (story) => {
+    await new ShardStory(mode).run(async (story) => {
       const opened = await story.ask(1, { do: "open", after: 0 });
       const origin = { session: opened.ok ? (opened.value as number) : 0, sequence: 1, received: 1 };
       const operation = { op: "increment", key: "a", delta: 5 } as const;
@@ -120,7 +120,7 @@ describe.each([shardedReadIndex, shardedLease].map((mode) => [mode.id, mode] as 
 });
 
 test("a client whose session has expired opens the next one with the group that said so, which knows how high its id must be", async () => {
-  await new ShardStory(shardedReadIndex, { ...THREE_RANGES, sessions: 2 }).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, { ...THREE_RANGES, sessions: 2 }).run(async (story) => {
     // Group 3 has had many clients, and group 1 none.
     let latest = 0;
     for (let client = 0; client < 3; client++) {
@@ -135,7 +135,7 @@ test("a client whose session has expired opens the next one with the group that 
 });
 
 test("a client opens a single new session for all changes that found the last one expired", async () => {
-  await new ShardStory(shardedReadIndex, { ...THREE_RANGES, sessions: 3 }).tell(async (story) => {
+  await new ShardStory(shardedReadIndex, { ...THREE_RANGES, sessions: 3 }).run(async (story) => {
     expect(await story.do({ op: "write", key: "a", value: "1" })).toBe("ok");
     const others: number[] = [];
     for (let client = 0; client < 3; client++) {
@@ -161,7 +161,7 @@ test("a client opens a single new session for all changes that found the last on
 });
 
 test("a client asks the leader of a group itself again once it can reach it", async () => {
-  await new ShardStory(shardedReadIndex).tell(async (story) => {
+  await new ShardStory(shardedReadIndex).run(async (story) => {
     const write = (value: string): Promise<string> => story.do({ op: "write", key: "a", value });
     const leader = story.leaderOf(1);
     const cut = story.cut(["client"], [leader]);

@@ -17,7 +17,7 @@ class Hosts {
 
   constructor(seed: string) {
     this.simulation = new Simulation({ seed, network: (kernel) => new SimulatedNetwork(kernel) });
-    const believed = { least: 60 * SECOND, most: 60 * SECOND };
+    const believed = { min: 60 * SECOND, max: 60 * SECOND };
     this.disk = new SharedDisk(this.simulation.kernel, "disk", this.simulation.network, {
       mount: { fileAttributes: believed, directoryAttributes: believed },
     });

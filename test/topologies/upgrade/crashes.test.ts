@@ -21,7 +21,7 @@ test("an upgrade that is interrupted by a crash at any moment can be run again a
       fc.constantFrom(asyncToRaft, semiToRaft),
       fc.array(crash, { minLength: 1, maxLength: 3 }),
       async (topology, crashes) => {
-        await new UpgradeStory(topology).tell(async (story) => {
+        await new UpgradeStory(topology).run(async (story) => {
           for (const key of ["a", "b", "c"]) expect(await story.write(key, `${key}1`)).toMatch(/^ok/);
           await story.level();
           const first = story.operate("upgrade-to-raft", "node-1");

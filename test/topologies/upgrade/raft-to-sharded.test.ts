@@ -5,7 +5,7 @@ import { Story } from "../wal-stream/support/story.ts";
 const KEYS = Array.from({ length: 12 }, (_, index) => `k${index}`);
 
 test("a Raft group becomes a sharded cluster with its data, and clients notice nothing", async () => {
-  await new Story(raftToSharded, { sentences: {} }).tell(async (story) => {
+  await new Story(raftToSharded, { sentences: {} }).run(async (story) => {
     for (const key of KEYS) await story.write(key, "a");
     expect(await story.operate("split-shard", "node-1")).toBe("failed: not-sharded");
     expect(await story.operate("upgrade-to-shards", "node-1")).toBe("done");
@@ -22,7 +22,7 @@ test("a Raft group becomes a sharded cluster with its data, and clients notice n
 
 test("the data survives a crash at any moment of the upgrade, and the operator can repeat it", async () => {
   for (const at of [4, 12]) {
-    await new Story(raftToSharded, { seed: String(at), sentences: {} }).tell(async (story) => {
+    await new Story(raftToSharded, { seed: String(at), sentences: {} }).run(async (story) => {
       for (const key of KEYS) await story.write(key, "a");
       const done = story.operate("upgrade-to-shards", "node-1");
       await story.sleep(at);

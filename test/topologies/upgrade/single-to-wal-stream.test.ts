@@ -6,7 +6,7 @@ import { Story } from "../wal-stream/support/story.ts";
 const REPLICA: ReadTarget = { role: "replica", choice: 0, fresh: "session" };
 
 test("a single node becomes a cluster with its data, and clients keep their sessions", async () => {
-  const outcome = await new Story(singleToWalStream).tell(async (story) => {
+  const outcome = await new Story(singleToWalStream).run(async (story) => {
     await story.write("k", "a");
     await story.write("l", "b");
     await story.operate("start-replication", "node-1");
@@ -36,7 +36,7 @@ test("a single node becomes a cluster with its data, and clients keep their sess
 });
 
 test("each step of WAL streaming succeeds, or is refused for a foreseen reason as long as the node is alone", async () => {
-  await new Story(singleToWalStream).tell(async (story) => {
+  await new Story(singleToWalStream).run(async (story) => {
     const [start, ...steps] = [...singleToWalStream.actions].reverse();
     const refusedSteps = async (): Promise<readonly string[]> => {
       const refused: string[] = [];
@@ -59,7 +59,7 @@ test("each step of WAL streaming succeeds, or is refused for a foreseen reason a
 
 test("the data survives a crash at any moment of the conversion, and the operator can repeat the step", async () => {
   for (let at = 0; at < 12; at++) {
-    await new Story(singleToWalStream, { seed: String(at) }).tell(async (story) => {
+    await new Story(singleToWalStream, { seed: String(at) }).run(async (story) => {
       for (let key = 0; key < 20; key++) await story.write(`k${key}`, "a");
       const done = story.operate("start-replication", "node-1");
       await story.sleep(at / 4);
@@ -77,7 +77,7 @@ test("the data survives a crash at any moment of the conversion, and the operato
 
 // The node has to remove the single node's database when it starts again.
 test("a crash right after the conversion leaves nothing behind", async () => {
-  await new Story(singleToWalStream).tell(async (story) => {
+  await new Story(singleToWalStream).run(async (story) => {
     await story.write("k", "a");
     const done = story.operate("start-replication", "node-1");
     while (story.events("epoch-began").length === 0) await story.sleep(0.01);

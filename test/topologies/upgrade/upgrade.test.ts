@@ -8,7 +8,7 @@ import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
 import { UpgradeStory } from "./support/upgrade-story.ts";
 
 test("the upgrade keeps the data and the clients' sessions", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.write("k", "a");
     const upgrade = story.operate("upgrade-to-raft", "node-1");
     await story.until(() => story.events("node-frozen").length === 3);
@@ -58,7 +58,7 @@ test("the upgrade keeps the data and the clients' sessions", async () => {
 
 // Runs count any other refusal as a violation as long as no fault has struck.
 test("after the upgrade, each step of either protocol succeeds or is refused for a foreseen reason", async () => {
-  await new UpgradeStory(semiToRaft).tell(async (story) => {
+  await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.operate("upgrade-to-raft", "node-1");
     const leader = (await story.statuses()).find(({ leads }) => leads)?.node ?? "";
     const outcomes = new Map<string, string>();
@@ -79,7 +79,7 @@ test("after the upgrade, each step of either protocol succeeds or is refused for
 });
 
 test("the upgrade does not start while a node is missing", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     story.machine("node-3").kill();
     await story.operate("upgrade-to-raft", "node-1");
     await story.write("k", "a");
@@ -113,7 +113,7 @@ test("the upgrade does not start while a node is missing", async () => {
 });
 
 test("without a primary, the upgrade first promotes a replica, so that all nodes get the same data", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     const cut = story.cut(["node-1", "node-2", "client"], ["node-3"]);
     await story.write("k", "a");
     story.say("node-1 is killed and comes back, cut off until the others have a primary");
@@ -161,7 +161,7 @@ test("without a primary, the upgrade first promotes a replica, so that all nodes
 });
 
 test("a sealed node follows and promises nothing, even after a restart", async () => {
-  const outcome = await new UpgradeStory(asyncToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(asyncToRaft).run(async (story) => {
     await story.write("k", "a");
     const bootstrap = await story.prepare("node-1", "node-2");
     await story.read("k");
@@ -226,7 +226,7 @@ test("a sealed node follows and promises nothing, even after a restart", async (
 });
 
 test("a node whose disk is lost during the upgrade returns as a new member", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.write("k", "a");
     await story.prepare("node-1", "node-2");
     story.say("node-3 loses its disk");
@@ -273,7 +273,7 @@ test("a node whose disk is lost during the upgrade returns as a new member", asy
 });
 
 test("a node whose disk is lost after the upgrade returns as a new member without help", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.write("k", "a");
     await story.quietly(() => story.operate("upgrade-to-raft", "node-1"));
     story.say("node-2 loses its disk");
@@ -295,7 +295,7 @@ test("a node whose disk is lost after the upgrade returns as a new member withou
 });
 
 test("a copy that was recreated after all nodes were level does not count for the foundation", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.write("k", "a");
     await story.ask({ ask: "freeze" }, "node-1", "node-2", "node-3");
     const bootstrap = await story.levelled();
@@ -343,7 +343,7 @@ test("a copy that was recreated after all nodes were level does not count for th
 });
 
 test("two concurrent operators achieve the same as one", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.write("k", "a");
     await Promise.all([story.operate("upgrade-to-raft", "node-1"), story.operate("upgrade-to-raft", "node-2")]);
     await story.write("k", "b");
@@ -375,7 +375,7 @@ test("two concurrent operators achieve the same as one", async () => {
 });
 
 test("Raft refuses a session that has seen changes which a failover dropped before the upgrade", async () => {
-  const outcome = await new UpgradeStory(asyncToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(asyncToRaft).run(async (story) => {
     await story.write("k", "a");
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3"]);
     await story.write("k", "b");
@@ -425,7 +425,7 @@ test("Raft refuses a session that has seen changes which a failover dropped befo
 });
 
 test("a step that fails on a full disk can be repeated once there is room", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.write("k", "a");
     story.disk("node-2").setCapacity(0);
     await story.operate("upgrade-to-raft", "node-1");
@@ -472,7 +472,7 @@ test("a step that fails on a full disk can be repeated once there is room", asyn
 });
 
 test("a node that missed the upgrade follows with its own data", async () => {
-  const outcome = await new UpgradeStory(semiToRaft).tell(async (story) => {
+  const outcome = await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.write("k", "a");
     const bootstrap = await story.prepare("node-1", "node-2");
     const cut = story.cut(["node-1", "node-2", "client"], ["node-3"]);
@@ -529,7 +529,7 @@ test("nodes that start Raft with different data break an invariant", async () =>
       },
     },
   });
-  const outcome = new UpgradeStory(confused).tell(async (story) => {
+  const outcome = new UpgradeStory(confused).run(async (story) => {
     await story.write("k", "a");
     await story.operate("upgrade-to-raft", "node-1");
   });
@@ -555,7 +555,7 @@ test("Raft must start with everything that was acknowledged, from logs that no l
 // Over a slow network, it would restart the wait again and again.
 test("an operator on call does not promote a primary again that waits for its replicas", async () => {
   const story = new UpgradeStory(semiToRaft, { settings: { sync: "full" } });
-  await story.tell(async () => {
+  await story.run(async () => {
     await story.write("k", "a");
     story.machine("node-1").kill();
     story.simulation.host("on-call", async (host) => {

@@ -7,7 +7,7 @@ const MUCH = 2 ** 40;
 const LARGE = "v".repeat(10_000);
 
 test("a primary with a full disk refuses changes and continues once there is room", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("the disk of node-1 is full when many writes arrive");
@@ -35,7 +35,7 @@ test("a primary with a full disk refuses changes and continues once there is roo
 });
 
 test("a replica with a full disk falls behind and catches up once there is room", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("the disk of node-3 is full during many writes");
@@ -60,7 +60,7 @@ test("a replica with a full disk falls behind and catches up once there is room"
 // Found by seed 100031 of failover on wal-stream:async: a database failure caused by a full disk was mistaken for a
 // bug.
 test("a database that failed because of a full disk is reopened once there is room", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("the database of node-1 has a full disk");
@@ -97,7 +97,7 @@ test("a database that failed because of a full disk is reopened once there is ro
 });
 
 test("an operator learns at once that a node cannot record a request, and that its result is unknown", async () => {
-  await new Story(walStreamAsync).tell(async (story) => {
+  await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.disk("node-3").setCapacity(0);

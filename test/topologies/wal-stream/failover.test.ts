@@ -6,7 +6,7 @@ import { Failover } from "../../../topologies/wal-stream/failover.ts";
 import { Story } from "./support/story.ts";
 
 test("semi: the most advanced replica becomes the primary, and the old primary rejoins", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     await story.write("k", "a");
     const cut = story.cut(["node-1", "node-3", "client"], ["node-2"]);
     await story.write("k", "b");
@@ -47,7 +47,7 @@ test("semi: the most advanced replica becomes the primary, and the old primary r
 });
 
 test("semi: a single replica cannot be promoted, because the other one may have more data", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     await story.write("k", "a");
     story.say("node-1 and node-2 are killed");
     story.machine("node-1").kill();
@@ -67,7 +67,7 @@ test("semi: a single replica cannot be promoted, because the other one may have 
 });
 
 test("full: any surviving replica has all data", async () => {
-  const outcome = await new Story(walStreamFull).tell(async (story) => {
+  const outcome = await new Story(walStreamFull).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-1 and node-2 are killed");
@@ -91,7 +91,7 @@ test("full: any surviving replica has all data", async () => {
 
 // If it showed the entry and was lost, node-3 could be promoted without it.
 test("full: a new primary serves nobody until all nodes have the last entries of the former one", async () => {
-  const outcome = await new Story(walStreamFull).tell(async (story) => {
+  const outcome = await new Story(walStreamFull).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     const cut = story.cut(["node-1", "node-2"], ["node-3"]);
@@ -131,7 +131,7 @@ test("full: a new primary serves nobody until all nodes have the last entries of
 
 // The last entry of node-2 has a later epoch than that of node-3, but nobody has ever read it.
 test("semi: a primary that has written nothing itself has still shown entries, which a failover keeps", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     const first = story.cut(["node-1", "client"], ["node-2", "node-3"]);
@@ -203,7 +203,7 @@ test("semi: a primary that has written nothing itself has still shown entries, w
 // Over a slow network, it would restart the wait again and again.
 test("full: an operator on call does not promote a primary again that waits for all replicas", async () => {
   const story = new Story(walStreamFull);
-  await story.tell(async () => {
+  await story.run(async () => {
     await story.write("k", "a");
     story.machine("node-1").kill();
     story.simulation.host("on-call", async (host) => {
@@ -217,7 +217,7 @@ test("full: an operator on call does not promote a primary again that waits for 
 });
 
 test("an isolated primary is fenced: it acknowledges nothing more, and steps down when it learns of its successor", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     await story.write("k", "a");
     const cut = story.cut(["node-1"], ["node-2", "node-3", "client", "operator-1"]);
     await story.sleep(2_000);
@@ -251,7 +251,7 @@ test("an isolated primary is fenced: it acknowledges nothing more, and steps dow
 });
 
 test("async: changes that only the old primary has are lost, and it rewinds them even if it has shown them", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("a", "1");
     await story.level();
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3", "operator-1"]);
@@ -298,7 +298,7 @@ test("async: changes that only the old primary has are lost, and it rewinds them
 });
 
 test("after two failovers, timelines are distinguished by epoch and not by the last received entry (KIP-101)", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-2 and node-3 are killed");
@@ -370,7 +370,7 @@ test("after two failovers, timelines are distinguished by epoch and not by the l
 
 test("a replica can be promoted that has joined an epoch, but has not received the entries before it", async () => {
   const story = new Story(walStreamAsync);
-  await story.tell(async () => {
+  await story.run(async () => {
     await story.write("k", "a");
     await story.level();
     story.machine("node-3").kill();
@@ -401,7 +401,7 @@ test("a replica can be promoted that has joined an epoch, but has not received t
 test("a node can be promoted whose rewind was complete before a power loss", async () => {
   // With this seed, the power loss undoes what the node has applied since the rewind.
   const story = new Story(walStreamAsync, { seed: "2" });
-  await story.tell(async () => {
+  await story.run(async () => {
     await story.write("a", "1");
     await story.level();
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3", "operator-1"]);
@@ -428,7 +428,7 @@ test("a node is promoted only after it has finished a rewind", async () => {
   // Old values come from the disk, so that it takes long to undo many changes.
   const engine = { writeBufferBytes: 4_096, blockCacheBytes: 0, maxOpenTables: 1 };
   const story = new Story(walStreamAsync, { engine });
-  await story.tell(async () => {
+  await story.run(async () => {
     await story.write("k", "a");
     await story.level();
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3", "operator-1"]);
@@ -447,7 +447,7 @@ test("a node is promoted only after it has finished a rewind", async () => {
 });
 
 test("a change that waits for another one turns to the new primary if the old one is replaced", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     const increment = (by: number): Promise<string> =>
       story.execute(`increment n by ${by}`, { op: "increment", key: "n", delta: by });
     await story.level();
@@ -475,7 +475,7 @@ test("a change that waits for another one turns to the new primary if the old on
 });
 
 test("an impossible failover is refused with the reason", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     await story.operate("promote", "node-1");
@@ -524,7 +524,7 @@ test("an impossible failover is refused with the reason", async () => {
 });
 
 test("a node with a replaced disk founds no second cluster while the others are still starting", async () => {
-  await new Story(walStreamSemi).tell(async (story) => {
+  await new Story(walStreamSemi).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     const nodes = [...story.cluster.machines.keys()];
@@ -543,7 +543,7 @@ test("a node with a replaced disk founds no second cluster while the others are 
 });
 
 test("a node with a replaced disk never founds a second cluster", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-1 is wiped, and comes back");
@@ -578,7 +578,7 @@ test("a node with a replaced disk never founds a second cluster", async () => {
 // Found by seed 100211 of failover on wal-stream:semi: a node acknowledged entry 75 of epoch 4 although it had promised
 // to follow no epoch before 3, and epoch 5 lost the entry.
 test("two concurrent failovers exclude each other: a node that promised the later round ignores the other one's primary", async () => {
-  const outcome = await new Story(walStreamSemi, { settings: { waitTimeout: 1_000_000_000 } }).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi, { settings: { waitTimeout: 1_000_000_000 } }).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     const person = new StreamCaller(story.host, story.cluster.config);
@@ -639,7 +639,7 @@ test("two concurrent failovers exclude each other: a node that promised the late
 // Found by seed 300028 of failover on wal-stream:async: epoch 4 followed epoch 5, so changes that epoch 5 had
 // acknowledged and then lost with its only disk counted as present.
 test("an operator never reuses a round, even if all nodes that knew of it have lost their disks", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     const person = new Failover(story.host, story.cluster.config, "async");
     await story.write("a", "1");
     await story.level();
@@ -684,7 +684,7 @@ test("an operator never reuses a round, even if all nodes that knew of it have l
 });
 
 test("a node makes promises only for whole rounds", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     const answer = await new StreamCaller(story.host, story.cluster.config).command(
       "node-2",
       { ask: "promise", epoch: 5, by: "one" },
@@ -698,7 +698,7 @@ test("a node makes promises only for whole rounds", async () => {
 // A trim would remove the entries back to which the node is rewinding, and the node would then fail for good.
 test("a former primary keeps its log until it has rewound, although no replica needs it any more", async () => {
   const story = new Story(walStreamAsync, { settings: { keptBytes: 512, segmentBytes: 256 } });
-  await story.tell(async () => {
+  await story.run(async () => {
     await story.write("k", "a");
     await story.level();
     for (const node of ["node-2", "node-3"]) story.disk(node).slowDown(20_000);

@@ -44,7 +44,7 @@ async function send(story: Story, what: string, bytes: Uint8Array): Promise<void
 
 test("foreign, damaged and newer frames and nodes of other clusters are refused and traced, without changing any data", async () => {
   const story = new Story(walStreamAsync);
-  const outcome = await story.tell(async () => {
+  const outcome = await story.run(async () => {
     await story.write("k", "a");
     await story.level();
     const cluster = story.state("node-1")?.fields["cluster"] as number;
@@ -98,7 +98,7 @@ test("foreign, damaged and newer frames and nodes of other clusters are refused 
 // A replica may have lost power before it could introduce itself, and nothing else would ever end the connection.
 test("a connection on which nobody introduces himself is closed after a while", async () => {
   const story = new Story(walStreamAsync);
-  await story.tell(async () => {
+  await story.run(async () => {
     const connection = await story.host.net.connect({ host: "node-1", port: STREAM_PORT });
     const ended = connection.receive().then(
       () => "closed",
@@ -110,7 +110,7 @@ test("a connection on which nobody introduces himself is closed after a while", 
 });
 
 test("nodes with empty disks do not found a cluster while another node is silent, because it may have the data", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-3 is killed; the others are wiped, and come back");

@@ -10,7 +10,7 @@ import { Story } from "./support/story.ts";
 
 describe("a change is published", () => {
   test("without waiting for replicas: async", async () => {
-    const outcome = await new Story(walStreamAsync).tell(async (story) => {
+    const outcome = await new Story(walStreamAsync).run(async (story) => {
       const cut = story.cut(["node-1", "client"], ["node-2", "node-3"]);
       await story.write("k", "a");
       await story.read("k");
@@ -28,7 +28,7 @@ describe("a change is published", () => {
   });
 
   test("once one replica has it: semi", async () => {
-    const outcome = await new Story(walStreamSemi).tell(async (story) => {
+    const outcome = await new Story(walStreamSemi).run(async (story) => {
       story.cut(["node-1"], ["node-2"]);
       await story.write("k", "a");
       await story.read("k");
@@ -49,7 +49,7 @@ describe("a change is published", () => {
   });
 
   test("once every configured replica has it, even if one is disconnected: full", async () => {
-    const outcome = await new Story(walStreamFull).tell(async (story) => {
+    const outcome = await new Story(walStreamFull).run(async (story) => {
       await story.write("k", "a");
       await story.sleep(30);
       story.say("node-3 is killed");
@@ -77,7 +77,7 @@ describe("a change is published", () => {
   });
 
   test("with the acknowledgement it asks for, but in log order: an async change waits for an earlier semi change", async () => {
-    const outcome = await new Story(walStreamSemi).tell(async (story) => {
+    const outcome = await new Story(walStreamSemi).run(async (story) => {
       const cut = story.cut(["node-1", "client"], ["node-2", "node-3"]);
       await story.write("a", "1", "async");
       const blocked = story.write("b", "2", "semi");
@@ -106,7 +106,7 @@ describe("a change is published", () => {
   });
 
   test("before it is acknowledged in the document's version, so others can read a change that may be lost", async () => {
-    const outcome = await new Story(walStreamSemiAsWritten).tell(async (story) => {
+    const outcome = await new Story(walStreamSemiAsWritten).run(async (story) => {
       story.cut(["node-1", "client"], ["node-2", "node-3"]);
       const write = story.write("k", "a");
       await story.sleep(10);
@@ -124,7 +124,7 @@ describe("a change is published", () => {
 });
 
 test("a change that timed out may still be published, and later changes of the same key wait for it", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     const increment = (by: number): Promise<string> =>
       story.execute(`increment n by ${by}`, { op: "increment", key: "n", delta: by });
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3"]);
@@ -152,7 +152,7 @@ test("a change that timed out may still be published, and later changes of the s
 
 test("in the document's version, a client is told in time that its change is not acknowledged, even if others write on", async () => {
   const story = new Story(walStreamSemiAsWritten);
-  await story.tell(async () => {
+  await story.run(async () => {
     story.cut(["node-1", "client"], ["node-2", "node-3"]);
     // Some change is always being written.
     story.disk("node-1").slowDown(1_000);
@@ -172,7 +172,7 @@ test("in the document's version, a client is told in time that its change is not
 });
 
 test("changes are refused while too many of them wait for replicas", async () => {
-  const outcome = await new Story(walStreamSemi, { settings: { unpublishedEntries: 2 } }).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi, { settings: { unpublishedEntries: 2 } }).run(async (story) => {
     story.cut(["node-1", "client"], ["node-2", "node-3"]);
     const waiting = [story.write("a", "1"), story.write("b", "2")];
     await story.sleep(10);
@@ -190,7 +190,7 @@ test("changes are refused while too many of them wait for replicas", async () =>
 });
 
 test("with a lag limit, an async primary refuses changes while no replica keeps up", async () => {
-  const outcome = await new Story(walStreamAsync, { settings: { mostLag: 2 } }).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync, { settings: { mostLag: 2 } }).run(async (story) => {
     story.cut(["node-1", "client"], ["node-2", "node-3"]);
     for (const value of ["1", "2", "3", "4", "5"]) await story.write("a", value);
   });
@@ -209,7 +209,7 @@ test("with a lag limit, an async primary refuses changes while no replica keeps 
 
 test("changes of different keys run concurrently and share syncs", async () => {
   const story = new Story(walStreamSemi);
-  await story.tell(async () => {
+  await story.run(async () => {
     const before = story.host.clock.monotonic();
     await Promise.all(Array.from({ length: 100 }, (_, index) => story.write(`k${index}`, "v")));
     // One after the other, they would take a hundred round trips.

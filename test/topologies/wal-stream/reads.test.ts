@@ -10,7 +10,7 @@ const bound = (choice: number, milliseconds: number) =>
   ({ role: "replica", choice, fresh: milliseconds * MILLISECOND }) as const;
 
 test("a session reads its own writes from any replica: a replica that lags waits for them or refuses", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     const cut = story.cut(["node-1", "node-2", "client"], ["node-3"]);
     await story.write("k", "a");
     await story.read("k", session(0));
@@ -41,7 +41,7 @@ test("a session reads its own writes from any replica: a replica that lags waits
 });
 
 test("a session is told if a failover dropped something it has seen", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     const cut = story.cut(["node-1", "client"], ["node-2", "node-3", "operator-1"]);
@@ -80,7 +80,7 @@ test("a session is told if a failover dropped something it has seen", async () =
 
 // Seed 20261225041 of ranked-failover on sharded:wal-stream.
 test("a replica answers a read whose limit is shorter than the time that it takes to ask the primary", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     const slow = deliverAfter(30 * MILLISECOND);
@@ -94,7 +94,7 @@ test("a replica answers a read whose limit is shorter than the time that it take
 });
 
 test("a replica knows the maximum age of its data and refuses reads that need fresher data", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     await story.read("k", bound(1, 20));
@@ -124,7 +124,7 @@ test("a replica knows the maximum age of its data and refuses reads that need fr
 });
 
 test("only the primary answers a read that asks for the primary", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     await story.operate("failover", "node-1");
@@ -154,7 +154,7 @@ test("only the primary answers a read that asks for the primary", async () => {
 test("a restarted primary does not confirm the freshness of replicas before it serves", async () => {
   // With this seed, the power loss removes the entries that node-1 has applied, but not its durable log.
   const options = { seed: "3", settings: { noticeDelay: 400_000_000 } };
-  const outcome = await new Story(walStreamFull, options).tell(async (story) => {
+  const outcome = await new Story(walStreamFull, options).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     await story.write("k", "b");

@@ -10,7 +10,7 @@ import type { Founding } from "../../../topologies/wal-stream/founding.ts";
 import { Story } from "./support/story.ts";
 
 test("a replica that was disconnected catches up from the log", async () => {
-  const outcome = await new Story(walStreamAsync).tell(async (story) => {
+  const outcome = await new Story(walStreamAsync).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     story.say("node-3 is killed");
@@ -40,7 +40,7 @@ describe("all data is copied", () => {
 
   test("to a replica with an empty disk while changes continue", async () => {
     const story = new Story(walStreamSemi, { settings: { chunkBytes: 512 } });
-    await story.tell(async () => {
+    await story.run(async () => {
       await story.quietly(async () => {
         for (let round = 0; round < 50; round++) await story.write(`k${round}`, value);
       });
@@ -56,7 +56,7 @@ describe("all data is copied", () => {
 
   test("if the log no longer has the entries that a replica needs", async () => {
     const settings = { keptBytes: 4_096, mostKeptBytes: 8_192, segmentBytes: 1_024 };
-    const outcome = await new Story(walStreamAsync, { settings }).tell(async (story) => {
+    const outcome = await new Story(walStreamAsync, { settings }).run(async (story) => {
       story.say("node-3 is killed, and many writes follow");
       story.machine("node-3").kill();
       await story.quietly(async () => {
@@ -84,7 +84,7 @@ describe("all data is copied", () => {
     const settings = { keptBytes: 4_096, mostKeptBytes: 8_192, segmentBytes: 1_024, chunkBytes: 512 };
     // Without a cache, a scan takes so long that some are under way when the old copy is closed.
     const story = new Story(walStreamAsync, { settings, engine: { blockCacheBytes: 0, blockBytes: 512 } });
-    await story.tell(async () => {
+    await story.run(async () => {
       for (let round = 0; round < 60; round++) await story.write(`k${round}`, value);
       await story.level();
       story.machine("node-3").kill();
@@ -113,7 +113,7 @@ describe("all data is copied", () => {
   test("if a connected replica lags so far that the log exceeds its maximum size", async () => {
     const settings = { keptBytes: 4_096, mostKeptBytes: 8_192, segmentBytes: 1_024, silence: 60_000_000_000 };
     const story = new Story(walStreamAsync, { settings });
-    await story.tell(async () => {
+    await story.run(async () => {
       story.machine("node-3").pause();
       for (let round = 0; round < 60; round++) await story.write(`k${round % 7}`, value);
       await story.sleep(500);
@@ -126,7 +126,7 @@ describe("all data is copied", () => {
   });
 
   test("if an operator asks for it", async () => {
-    const outcome = await new Story(walStreamAsync).tell(async (story) => {
+    const outcome = await new Story(walStreamAsync).run(async (story) => {
       await story.write("k", "a");
       await story.level();
       await story.operate("resync", "node-3");
@@ -146,14 +146,14 @@ describe("all data is copied", () => {
   });
 
   test("but certainly not if the node is down when an operator asks for it", async () => {
-    await new Story(walStreamAsync).tell(async (story) => {
+    await new Story(walStreamAsync).run(async (story) => {
       story.machine("node-3").kill();
       expect(await story.operate("resync", "node-3")).toBe("failed: no-answer");
     });
   });
 
   test("and until it is complete, a failover can use the old data", async () => {
-    const outcome = await new Story(walStreamAsync).tell(async (story) => {
+    const outcome = await new Story(walStreamAsync).run(async (story) => {
       await story.write("k", "a");
       await story.level();
       const copies = story.events("full-sync-receiving").length;
@@ -191,7 +191,7 @@ describe("all data is copied", () => {
   });
 
   test("and until it is complete, a failover prefers other nodes with the same data", async () => {
-    await new Story(walStreamAsync).tell(async (story) => {
+    await new Story(walStreamAsync).run(async (story) => {
       await story.write("k", "a");
       await story.level();
       const copies = story.events("full-sync-receiving").length;
@@ -204,7 +204,7 @@ describe("all data is copied", () => {
   });
 
   test("as soon as the disk has room for a second copy, and until then, the replica uses its old data", async () => {
-    await new Story(walStreamAsync).tell(async (story) => {
+    await new Story(walStreamAsync).run(async (story) => {
       for (const key of ["a", "b", "c", "d"]) await story.write(key, "v".repeat(20_000));
       await story.level();
       story.disk("node-3").setCapacity(story.disk("node-3").volume.usedBytes + 40_000);
@@ -220,7 +220,7 @@ describe("all data is copied", () => {
   test("even if that takes longer than a node waits for a silent one", async () => {
     const settings = { copySilence: 250 * MILLISECOND };
     const story = new Story(walStreamSemi, { settings });
-    await story.tell(async () => {
+    await story.run(async () => {
       for (let round = 0; round < 60; round++) await story.write(`k${round}`, "v".repeat(50_000));
       await story.level();
       story.simulation.network.addRule(() => deliverAfter(100 * MILLISECOND));
@@ -232,7 +232,7 @@ describe("all data is copied", () => {
 
   test("also to a new replica whose disk takes longer than that", async () => {
     const story = new Story(walStreamAsync, { settings: { copySilence: 400 * MILLISECOND } });
-    await story.tell(async () => {
+    await story.run(async () => {
       for (let round = 0; round < 20; round++) await story.write(`k${round}`, "v".repeat(50_000));
       story.machine("node-3").wipe();
       story.disk("node-3").slowDown(1000);
@@ -244,7 +244,7 @@ describe("all data is copied", () => {
 
   test("and whatever is left of other copies counts as not cleaned up", async () => {
     const story = new Story(walStreamAsync);
-    await story.tell(async () => {
+    await story.run(async () => {
       await story.quietly(() => story.operate("resync", "node-3"));
       const left = (more: readonly string[]): unknown[] => {
         const namesIn: NamesIn = (node, path) => [...story.cluster.namesIn(node, path), ...more];
@@ -260,7 +260,7 @@ describe("all data is copied", () => {
   });
 
   test("but not while there is no primary, because a failover needs the old data", async () => {
-    const outcome = await new Story(walStreamSemi).tell(async (story) => {
+    const outcome = await new Story(walStreamSemi).run(async (story) => {
       await story.write("k", "a");
       await story.level();
       story.machine("node-1").kill();
@@ -285,7 +285,7 @@ describe("all data is copied", () => {
     let installed = 0;
     for (let moment = 0; moment < 40; moment++) {
       const story = new Story(walStreamSemi, { settings: { chunkBytes: 256 }, seed: `${moment}` });
-      await story.tell(async () => {
+      await story.run(async () => {
         for (let round = 0; round < 10; round++) await story.write(`k${round}`, value);
         await story.level();
         const resynced = story.operate("resync", "node-3");
@@ -310,7 +310,7 @@ describe("all data is copied", () => {
 // Found by seed 20261225437 of failover on wal-stream:semi.
 test("a replica that waits for an answer soon notices that its primary has lost power", async () => {
   const story = new Story(walStreamAsync);
-  await story.tell(async () => {
+  await story.run(async () => {
     await story.write("k", "a");
     // The primary cannot prepare the copy that node-3 needs.
     story.disk("node-1").stall();
@@ -328,7 +328,7 @@ test("a replica that waits for an answer soon notices that its primary has lost 
 // Found by seed 200625 of failover on wal-stream:semi: the connection broke right after the copy, which was then
 // deleted although it was already in use.
 test("a copy that is already in use is kept if the sender disconnects before the stream continues", async () => {
-  const outcome = await new Story(walStreamSemi).tell(async (story) => {
+  const outcome = await new Story(walStreamSemi).run(async (story) => {
     await story.write("k", "a");
     await story.level();
     const received = story.events("full-sync-received").length;
@@ -372,7 +372,7 @@ test("a replica whose data differs from the primary's gets a copy, even if nobod
   };
   const topology = walStream({ ...walStreamAsync, settings: { sync: "async" }, parts });
   const story = new Story({ ...topology, invariants: [] });
-  await story.tell(async () => {
+  await story.run(async () => {
     await story.write("k", "a");
     await story.level();
     const write = story.write("k", "b");

@@ -139,7 +139,7 @@ export class RaftLog {
   protected checkTruncation(index: number): void {
     if (index < this.commit_) {
       throw new RaftSafetyError(
-        `entries behind ${index} would be overwritten, but all up to ${this.commit_} are committed`,
+        `entries after ${index} would be overwritten, but all up to ${this.commit_} are committed`,
       );
     }
   }
@@ -183,9 +183,7 @@ export class RaftLog {
   compact(index: number): void {
     if (index <= this.base_.index) return;
     if (index > this.commit_) {
-      throw new RaftUsageError(
-        `the log cannot begin behind ${index}: only entries up to ${this.commit_} are committed`,
-      );
+      throw new RaftUsageError(`the log cannot begin after ${index}: only entries up to ${this.commit_} are committed`);
     }
     const term = this.termAt(index) as number;
     this.entries = this.entries.slice(index - this.base_.index);

@@ -83,7 +83,7 @@ async function receiveSnapshot(
     } else connection.reset();
     if (error instanceof SnapshotError) {
       const from = connection.peer.host;
-      // A sound sender may end early, send to a member that has been replaced, or read its copy from a rotten disk.
+      // A healthy sender may end early, send to a member that has been replaced, or read its copy from a rotten disk.
       const reason = error instanceof SnapshotProtocolError ? "malformed" : "unusable-copy";
       host.trace({ kind: "message-dropped", from, reason, detail: error.message });
     } else if (!isNetworkError(error)) {

@@ -68,8 +68,8 @@ export class SnapshotTransfers {
       }
       const isLatest = this.latestTo(need.to) === sender;
       this.senders.delete(sender);
-      // A member may need the log after a snapshot that it is not known to have taken: only its answer was lost, or late entries have
-      // brought it as far already. It may also still be installing an earlier one.
+      // Keep the log even without an acknowledgement. The reply may be lost, or the follower may have reached this
+      // index through delayed entries. It may also still be installing an earlier snapshot.
       const earlier = index === undefined ? this.keptFor(need.to) : Infinity;
       if (sender.index !== undefined) this.keepForCopy(need, Math.min(sender.index, earlier), began);
       // Without an answer, the core's next probe shows whether the member has installed it.

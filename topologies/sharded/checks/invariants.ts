@@ -241,7 +241,7 @@ interface Moving {
   readonly copied: readonly (readonly [group: number, range: IncomingRange])[];
 }
 
-/** Finds the ranges that nobody serves. Looks at each node's holdings once. */
+/** Finds the ranges that nobody serves. Looks at each node's ownerships once. */
 class MovingRanges {
   private readonly found = new WeakMap<ShardedNodeState["ownerships"], Moving>();
 

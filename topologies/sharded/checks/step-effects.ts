@@ -31,7 +31,7 @@ export const nodeHasJoined: Effect = (host) => groupsChange(host, ({ joined }) =
 /** Watches whether a change of the shard map ends, and whether the routes have differed from those seen before. */
 function mapChanges(differs: (before: RouteTable, now: RouteTable) => boolean): ReturnType<Effect> {
   let first: { readonly table: RouteTable; readonly ended: number } | undefined;
-  /** The operator may change a range that somebody else has made since the first look. */
+  /** The operator may change a range that somebody else has made since the first check. */
   let last: RouteTable | undefined;
   /** The last log entry of the coordinator's group that changed the map. */
   let seen = -1;

@@ -1,6 +1,6 @@
 import type { Host } from "../../../host/host.ts";
 import type { Duration, MonotonicTime } from "../../../host/time.ts";
-import { REQUEST_DEADLINE } from "../../cluster-client.ts";
+import { REQUEST_TIMEOUT } from "../../cluster-client.ts";
 import { kindOf, type KeyedOperation } from "../../effect.ts";
 import { compareKeys } from "../../key-order.ts";
 import { isReadOnly, keysOf, type ClientOperation } from "../../operation.ts";
@@ -53,7 +53,7 @@ export class ShardedClient implements ClusterClient {
   private expiredBy: number | undefined;
 
   /** @param timeout how long to try to carry out an operation */
-  constructor(host: Host, config: ClusterConfig, settings: ShardedSettings, timeout: Duration = REQUEST_DEADLINE) {
+  constructor(host: Host, config: ClusterConfig, settings: ShardedSettings, timeout: Duration = REQUEST_TIMEOUT) {
     this.timeout = timeout;
     this.host = host;
     this.settings = settings;

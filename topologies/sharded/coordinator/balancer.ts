@@ -2,10 +2,10 @@ import { compareKeys } from "../../key-order.ts";
 import { contains, type Route, type RouteTable } from "../route-table.ts";
 import type { MapRequest } from "./shard-map.ts";
 
-/** Requests for each token since the last look, most requested first. */
+/** Requests for each token since the last sample, most requested first. */
 export type TokenLoads = readonly (readonly [token: string, count: number])[];
 
-/** What the balancer recommends after a look at the load. */
+/** What the balancer recommends after a sample of the load. */
 export type Advice =
   | MapRequest
   /** One key makes up most of its range's load: a split does not help, and the key stays as hot wherever it moves. */
@@ -16,7 +16,7 @@ export type Advice =
  * again at once.
  */
 export const COLDER = 10;
-/** Consecutive looks at which a range must be hot, or cold, before it is split or merged. */
+/** Consecutive samples in which a range must be hot, or cold, before it is split or merged. */
 const SAMPLES = 3;
 /** If one token has more than this share of a range's requests, the range has a hot key. */
 const DOMINANT_SHARE = 0.5;
@@ -25,16 +25,16 @@ const TOLERANCE = 0.5;
 
 /**
  * Decides how to balance the load: splits hot ranges, moves ranges from the busiest group to the least busy one, and merges
- * neighbours that have been cold for a while. Makes one change at a time. Splits and merges wait for several looks in a row, so
+ * neighbours that have been cold for a while. Makes one change at a time. Splits and merges wait for several samples in a row, so
  * that short peaks change nothing.
  */
 export class Balancer {
-  /** Consecutive looks at which a range was hot, or cold, by the range's first token. */
+  /** Consecutive samples in which a range was hot, or cold, by the range's first token. */
   private hot = new Map<string, number>();
   private cold = new Map<string, number>();
   private readonly max: number;
 
-  /** @param max requests for a range between two looks; a range with more is hot */
+  /** @param max requests for a range between two samples; a range with more is hot */
   constructor(max: number) {
     this.max = max;
   }

@@ -124,7 +124,7 @@ export class ProcedureRunner {
     this.seen.add(id);
   }
 
-  /** Looks at the load if it is time to, and begins the change that the balancer recommends. */
+  /** Samples the load if it is time to, and begins the change that the balancer recommends. */
   private async balance(read: ReadMap): Promise<void> {
     const { host, mapStore, settings } = this;
     const now = host.clock.monotonic();
@@ -309,8 +309,8 @@ export class ProcedureRunner {
   }
 
   /** Drops a split or merge that the group refuses: its range has changed since the request. */
-  private given(procedure: Procedure, told: StepResult): Progress | undefined {
-    return told === "refused" ? (map) => ended(map, procedure, []) : undefined;
+  private given(procedure: Procedure, result: StepResult): Progress | undefined {
+    return result === "refused" ? (map) => ended(map, procedure, []) : undefined;
   }
 
   private hasSeenFor(id: number, duration: Duration): boolean {

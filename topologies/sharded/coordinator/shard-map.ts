@@ -42,7 +42,7 @@ export interface ShardMap {
   readonly calledOff?: readonly number[];
 }
 
-/** More than can be called off while an operator waits to look again. */
+/** More than can be called off while an operator waits to check again. */
 const REMEMBERED = 8;
 
 /** A change that an operator or the balancer requests. */

@@ -23,7 +23,10 @@ export interface IncomingRange extends MovingRange {
   readonly complete: boolean;
 }
 
-/** What a group knows about the owners of all ranges: certain for its own, and for the others as of the last news. Immutable. */
+/**
+ * What a group knows about the owners of all ranges. Authoritative for this group's ranges; possibly stale for the
+ * others. Immutable.
+ */
 export interface Ownership {
   readonly table: RouteTable;
   /** A range that the group owns until the move is committed. */
@@ -41,7 +44,7 @@ export function serves({ table, leaving }: Ownership, group: number, token: stri
   return table.at(token).group === group && !(leaving?.frozen === true && contains(leaving, token));
 }
 
-/** A holding as stored; an absent field is null. */
+/** An ownership as stored; an absent field is null. */
 type Stored<T> = { readonly [Name in keyof T]: T[Name] | null };
 
 export function encodeOwnership(codec: Codec, { table, leaving, arriving, over, index }: Ownership): Uint8Array {

@@ -139,9 +139,9 @@ export class ShardMachine extends ProcedureMachine {
       changes,
       overlay,
     );
-    const told = effect.changes.filter(({ key }) => elsewhere.has(key));
-    if (told.length > 0) {
-      const values: StoredTexts = told.map(({ key, value }) => [key, textOf(value)]);
+    const remote = effect.changes.filter(({ key }) => elsewhere.has(key));
+    if (remote.length > 0) {
+      const values: StoredTexts = remote.map(({ key, value }) => [key, textOf(value)]);
       const [home = NO_KEY] = keysOf(operation).filter((key) => !elsewhere.has(key));
       const { session, sequence } = origin;
       this.decisions.add({ session, sequence, home }, token, values, kind, [...elsewhere.keys()], changes);

@@ -32,7 +32,7 @@ export type ShardRead =
   /** The middle one of the tokens that have keys in a range. */
   | { readonly middle: TokenRange };
 
-/** The most tokens counted between two looks. Requests for further tokens are not counted. */
+/** The maximum number of tokens counted between two samples. Requests for further tokens are not counted. */
 const MAX_TOKENS = 1_024;
 
 /** Counts the requests for each token of a group. */

@@ -23,7 +23,7 @@ import { Shards, type StreamGroup } from "./shards.ts";
  */
 
 /** Long enough to read all data of a node. */
-const SURVEY_DEADLINE = 5 * SECOND;
+const SURVEY_TIMEOUT = 5 * SECOND;
 
 /** Longer than for a single group: while one group makes progress, another may still wait for a lease to expire. */
 const CONVERGENCE = 90 * SECOND;
@@ -56,7 +56,7 @@ async function surveyOf(
   const statuses = await caller.statuses(hosts);
   if (!statuses.some(({ role, serving }) => role === "primary" && serving)) return undefined;
   return Promise.all(
-    hosts.map(async (node) => ({ group: number, node, answer: await caller.survey(node, SURVEY_DEADLINE) })),
+    hosts.map(async (node) => ({ group: number, node, answer: await caller.survey(node, SURVEY_TIMEOUT) })),
   );
 }
 

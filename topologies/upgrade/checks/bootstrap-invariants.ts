@@ -7,14 +7,14 @@ import type { NodeState, StepInvariant } from "../../topology.ts";
 const oneBootstrapState: StepInvariant = {
   name: "one-foundation",
   watch() {
-    let first: { readonly host: string; readonly foundation: unknown } | undefined;
+    let first: { readonly host: string; readonly bootstrap: unknown } | undefined;
     return {
       check(nodes): TraceEvent | undefined {
         for (const [host, { fields }] of nodes) {
           const { protocol, foundation: bootstrap } = fields;
           if (protocol !== "raft") continue;
-          first ??= { host, foundation: bootstrap };
-          if (bootstrap === first.foundation) continue;
+          first ??= { host, bootstrap };
+          if (bootstrap === first.bootstrap) continue;
           return { kind: "invariant-two-foundations", host, other: first.host, own: String(bootstrap) };
         }
         return undefined;
@@ -23,7 +23,7 @@ const oneBootstrapState: StepInvariant = {
   },
 };
 
-/** Once a node has committed to a foundation, its log gets no further entries: the others rely on its data being the same. */
+/** Once a node has committed to a bootstrap state, its log gets no further entries: the others rely on its data being the same. */
 const sealedLogsStay: StepInvariant = {
   name: "sealed-logs-stay",
   watch: () => ({

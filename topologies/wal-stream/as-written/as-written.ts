@@ -8,7 +8,7 @@ import type { Topology } from "../../topology.ts";
 import { COMMON_AND_FOREIGN, tolerates } from "../../fault-model.ts";
 import { DrawnNode, SURVEY_PORT } from "./node.ts";
 
-const SURVEY_DEADLINE = 5 * SECOND;
+const SURVEY_TIMEOUT = 5 * SECOND;
 
 /**
  * The document's own code for WAL streaming, and nothing else: no positions, no acknowledgements, no way to catch up
@@ -43,7 +43,7 @@ export const walStreamAsWritten: Topology = {
   survey: (host, config) => {
     const codec = new Codec();
     return surveyed(nodeNames(config), async (node) => {
-      const bytes = await askNode(host, node, SURVEY_PORT, new Uint8Array(0), SURVEY_DEADLINE);
+      const bytes = await askNode(host, node, SURVEY_PORT, new Uint8Array(0), SURVEY_TIMEOUT);
       return bytes === undefined ? undefined : decodeMessage(codec, surveySchema, bytes);
     });
   },

@@ -111,14 +111,14 @@ export const restartedGoOn: StepInvariant = {
 export const restartsAreWhole: StepInvariant = {
   name: "restarts-are-whole",
   watch() {
-    const looked = new WeakSet<NodeRoles>();
+    const checked = new WeakSet<NodeRoles>();
     return {
       check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
         for (const [host, state] of nodes) {
           const roles = rolesOf(state);
           // Later, the log may have entries that the primary has not published yet.
-          if (state.role !== "replica" || roles === undefined || looked.has(roles)) continue;
-          looked.add(roles);
+          if (state.role !== "replica" || roles === undefined || checked.has(roles)) continue;
+          checked.add(roles);
           const { copy, history, replica } = roles;
           if (copy === undefined || copy.consistent || replica?.receiver !== undefined) continue;
           const { epoch, lsn: needed } = copy.consistentFrom;

@@ -10,7 +10,7 @@ import type { Sender } from "../sender.ts";
 const MAX_TICKS = 2;
 
 /** A primary that has published more than it has told its replicas. */
-interface Untold {
+interface LateNotice {
   readonly noticed: number;
   readonly since: MonotonicTime;
   readonly ticked: MonotonicTime;
@@ -25,7 +25,7 @@ interface Untold {
 export const progressIsSent: StepInvariant = {
   name: "news-is-told",
   watch() {
-    const late = new Map<string, Untold>();
+    const late = new Map<string, LateNotice>();
     return {
       check(nodes): TraceEvent | undefined {
         for (const [host, state] of nodes) {
@@ -82,7 +82,7 @@ type StreamEnd = Pick<Sender, "streaming" | "ended" | "heard">;
 export const silenceEndsStreams: StepInvariant = {
   name: "silence-ends-streams",
   watch() {
-    const looked = new Map<string, MonotonicTime>();
+    const checkedAt = new Map<string, MonotonicTime>();
     /** The silent connections that the node must end when it does its next periodic work. */
     const silent = new WeakSet<StreamEnd>();
     return {
@@ -90,8 +90,8 @@ export const silenceEndsStreams: StepInvariant = {
         for (const [host, state] of nodes) {
           const { ticked } = state as WalStreamNodeState;
           const roles = rolesOf(state);
-          if (roles === undefined || looked.get(host) === ticked) continue;
-          looked.set(host, ticked);
+          if (roles === undefined || checkedAt.get(host) === ticked) continue;
+          checkedAt.set(host, ticked);
           const { silence, copySilence } = roles.context.settings;
           for (const [other, end] of endsAt(roles)) {
             const time = ticked - end.heard;

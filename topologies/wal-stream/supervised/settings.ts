@@ -28,7 +28,7 @@ const SHORTEST_TICK = 20 * MILLISECOND;
 /**
  * Returns the settings of the Raft group that stores the lease: etcd's defaults for heartbeats and elections. It holds a single
  * small value, so it is slower than a group for data, and costs almost nothing. For a short lease, it is faster: otherwise, a single split
- * vote would make a sound primary step down.
+ * vote would make a healthy primary step down.
  */
 export function storeModeOf({ leaseTerm, leaseInterval }: SupervisorSettings): ModeSettings {
   const fitting = Math.floor((leaseTerm - leaseInterval) / TICKS_PER_LEASE);

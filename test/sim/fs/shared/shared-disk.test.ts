@@ -131,7 +131,7 @@ describe("a shared disk", () => {
   });
 
   it("makes a file durable when it is closed (nfs_file_flush in Linux), and also by the client's write-back", async () => {
-    const never = { least: 1_000 * SECOND, most: 1_000 * SECOND };
+    const never = { min: 1_000 * SECOND, max: 1_000 * SECOND };
     const both = new Shared({ crashModel: "lossy", writeBack: never });
     both.node("a", async (fs, host) => {
       await writeFile(fs, "/closed", text("closed"));
@@ -510,7 +510,7 @@ describe("crashes of a shared disk", () => {
   });
 
   it("calls wait while the server is down, and the client sends uncommitted data again", async () => {
-    const never = { least: 1_000 * SECOND, most: 1_000 * SECOND };
+    const never = { min: 1_000 * SECOND, max: 1_000 * SECOND };
     for (let seed = 0; seed < 10; seed++) {
       const both = new Shared({ crashModel: "lossy", writeBack: never }, `crash-${seed}`);
       const seen: string[] = [];

@@ -31,7 +31,7 @@ async function cutPower(story: RaftStory): Promise<void> {
 
 describe("an acknowledged write is durable on a majority", () => {
   test("and survives a power loss of all nodes", async () => {
-    await new RaftStory(raftReadIndex).tell(async (story) => {
+    await new RaftStory(raftReadIndex).run(async (story) => {
       for (let round = 0; round < 5; round++) {
         expect(await story.write("k", `${round}`)).toMatch(/^ok/);
         await cutPower(story);
@@ -56,7 +56,7 @@ describe("an acknowledged write is durable on a majority", () => {
     let lost = 0;
     const story = new RaftStory({ ...careless, invariants: [] });
     await story
-      .tell(async () => {
+      .run(async () => {
         for (let round = 0; round < 5; round++) {
           await story.write("k", `${round}`);
           await cutPower(story);
@@ -70,7 +70,7 @@ describe("an acknowledged write is durable on a majority", () => {
 
 describe("the term and vote", () => {
   test("survive a restart and a power loss", async () => {
-    await new RaftStory(raftReadIndex).tell(async (story) => {
+    await new RaftStory(raftReadIndex).run(async (story) => {
       for (const down of ["kill", "powerLoss"] as const) {
         const before = new Map(NODES.map((node) => [node, story.core(node).durable]));
         for (const node of NODES) story.machine(node)[down]();
@@ -103,7 +103,7 @@ describe("the term and vote", () => {
       parts: { ...defaultRaftParts, StateFile: Forgetful },
     });
     const story = new RaftStory(forgetful);
-    const finished = story.tell(async () => {
+    const finished = story.run(async () => {
       for (let round = 0; round < 5; round++) {
         story.machine(await story.leader()).kill();
         await story.leader();
@@ -119,7 +119,7 @@ describe("a command in a session", () => {
 
   test("is applied once, even if it is repeated to any node and after a snapshot", async () => {
     const settings = SHORT_LOG;
-    await new RaftStory(raftReadIndex, { settings }).tell(async (story) => {
+    await new RaftStory(raftReadIndex, { settings }).run(async (story) => {
       const first = await story.leader();
       const opened = await story.request(first, { op: "txn", steps: [] }, { session: 0 });
       const session = opened?.ok === true ? (opened.value as number) : 0;
@@ -151,7 +151,7 @@ describe("a command in a session", () => {
   });
 
   test("is refused after the session has expired", async () => {
-    await new RaftStory(raftReadIndex, { settings: { sessions: 2 } }).tell(async (story) => {
+    await new RaftStory(raftReadIndex, { settings: { sessions: 2 } }).run(async (story) => {
       const leader = await story.leader();
       const open = async (): Promise<number> => {
         const reply = await story.request(leader, { op: "txn", steps: [] }, { session: 0 });
@@ -169,7 +169,7 @@ describe("a command in a session", () => {
   });
 
   test("opens a single new session for all changes that found the last one expired", async () => {
-    await new RaftStory(raftReadIndex, { settings: { sessions: 3 } }).tell(async (story) => {
+    await new RaftStory(raftReadIndex, { settings: { sessions: 3 } }).run(async (story) => {
       await story.write("k", "1");
       const leader = await story.leader();
       const others: number[] = [];
@@ -201,7 +201,7 @@ describe("a command in a session", () => {
       promises: [],
       parts: { ...defaultRaftParts, StateMachine: Repeating },
     });
-    await new RaftStory(repeating).tell(async (story) => {
+    await new RaftStory(repeating).run(async (story) => {
       const leader = await story.leader();
       const opened = await story.request(leader, { op: "txn", steps: [] }, { session: 0 });
       const terms = { session: opened?.ok === true ? (opened.value as number) : 0, sequence: 1, received: 1 };
@@ -214,7 +214,7 @@ describe("a command in a session", () => {
 
 test("messages that do not belong to this cluster are dropped and traced with the reason", async () => {
   const story = new RaftStory(raftReadIndex);
-  const result = await story.tell(async () => {
+  const result = await story.run(async () => {
     const codec = new Codec();
     const cluster = clusterOf(story.cluster.config);
     const own = new MessageCodec(codec, cluster);
@@ -257,7 +257,7 @@ test("messages that do not belong to this cluster are dropped and traced with th
 
 test("control requests and snapshots from strangers are refused in the same way", async () => {
   const story = new RaftStory(raftReadIndex);
-  const result = await story.tell(async () => {
+  const result = await story.run(async () => {
     const codec = new Codec();
     const cluster = clusterOf(story.cluster.config);
     const join = { ask: "join", member: "node-3#9-9", version: 1, of: cluster };
@@ -321,7 +321,7 @@ test("control requests and snapshots from strangers are refused in the same way"
 
 test("a node that has lost its disk returns as a new member and votes only once it has all data", async () => {
   const story = new RaftStory(raftReadIndex);
-  const result = await story.tell(async () => {
+  const result = await story.run(async () => {
     await story.quietly(async () => {
       for (let round = 0; round < 20; round++) await story.write(`k${round}`, "v");
     });
@@ -348,7 +348,7 @@ test("a node that has lost its disk returns as a new member and votes only once 
 });
 
 test("a node that has lost its disk founds no new cluster, even if the others are still starting", async () => {
-  await new RaftStory(raftReadIndex).tell(async (story) => {
+  await new RaftStory(raftReadIndex).run(async (story) => {
     await story.write("k", "v");
     const [lost = ""] = await story.followers();
     for (const node of NODES) story.machine(node).powerLoss();
@@ -364,7 +364,7 @@ test("a node that has lost its disk founds no new cluster, even if the others ar
 });
 
 test("a client asks the leader itself again once it can reach it", async () => {
-  await new RaftStory(raftReadIndex).tell(async (story) => {
+  await new RaftStory(raftReadIndex).run(async (story) => {
     const leader = await story.leader();
     const cut = story.cut(["client"], [leader]);
     expect(await story.write("k", "1")).toMatch(/^ok/);
@@ -384,7 +384,7 @@ test("a client asks the leader itself again once it can reach it", async () => {
 
 test("a follower that needs compacted entries gets a snapshot while writes continue", async () => {
   const story = new RaftStory(raftReadIndex, { settings: SHORT_LOG });
-  const outcome = await story.tell(async () => {
+  const outcome = await story.run(async () => {
     const [away = ""] = await story.followers();
     story.say(`${away} is killed, and many writes follow`);
     story.machine(away).kill();
@@ -409,7 +409,7 @@ test("a follower that needs compacted entries gets a snapshot while writes conti
 });
 
 test("a follower continues from its snapshot, however much clients write meanwhile", async () => {
-  await new RaftStory(raftReadIndex, { settings: SHORT_LOG }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { settings: SHORT_LOG }).run(async (story) => {
     const leader = await story.leader();
     const [away = ""] = await story.followers();
     story.machine(away).kill();
@@ -444,7 +444,7 @@ test("a follower continues from its snapshot, even if it takes long to install",
   }
   const parts = { ...defaultRaftParts, Storage: Slow };
   const design = raft({ id: "slow", summary: "takes long to install", settings: {}, promises: [], parts });
-  await new RaftStory(design, { settings: SHORT_LOG }).tell(async (story) => {
+  await new RaftStory(design, { settings: SHORT_LOG }).run(async (story) => {
     const leader = await story.leader();
     const [away = ""] = await story.followers();
     wait = () => story.host.clock.sleep(3 * SECOND);
@@ -473,7 +473,7 @@ test("a follower continues from its snapshot, even if the leader never learns th
   }
   const parts = { ...defaultRaftParts, Storage: Slow };
   const design = raft({ id: "slow", summary: "takes long to install", settings: {}, promises: [], parts });
-  await new RaftStory(design, { settings: SHORT_LOG }).tell(async (story) => {
+  await new RaftStory(design, { settings: SHORT_LOG }).run(async (story) => {
     const leader = await story.leader();
     const [away = ""] = await story.followers();
     const { network } = story.simulation;
@@ -501,7 +501,7 @@ test("a follower continues from its snapshot, even if the leader never learns th
 });
 
 test("a snapshot may take long, as long as its receiver answers", async () => {
-  await new RaftStory(raftReadIndex, { settings: { ...SHORT_LOG, chunkBytes: 32_768 } }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { settings: { ...SHORT_LOG, chunkBytes: 32_768 } }).run(async (story) => {
     const [away = ""] = await story.followers();
     story.machine(away).kill();
     await story.quietly(async () => {
@@ -519,7 +519,7 @@ test("a snapshot may take long, as long as its receiver answers", async () => {
 });
 
 test("a leader that is elected again while it sends a snapshot sends one more, and not one after the other", async () => {
-  await new RaftStory(raftReadIndex, { settings: { ...SHORT_LOG, chunkBytes: 32_768 } }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { settings: { ...SHORT_LOG, chunkBytes: 32_768 } }).run(async (story) => {
     const leader = await story.leader();
     const [away = "", other = ""] = await story.followers();
     story.machine(away).kill();
@@ -541,7 +541,7 @@ test("a leader that is elected again while it sends a snapshot sends one more, a
 });
 
 test("a stranger's connection does not break off a snapshot", async () => {
-  await new RaftStory(raftReadIndex, { settings: { ...SHORT_LOG, chunkBytes: 32_768 } }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { settings: { ...SHORT_LOG, chunkBytes: 32_768 } }).run(async (story) => {
     const [away = ""] = await story.followers();
     story.machine(away).kill();
     await story.quietly(async () => {
@@ -560,7 +560,7 @@ test("a stranger's connection does not break off a snapshot", async () => {
 });
 
 test("a read that needs a snapshot is answered once it is installed, even if no entry follows", async () => {
-  await new RaftStory(raftReadIndex, { settings: SHORT_LOG }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { settings: SHORT_LOG }).run(async (story) => {
     const [away = ""] = await story.followers();
     story.machine(away).kill();
     await story.quietly(async () => {
@@ -583,7 +583,7 @@ test("a read that needs a snapshot is answered once it is installed, even if no 
 });
 
 test("a snapshot that breaks off leaves nothing on the follower's disk", async () => {
-  await new RaftStory(raftReadIndex, { settings: SHORT_LOG }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { settings: SHORT_LOG }).run(async (story) => {
     const { cluster } = story;
     const leader = await story.leader();
     const [away = ""] = await story.followers();
@@ -629,7 +629,7 @@ test.each(["2", "6"])(
       promises: [],
       parts: { ...defaultRaftParts, StateFile: Slow },
     });
-    await new RaftStory(design, { settings: SHORT_LOG, seed }).tell(async (story) => {
+    await new RaftStory(design, { settings: SHORT_LOG, seed }).run(async (story) => {
       const [away = ""] = await story.followers();
       story.machine(away).kill();
       await story.quietly(async () => {
@@ -650,7 +650,7 @@ test.each(["2", "6"])(
 );
 
 test("a read has exactly the position of its data, even while the log is compacted", async () => {
-  await new RaftStory(raftLease, { settings: SHORT_LOG }).tell(async (story) => {
+  await new RaftStory(raftLease, { settings: SHORT_LOG }).run(async (story) => {
     const leader = await story.leader();
     /** All entries of the log change the same key, so a value shows from which entry the data is. */
     const positions = new Map<unknown, unknown>();
@@ -683,7 +683,7 @@ describe("reads from a deposed leader that does not know it yet", () => {
   /** Partitions the leader until the others have elected a new one. @returns the old leader's answer to a read */
   async function staleRead(topology: typeof raftReadIndex): Promise<string> {
     let answer = "";
-    await new RaftStory(topology).tell(async (story) => {
+    await new RaftStory(topology).run(async (story) => {
       await story.write("k", "old");
       const old = await story.leader();
       const others = NODES.filter((node) => node !== old);
@@ -721,7 +721,7 @@ describe("reads from a deposed leader that does not know it yet", () => {
         },
       },
     });
-    const outcome = new RaftStory(lasting).tell(async (story) => {
+    const outcome = new RaftStory(lasting).run(async (story) => {
       const leader = await story.leader();
       // The followers answer a heartbeat, which is where a lease begins.
       await story.sleep(200);
@@ -736,14 +736,14 @@ describe("reads from a deposed leader that does not know it yet", () => {
 });
 
 test("the leader mode answers reads only on the leader, and the document's mode on any node, even before a write is committed", async () => {
-  await new RaftStory(raftLeader).tell(async (story) => {
+  await new RaftStory(raftLeader).run(async (story) => {
     const [follower = ""] = await story.followers();
     await story.write("k", "v");
     const leader = await story.leader();
     expect(await story.request(leader, { op: "read", key: "k" }, {})).toMatchObject({ ok: true, value: "v" });
     expect(await story.request(follower, { op: "read", key: "k" }, {})).toMatchObject({ ok: false, primary: leader });
   });
-  await new RaftStory(raftAsWritten).tell(async (story) => {
+  await new RaftStory(raftAsWritten).run(async (story) => {
     const leader = await story.leader();
     const others = await story.followers();
     const cut = story.cut([leader], others);
@@ -766,7 +766,7 @@ test("a restarted node that does not load its sessions breaks an invariant", asy
     promises: [],
     parts: { ...defaultRaftParts, StateMachine: Forgetful },
   });
-  const outcome = new RaftStory(forgetful).tell(async (story) => {
+  const outcome = new RaftStory(forgetful).run(async (story) => {
     await story.write("k", "1");
     const [follower = ""] = await story.followers();
     story.machine(follower).kill();

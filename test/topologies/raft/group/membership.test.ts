@@ -24,7 +24,7 @@ test("an operator grows a cluster from one node to five and shrinks it again wit
   const story = new RaftStory(raftReadIndex, ALONE);
   let written = 0;
   const put = (): Promise<unknown> => story.quietly(() => story.write(`k${written++ % 7}`, `v${written}`));
-  await story.tell(async () => {
+  await story.run(async () => {
     expect(await voters(story)).toEqual(["node-1"]);
     await put();
     for (const node of ["node-2", "node-3", "node-4", "node-5"]) {
@@ -47,7 +47,7 @@ test("an operator grows a cluster from one node to five and shrinks it again wit
 });
 
 test("a node gets its vote under constant load, although it never has the latest entries", async () => {
-  await new RaftStory(raftReadIndex, { replicas: 1, settings: { founders: 1 } }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { replicas: 1, settings: { founders: 1 } }).run(async (story) => {
     const far = deliverAfter(50 * MILLISECOND);
     story.simulation.network.addRule(({ from, to }) => (from === "node-2" || to === "node-2" ? far : PASS));
     let writing = true;
@@ -67,7 +67,7 @@ test("a node gets its vote under constant load, although it never has the latest
 
 test("a node is added, becomes the leader and is removed", async () => {
   const story = new RaftStory(raftReadIndex, { replicas: 1, settings: { founders: 1 } });
-  const outcome = await story.tell(async () => {
+  const outcome = await story.run(async () => {
     await story.write("k", "v");
     await story.operate("add-node", "node-2");
     await story.until(() => story.events("node-joined").length === 1);
@@ -101,7 +101,7 @@ test("a node is added, becomes the leader and is removed", async () => {
 
 describe("an impossible change is refused with the reason", () => {
   test("adding a member again, removing a stranger, or removing the last member", async () => {
-    await new RaftStory(raftReadIndex, ALONE).tell(async (story) => {
+    await new RaftStory(raftReadIndex, ALONE).run(async (story) => {
       expect(await story.operate("add-node", "node-1")).toBe("failed: already-member");
       expect(await story.operate("remove-node", "node-2")).toBe("failed: no-member");
       expect(await story.operate("remove-node", "node-1")).toBe("failed: last-voter");
@@ -110,7 +110,7 @@ describe("an impossible change is refused with the reason", () => {
   });
 
   test("starting a second change before the first is complete", async () => {
-    await new RaftStory(raftReadIndex, ALONE).tell(async (story) => {
+    await new RaftStory(raftReadIndex, ALONE).run(async (story) => {
       // A member that never catches up blocks the next change.
       const added = story.operate("add-node", "node-2");
       story.cut(["node-2"], ["node-1", "node-3"]);
@@ -123,7 +123,7 @@ describe("an impossible change is refused with the reason", () => {
   });
 
   test("removing a voter that the others need for a majority", async () => {
-    await new RaftStory(raftReadIndex).tell(async (story) => {
+    await new RaftStory(raftReadIndex).run(async (story) => {
       const [first = "", second = ""] = await story.followers();
       story.machine(first).kill();
       expect(await story.operate("remove-node", second)).toBe("failed: unconfirmed");
@@ -134,14 +134,14 @@ describe("an impossible change is refused with the reason", () => {
   });
 
   test("replacing a node without a spare", async () => {
-    await new RaftStory(raftReadIndex).tell(async (story) => {
+    await new RaftStory(raftReadIndex).run(async (story) => {
       expect(await story.operate("replace-node", "node-2")).toBe("failed: no-spare");
     });
   });
 
   // Otherwise the cluster would have a voter less than its operators have asked for.
   test("replacing two nodes with the same spare at the same moment", async () => {
-    await new RaftStory(raftReadIndex, { replicas: 3, settings: { founders: 3 } }).tell(async (story) => {
+    await new RaftStory(raftReadIndex, { replicas: 3, settings: { founders: 3 } }).run(async (story) => {
       const [first = "", second = ""] = (await story.followers()).filter((node) => node !== "node-4");
       const outcome = await Promise.all([first, second].map((node) => story.operate("replace-node", node)));
       expect(outcome.sort()).toEqual(["done", "failed: would-shrink"]);
@@ -150,7 +150,7 @@ describe("an impossible change is refused with the reason", () => {
   });
 
   test("replacing a node with one that another operator is adding", async () => {
-    await new RaftStory(raftReadIndex, { replicas: 2, settings: { founders: 2 } }).tell(async (story) => {
+    await new RaftStory(raftReadIndex, { replicas: 2, settings: { founders: 2 } }).run(async (story) => {
       const leader = await story.leader();
       const cut = story.cut(["node-1", "node-2"], ["node-3"]);
       const added = story.operate("add-node", "node-3");
@@ -165,7 +165,7 @@ describe("an impossible change is refused with the reason", () => {
 
 // The refusal to add a second member of the same host looks like success, although the node has no vote yet.
 test("adding a node is not done if it loses its disk before it has a vote", async () => {
-  await new RaftStory(raftReadIndex, { ...ALONE, replicas: 2 }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { ...ALONE, replicas: 2 }).run(async (story) => {
     const cut = story.cut(["node-1"], ["node-2"]);
     const added = story.operate("add-node", "node-2");
     await story.until(() => story.core("node-1").configuration.configuration.learners.length === 1);
@@ -179,7 +179,7 @@ test("adding a node is not done if it loses its disk before it has a vote", asyn
 });
 
 test("a lost node is replaced by a spare", async () => {
-  await new RaftStory(raftReadIndex, { replicas: 3, settings: { founders: 3 } }).tell(async (story) => {
+  await new RaftStory(raftReadIndex, { replicas: 3, settings: { founders: 3 } }).run(async (story) => {
     await story.write("k", "v");
     const [lost = ""] = (await story.followers()).filter((node) => node !== "node-4");
     story.machine(lost).powerLoss();
@@ -216,7 +216,7 @@ test("a replacement shows its effect even if a lagging node still counts the ret
 
 test("messages from a removed node are dropped, and it can only return as a new member", async () => {
   const story = new RaftStory(raftReadIndex);
-  await story.tell(async () => {
+  await story.run(async () => {
     const [away = "", other = ""] = await story.followers();
     const leader = await story.leader();
     // The node receives nothing, so it does not know that it was removed, but the others receive its messages.
@@ -246,7 +246,7 @@ describe("a planted bug breaks an invariant:", () => {
         },
       },
     });
-    const outcome = new RaftStory(rash).tell(async (story) => {
+    const outcome = new RaftStory(rash).run(async (story) => {
       const [first = "", second = ""] = await story.followers();
       story.machine(first).kill();
       // By now, the leader knows that the follower is silent.
@@ -266,7 +266,7 @@ describe("a planted bug breaks an invariant:", () => {
         },
       },
     });
-    const outcome = new RaftStory(hasty, { replicas: 3, settings: { founders: 3 } }).tell(async (story) => {
+    const outcome = new RaftStory(hasty, { replicas: 3, settings: { founders: 3 } }).run(async (story) => {
       await story.operate("add-node", "node-4");
     });
     await expect(outcome).rejects.toThrow("invariant-voter-behind");
@@ -285,7 +285,7 @@ describe("a planted bug breaks an invariant:", () => {
         },
       },
     });
-    const outcome = new RaftStory(forgetful).tell(async (story) => void (await story.operate("remove-node", "node-3")));
+    const outcome = new RaftStory(forgetful).run(async (story) => void (await story.operate("remove-node", "node-3")));
     await expect(outcome).rejects.toThrow("invariant-removal-forgotten");
   });
 });

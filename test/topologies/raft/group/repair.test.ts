@@ -49,7 +49,7 @@ async function stopped(story: RaftStory, rounds = 20): Promise<string> {
 /** Checks that a node with damaged data gets it back from the others. */
 async function repaired(pattern: RegExp, position: number, engine = {}): Promise<string> {
   const story = new RaftStory(raftReadIndex, { engine });
-  return story.tell(async () => {
+  return story.run(async () => {
     const node = await stopped(story);
     rot(story, node, pattern, position);
     story.machine(node).restart();
@@ -78,7 +78,7 @@ async function forgotten(story: RaftStory, node: string): Promise<void> {
 }
 
 test("a node deletes its damaged data even if it restarts as soon as it is a voter again", async () => {
-  await new RaftStory(raftReadIndex).tell(async (story) => {
+  await new RaftStory(raftReadIndex).run(async (story) => {
     const node = await stopped(story);
     rot(story, node, LOG, 300);
     story.machine(node).restart();
@@ -160,7 +160,7 @@ describe("acknowledged data that is damaged is fetched from the other nodes, and
 
 test("an unacknowledged entry on a minority of nodes is replaced by the committed one", async () => {
   const story = new RaftStory(raftReadIndex);
-  const outcome = await story.tell(async () => {
+  const outcome = await story.run(async () => {
     const node = await story.leader();
     const others = await story.followers();
     await story.quietly(async () => {
@@ -186,7 +186,7 @@ test("an unacknowledged entry on a minority of nodes is replaced by the committe
 
 test("damage found while a node recovers from a full disk is repaired too", async () => {
   const story = new RaftStory(raftReadIndex, { settings: { segmentBytes: 256, keptBytes: 512 } });
-  await story.tell(async () => {
+  await story.run(async () => {
     const [node = ""] = await story.followers();
     const { volume } = story.disk(node);
     const room = volume.capacity;
@@ -205,7 +205,7 @@ test("damage found while a node recovers from a full disk is repaired too", asyn
 
 test("a torn end of the log is truncated, because it was never acknowledged", async () => {
   const story = new RaftStory(raftReadIndex);
-  await story.tell(async () => {
+  await story.run(async () => {
     const leader = await story.leader();
     for (let round = 0; round < 12; round++) {
       // Cut the power during a write, at a different moment each time.
@@ -224,7 +224,7 @@ test("a torn end of the log is truncated, because it was never acknowledged", as
 
 test("a damaged node neither votes nor counts until it has all data again", async () => {
   const story = new RaftStory(raftReadIndex);
-  await story.tell(async () => {
+  await story.run(async () => {
     const node = await stopped(story);
     // The last entry is only on the leader and on this node, which together form a majority.
     rot(story, node, LOG, 300);
@@ -253,7 +253,7 @@ test.each([
   async (_where, blockCacheBytes) => {
     const settings = { keptBytes: 1_024, segmentBytes: 256, chunkBytes: 512 };
     const story = new RaftStory(raftReadIndex, { settings, engine: { writeBufferBytes: 512, blockCacheBytes } });
-    await story.tell(async () => {
+    await story.run(async () => {
       const away = await stopped(story);
       const leader = await story.leader();
       await story.quietly(async () => {

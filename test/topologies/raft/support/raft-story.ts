@@ -41,8 +41,8 @@ export class RaftStory extends Story {
   }
 
   /** Removes repeated lines, because the number of retries depends on timing. */
-  override async tell(program: (story: this) => Promise<void>): Promise<string> {
-    const lines = (await super.tell(program)).split("\n");
+  override async run(program: (story: this) => Promise<void>): Promise<string> {
+    const lines = (await super.run(program)).split("\n");
     return lines.filter((line, index) => line !== lines[index - 1]).join("\n");
   }
 

@@ -68,7 +68,7 @@ export class LogModel {
     this.entries = [];
   }
 
-  get told(): string[] {
+  get described(): string[] {
     return this.entries.map(outcome);
   }
 

@@ -29,7 +29,7 @@ class StreamStory extends Story {
 }
 
 test("each group has a primary of its own, and a scan finds the keys of all groups in order", async () => {
-  await new StreamStory(4).tell(async (story) => {
+  await new StreamStory(4).run(async (story) => {
     const pairs = ["a", "g", "k", "x", "z"].map((key) => [key, key] as const);
     expect(await story.do({ op: "write-many", pairs })).toBe("ok");
     expect(new Set([1, 2, 3].map((group) => story.primaryOf(group))).size).toBe(3);
@@ -39,7 +39,7 @@ test("each group has a primary of its own, and a scan finds the keys of all grou
 });
 
 test("changes and reads within a shard are atomic, and those across shards are refused with a reason", async () => {
-  await new StreamStory().tell(async (story) => {
+  await new StreamStory().run(async (story) => {
     const client = shardedWalStream.connect(story.host, story.cluster.config);
     await client.execute({ op: "deposit", keys: ["a", "b"], amount: 5 }, PRIMARY);
     await client.execute({ op: "transfer", from: "a", to: "b", amount: 5 }, PRIMARY);
@@ -59,7 +59,7 @@ test("changes and reads within a shard are atomic, and those across shards are r
 });
 
 test("a group refuses the keys of others, so a client with other settings cannot write where nobody reads", async () => {
-  await new StreamStory().tell(async (story) => {
+  await new StreamStory().run(async (story) => {
     const { config } = story.cluster;
     const misled = shardedWalStream.connect(story.host, { ...config, settings: { ...SETTINGS, boundaries: "b c" } });
     const write = misled.execute({ op: "write", key: "d", value: "1" }, PRIMARY);
@@ -69,7 +69,7 @@ test("a group refuses the keys of others, so a client with other settings cannot
 });
 
 test("if a machine is lost, other shards go on, and the coordinator gives its shard another primary with all writes", async () => {
-  await new StreamStory().tell(async (story) => {
+  await new StreamStory().run(async (story) => {
     // The coordinator needs all nodes once, when it is founded.
     await story.sleep(5_000);
     for (const key of ["a", "k", "x"]) expect(await story.do({ op: "write", key, value: key })).toBe("ok");
@@ -84,7 +84,7 @@ test("if a machine is lost, other shards go on, and the coordinator gives its sh
 });
 
 test("an operator can replace a primary, but neither shards nor members can be changed", async () => {
-  await new StreamStory().tell(async (story) => {
+  await new StreamStory().run(async (story) => {
     const before = [1, 2, 3].map((group) => story.primaryOf(group));
     expect(await story.operate("failover", "node-1")).toBe("done");
     expect([1, 2, 3].map((group) => story.primaryOf(group))).not.toEqual(before);

@@ -7,7 +7,7 @@ const NODE_2: ReadTarget = { role: "replica", choice: 0 };
 const NODE_3: ReadTarget = { role: "replica", choice: 1 };
 
 test("a write can return an error although everybody reads it", async () => {
-  const outcome = await new Story(walStreamAsWritten).tell(async (story) => {
+  const outcome = await new Story(walStreamAsWritten).run(async (story) => {
     await story.sleep(50);
     story.say("node-2 is killed");
     story.machine("node-2").kill();
@@ -26,7 +26,7 @@ test("a write can return an error although everybody reads it", async () => {
 });
 
 test("a replica never gets what was written while it was away", async () => {
-  const outcome = await new Story(walStreamAsWritten).tell(async (story) => {
+  const outcome = await new Story(walStreamAsWritten).run(async (story) => {
     await story.sleep(50);
     await story.write("k", "a");
     await story.sleep(50);

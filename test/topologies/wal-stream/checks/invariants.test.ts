@@ -183,7 +183,7 @@ describe("a mistake in the design breaks an invariant:", () => {
       parts: { ...defaultWalStreamParts, ...parts },
     });
     const story = new Story(topology, { settings });
-    const outcome = story.tell(async () => {
+    const outcome = story.run(async () => {
       for (let round = 0; round < 20; round++) {
         await Promise.all(["a", "b", "c", "d"].map((key) => story.write(key, "v".repeat(100))));
         await story.sleep(10);

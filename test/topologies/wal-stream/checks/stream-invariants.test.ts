@@ -228,12 +228,12 @@ test("a log that is too long is trimmed while its node writes on", () => {
 test("a replica without a primary looks for one again and again", () => {
   const context = { config: {}, settings: { heartbeat: SECOND } };
   const after = (...searches: readonly (number | undefined)[]): unknown => {
-    const looking = { search: 0 as number | undefined };
+    const searching = { search: 0 as number | undefined };
     const watch = searchesGoOn.watch();
     return searches
       .map((search, ticked) => {
-        looking.search = search;
-        return watch.check(new Map([["b", inside(replica({}), { context, replica: looking }, ticked)]]));
+        searching.search = search;
+        return watch.check(new Map([["b", inside(replica({}), { context, replica: searching }, ticked)]]));
       })
       .at(-1);
   };

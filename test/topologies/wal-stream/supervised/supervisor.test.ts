@@ -16,15 +16,15 @@ const SENTENCES: Sentences = {
   demoted: ({ epoch }) => `stops being the primary of epoch ${epoch}`,
 };
 
-const tell = (program: (story: Story) => Promise<void>): Promise<string> =>
-  new Story(walStreamSupervised, { sentences: SENTENCES }).tell(async (story) => {
+const run = (program: (story: Story) => Promise<void>): Promise<string> =>
+  new Story(walStreamSupervised, { sentences: SENTENCES }).run(async (story) => {
     // The lease store needs all nodes once, when it is founded.
     await story.sleep(5000);
     await program(story);
   });
 
 test("a primary that is lost is replaced by a replica once its lease has expired, without a person", async () => {
-  const outcome = await tell(async (story) => {
+  const outcome = await run(async (story) => {
     await story.write("k", "a");
     story.say("node-1 is killed");
     story.machine("node-1").kill();
@@ -45,7 +45,7 @@ test("a primary that is lost is replaced by a replica once its lease has expired
 });
 
 test("a primary that is cut off steps down before a replica takes over, and follows it afterwards", async () => {
-  const outcome = await tell(async (story) => {
+  const outcome = await run(async (story) => {
     await story.write("k", "a");
     const cut = story.cut(["node-1"], ["node-2", "node-3", "client"]);
     await story.sleep(40_000);
@@ -67,7 +67,7 @@ test("a primary that is cut off steps down before a replica takes over, and foll
 });
 
 test("a replica that lacks acknowledged writes leaves the lease to one that has them", async () => {
-  const outcome = await tell(async (story) => {
+  const outcome = await run(async (story) => {
     story.cut(["node-1"], ["node-2"]);
     await story.write("k", "a");
     story.say("node-1 is killed");
@@ -85,7 +85,7 @@ test("a replica that lacks acknowledged writes leaves the lease to one that has 
 });
 
 test("a primary that restarts soon goes on, because its lease is still its own", async () => {
-  const outcome = await tell(async (story) => {
+  const outcome = await run(async (story) => {
     story.machine("node-1").kill();
     await story.sleep(1_000);
     story.machine("node-1").restart();
@@ -99,7 +99,7 @@ test("a primary that restarts soon goes on, because its lease is still its own",
 });
 
 test("a node that an operator promotes stays the primary, and gets the lease of the former one", async () => {
-  const outcome = await tell(async (story) => {
+  const outcome = await run(async (story) => {
     await story.operate("promote", "node-2");
     await story.sleep(70_000);
     await story.write("k", "a");
@@ -118,7 +118,7 @@ describe("a mistake in the supervisor breaks an invariant:", () => {
   /** Cuts a primary off for longer than its lease lasts. @returns the broken invariant */
   function brokenBy(parts: Partial<SupervisorParts>): Promise<string> {
     const story = new Story(supervised("planted", { ...defaultSupervisorParts, ...parts }), { sentences: SENTENCES });
-    const outcome = story.tell(async () => {
+    const outcome = story.run(async () => {
       await story.sleep(5_000);
       story.cut(["node-1"], ["node-2", "node-3", "client"]);
       await story.sleep(45_000);

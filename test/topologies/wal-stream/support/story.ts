@@ -109,7 +109,7 @@ export class Story {
   }
 
   /** Runs the test's program once all nodes serve. @returns the transcript */
-  async tell(program: (story: this) => Promise<void>): Promise<string> {
+  async run(program: (story: this) => Promise<void>): Promise<string> {
     const { simulation, cluster, topology } = this;
     const machine = simulation.host("client", async (host) => {
       this.host_ = host;

@@ -205,12 +205,13 @@ class Stage {
     }
   }
 
-  private receive({ message, data }: Packet, tells = false): void {
+  private receive({ message, data }: Packet, reportsDrop = false): void {
     const { from, to } = message;
     const node = this.node(to);
     if (this.cuts.has(`${from}>${to}`) || node.core === undefined) return;
     const dropped = node.receive(message, data);
-    if (dropped !== undefined && (tells || dropped === "removed-member")) this.say(`${to}: drops it (${dropped})`);
+    if (dropped !== undefined && (reportsDrop || dropped === "removed-member"))
+      this.say(`${to}: drops it (${dropped})`);
     this.pump(node);
   }
 
