@@ -69,7 +69,8 @@ export class EventQueue {
   cancel(slot: number, sequence: number): void {
     if (this.sequences[slot] !== sequence || this.actions[slot] === undefined) return;
     this.abolish(slot);
-    // Nearly every request has a deadline that is cancelled long before it is due. The heap would consist mostly of those.
+    // Nearly every request has a deadline that is cancelled long before it is due. The heap would consist mostly of
+    // those.
     if (this.cancelled >= MIN_SWEPT && 2 * this.cancelled > this.size) this.sweep();
   }
 

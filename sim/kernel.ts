@@ -107,8 +107,8 @@ export class Kernel {
   }
 
   /**
-   * Lets chance decide differently from now on: every stream continues with other numbers. What has happened stays as it is,
-   * so this leads to another future of the same past.
+   * Lets chance decide differently from now on: every stream continues with other numbers. What has happened stays as
+   * it is, so this leads to another future of the same past.
    */
   branch(salt: number): void {
     this.suffix = `/branch ${salt}`;

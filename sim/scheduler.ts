@@ -51,9 +51,10 @@ const LAST: Duration = 10 * MILLISECOND;
 const RUN_LENGTH = 20_000;
 
 /**
- * Gives a machine's processor, disk and incoming packets a priority each. What has a low one is always late, so others overtake
- * it again and again. At two random moments, whatever is due next falls behind everything else. A bug that needs a few things in
- * a certain order is more likely to show in this way than with independent delays (PCT, Burckhardt et al. 2010).
+ * Gives a machine's processor, disk and incoming packets a priority each. What has a low one is always late, so others
+ * overtake it again and again. At two random moments, whatever is due next falls behind everything else. A bug that
+ * needs a few things in a certain order is more likely to show in this way than with independent delays (PCT,
+ * Burckhardt et al. 2010).
  */
 export class PriorityScheduler implements Scheduler {
   private readonly random: RandomStream;

@@ -21,13 +21,13 @@ export interface TraceSink {
   readonly world: boolean;
   record(record: TraceRecord): void;
   /**
-   * Called at the start of each event if {@link world} is true. `cause` is the event that scheduled it; 0 means the start of
-   * the run.
+   * Called at the start of each event if {@link world} is true. `cause` is the event that scheduled it; 0 means the
+   * start of the run.
    */
   eventStarted(event: number, cause: number, host: string): void;
   /**
-   * Records that the current event also depends on an earlier one, because both used the same object. Called if {@link world}
-   * is true.
+   * Records that the current event also depends on an earlier one, because both used the same object. Called if
+   * {@link world} is true.
    */
   linked(event: number, cause: number): void;
 }

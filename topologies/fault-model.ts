@@ -1,6 +1,6 @@
 /**
- * The kinds of faults by name, in the order in which they are drawn. A design declares which of them it tolerates, so the
- * names are here; runs/faults/fault-table.ts says what each does.
+ * The kinds of faults by name, in the order in which they are drawn. A design declares which of them it tolerates, so
+ * the names are here; runs/faults/fault-table.ts says what each does.
  */
 
 const COMMON = [
@@ -53,8 +53,8 @@ export const FAULT_KINDS: readonly FaultKind[] = [...COMMON, ...LATE, ...FOREIGN
 export const COMMON_FAULTS: readonly DrawnKind[] = COMMON;
 
 /**
- * The same with messages from foreign hosts. A design tolerates them if its nodes check each request before they use it. Designs of users may
- * rely on their own nodes alone, so each must name this kind.
+ * The same with messages from foreign hosts. A design tolerates them if its nodes check each request before they use
+ * it. Designs of users may rely on their own nodes alone, so each must name this kind.
  */
 export const COMMON_AND_FOREIGN: readonly DrawnKind[] = [...COMMON, ...FOREIGN];
 
@@ -64,7 +64,9 @@ export const DISK_FAULTS: readonly DrawnKind[] = DISK;
 /** Faults of a shared disk's server and its locks. */
 export const SHARED_DISK_FAULTS: readonly DrawnKind[] = SHARED_DISK;
 
-/** On how many hosts a mode tolerates a kind of fault: of those struck at the same time or, where data is lost, ever. */
+/**
+ * On how many hosts a mode tolerates a kind of fault: of those struck at the same time or, where data is lost, ever.
+ */
 export type FaultLimit = "any" | "minority" | number;
 
 /** The faults under which a mode's promises hold. A plan that goes beyond may excuse what it breaks. */
@@ -74,8 +76,8 @@ export interface FaultModel {
 }
 
 /**
- * A fault model that tolerates some kinds of faults on any number of hosts. On a network that reorders packets, some arrive very
- * late, so whoever tolerates "reordering" tolerates this too.
+ * A fault model that tolerates some kinds of faults on any number of hosts. On a network that reorders packets, some
+ * arrive very late, so whoever tolerates "reordering" tolerates this too.
  */
 export function tolerates(...kinds: readonly FaultKind[]): FaultModel {
   const all = kinds.includes("reordering") ? [...kinds, ...LATE] : kinds;

@@ -5,8 +5,8 @@ import { isStorageError } from "./replication/disk-error.ts";
 const RETRY: Duration = 100 * MILLISECOND;
 
 /**
- * Creates a directory for each of several programs that share a machine's disk. Repeats this until the disk allows it or the node
- * is told to stop.
+ * Creates a directory for each of several programs that share a machine's disk. Repeats this until the disk allows it
+ * or the node is told to stop.
  */
 export async function makeDirectories(host: Host, names: readonly string[]): Promise<void> {
   const fs = host.fs("local");

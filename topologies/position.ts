@@ -24,7 +24,10 @@ export function placeOf(position: number): number {
 
 /** The part of a replica that knows how recent its data is. */
 export interface FreshReader {
-  /** The data includes everything that the primary showed before this time, on the replica's clock. Undefined if nothing is known. */
+  /**
+   * The data includes everything that the primary showed before this time, on the replica's clock. Undefined if nothing
+   * is known.
+   */
   readonly asOf: MonotonicTime | undefined;
   /** The time now, on the same clock. */
   readonly now: MonotonicTime;

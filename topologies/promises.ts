@@ -27,13 +27,13 @@ export type ModePromise =
    */
   | { readonly property: "no-dirty-reads"; readonly sync: SyncMode }
   /**
-   * If a client asks for it, its reads include its own writes and everything it has read before. With `positions`, every
-   * answer to a read, whether a client asked for that or not, has exactly the position of the data it came from.
+   * If a client asks for it, its reads include its own writes and everything it has read before. With `positions`,
+   * every answer to a read, whether a client asked for that or not, has exactly the position of the data it came from.
    */
   | { readonly property: "session-reads"; readonly positions?: "exact" }
   /**
-   * Changes, and reads that ask the primary, are answered only by a node that is the primary at some moment between the call
-   * and the answer. One that has been replaced and does not know it still is a primary, of an earlier epoch.
+   * Changes, and reads that ask the primary, are answered only by a node that is the primary at some moment between the
+   * call and the answer. One that has been replaced and does not know it still is a primary, of an earlier epoch.
    */
   | { readonly property: "answered-by-primary" }
   /**
@@ -43,11 +43,13 @@ export type ModePromise =
   | { readonly property: "fresh-as-asked" }
   /** Once a core is healed, all its nodes have the same data within this time. */
   | { readonly property: "converges"; readonly within: Duration }
-  /** Once a core is healed, a change succeeds within this time. Then, so does a read of everything that clients used. */
+  /**
+   * Once a core is healed, a change succeeds within this time. Then, so does a read of everything that clients used.
+   */
   | { readonly property: "progress"; readonly within: Duration }
   /**
-   * Until the first fault strikes or an operator acts, every operation succeeds within this time, unless its data does not
-   * allow it, or it belongs to a measuring load.
+   * Until the first fault strikes or an operator acts, every operation succeeds within this time, unless its data does
+   * not allow it, or it belongs to a measuring load.
    */
   | { readonly property: "serves-when-calm"; readonly within: Duration }
   /** Every operation ends within this time, if only with an error or an unknown result. */
@@ -55,8 +57,8 @@ export type ModePromise =
   /** No read is staler than this limit. */
   | { readonly property: "staleness-bounded"; readonly bound: Duration }
   /**
-   * Once a core is healed and nobody uses the cluster, nothing remains of finished or abandoned work after this time; see
-   * `Topology.leftovers`.
+   * Once a core is healed and nobody uses the cluster, nothing remains of finished or abandoned work after this time;
+   * see `Topology.leftovers`.
    */
   | { readonly property: "cleans-up"; readonly within: Duration }
   /** Nodes give data up as damaged or lost only after a fault that damages or erases data. */

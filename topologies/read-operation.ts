@@ -36,7 +36,10 @@ export function findKeys(source: Readable, operation: KeyedOperation): Promise<F
   return keys.length > 1 ? findAll(source, kind, keys) : findOne(source, kind, keys[0]);
 }
 
-/** Does what {@link findAll} does, for at most one key. It is faster, because an engine keeps few variables while it waits. */
+/**
+ * Does what {@link findAll} does, for at most one key. It is faster, because an engine keeps few variables while it
+ * waits.
+ */
 async function findOne(source: Readable, kind: StoredKind, key: string | undefined): Promise<Found> {
   const found = new Map<string, Uint8Array | undefined>();
   if (key !== undefined) found.set(key, await source.get(storedKey(kind, key)));

@@ -29,8 +29,9 @@ export interface Scope {
 }
 
 /**
- * A host for one of several programs on the same machine. Each program has a directory, ports and random streams of its own;
- * clock, processors, disk and network are shared. This lets the code of a Raft node run unchanged as one of many on a machine.
+ * A host for one of several programs on the same machine. Each program has a directory, ports and random streams of its
+ * own; clock, processors, disk and network are shared. This lets the code of a Raft node run unchanged as one of many
+ * on a machine.
  */
 export class ScopedHost extends ForwardingHost {
   private readonly scope: Scope;

@@ -193,18 +193,19 @@ export interface OperatorAction {
   /** Undefined if the members stay the same. */
   readonly members?: MemberChange;
   /**
-   * Begins to watch for the action's effect. The returned function reports whether any node shows it. If the action reports
-   * success, some node must have shown it since the action began.
+   * Begins to watch for the action's effect. The returned function reports whether any node shows it. If the action
+   * reports success, some node must have shown it since the action began.
    */
   readonly effect?: (subject: string, config: ClusterConfig) => (nodes: ReadonlyMap<string, NodeState>) => boolean;
   /**
-   * The codes with which a healthy cluster may refuse the action, for example because the subject already has the role. Before the
-   * first fault, any other failure is a finding. Undefined if nothing is promised.
+   * The codes with which a healthy cluster may refuse the action, for example because the subject already has the role.
+   * Before the first fault, any other failure is a finding. Undefined if nothing is promised.
    */
   readonly refusals?: readonly string[];
   /**
-   * For an action that reports success once it has begun: the kind of trace event by which the subject shows that it is complete. In a
-   * cluster with ordinary hardware to which nothing else happens, this takes at most a second. Undefined if the settings allow more.
+   * For an action that reports success once it has begun: the kind of trace event by which the subject shows that it is
+   * complete. In a cluster with ordinary hardware to which nothing else happens, this takes at most a second. Undefined
+   * if the settings allow more.
    */
   readonly completedBy?: (config: ClusterConfig) => string | undefined;
   /**
@@ -283,8 +284,8 @@ export interface Topology {
 
   /**
    * Returns sets of hosts, including the shared disk's server. Each set is sufficient for progress: once its hosts run
-   * and can reach each other and the clients, operations succeed again, whatever the other hosts do. If that may need an operator
-   * ({@link onCall}) and a run has none, the hosts of all sets are healed.
+   * and can reach each other and the clients, operations succeed again, whatever the other hosts do. If that may need
+   * an operator ({@link onCall}) and a run has none, the hosts of all sets are healed.
    *
    * @param nodes the current or last known state of each node that has not lost its disk since
    * @param damaged the nodes with damage on their disks, detected or not; their data does not count
@@ -328,8 +329,9 @@ export interface Topology {
   survey?(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]>;
 
   /**
-   * Finds what remains of work that was finished or abandoned, such as locks, unfinished changes of members, or data that is not in use.
-   * While such work is under way, that is normal. Undefined if the design was never examined for it.
+   * Finds what remains of work that was finished or abandoned, such as locks, unfinished changes of members, or data
+   * that is not in use. While such work is under way, that is normal. Undefined if the design was never examined for
+   * it.
    *
    * @param nodes the running nodes on which no fault has an effect
    * @returns for each of them, a message id with its parameters
@@ -337,9 +339,9 @@ export interface Topology {
   leftovers?(config: ClusterConfig, nodes: ReadonlyMap<string, NodeState>, namesIn: NamesIn): readonly TraceEvent[];
 
   /**
-   * Returns the packets per second that a node sends to another while nobody uses the cluster. If a cluster has no fault,
-   * cleaning up includes a second with no more than these, and no write to a disk. Undefined if the design does not promise that, for
-   * example because it renews leases.
+   * Returns the packets per second that a node sends to another while nobody uses the cluster. If a cluster has no
+   * fault, cleaning up includes a second with no more than these, and no write to a disk. Undefined if the design does
+   * not promise that, for example because it renews leases.
    */
   idlePackets?(config: ClusterConfig): number | undefined;
 }

@@ -3,9 +3,9 @@ import { DirectoryInode, FileInode, type AnyInode } from "./inode.ts";
 import { Volume } from "./volume.ts";
 
 /**
- * Copies a volume in its current state, including unsynced changes. Later changes to one do not affect the other. Inodes
- * keep their numbers, so a crash has the same choices in both. The copy has no open files or locks: it is what the next
- * incarnation finds.
+ * Copies a volume in its current state, including unsynced changes. Later changes to one do not affect the other.
+ * Inodes keep their numbers, so a crash has the same choices in both. The copy has no open files or locks: it is what
+ * the next incarnation finds.
  *
  * @param kernel the kernel that the copy runs on
  */

@@ -179,8 +179,8 @@ export function pageFate(choice: PageChoice, option: number): PageFate {
 }
 
 /**
- * Returns the option for a torn page with `version` entries applied (counted above its floor), and one more entry applied
- * to the sectors in `mask`: the inverse of {@link pageFate} for torn pages.
+ * Returns the option for a torn page with `version` entries applied (counted above its floor), and one more entry
+ * applied to the sectors in `mask`: the inverse of {@link pageFate} for torn pages.
  */
 export function tornOption(choice: PageChoice, version: number, mask: number): number {
   const { floor, touching, hole } = choice;

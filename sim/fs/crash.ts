@@ -203,15 +203,15 @@ export function possibleFate(
 }
 
 /**
- * Returns the minimum and maximum number of a page's touching entries that ext4 has written when a crash leaves the file
- * with the size that `entries` of its log led to.
+ * Returns the minimum and maximum number of a page's touching entries that ext4 has written when a crash leaves the
+ * file with the size that `entries` of its log led to.
  *
  * - ext4 writes data before the size only for newly allocated blocks (`ext4_jbd2_inode_add_write` of
- *   `mpage_map_and_submit_extent`). Existing blocks are written at any time: the size may reach the disk first, and expose
- *   the zeros behind the old end.
- * - A truncation frees blocks, which is metadata. If it is lost, the blocks keep their old content, whatever was written
- *   since: later writes went to other blocks. Only the block that contains the new end stays the file's and takes later
- *   writes.
+ *   `mpage_map_and_submit_extent`). Existing blocks are written at any time: the size may reach the disk first, and
+ *   expose the zeros behind the old end.
+ * - A truncation frees blocks, which is metadata. If it is lost, the blocks keep their old content, whatever was
+ *   written since: later writes went to other blocks. Only the block that contains the new end stays the file's and
+ *   takes later writes.
  */
 function orderedVersions(
   file: FileInode,

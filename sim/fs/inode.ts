@@ -18,7 +18,9 @@ export abstract class Inode {
   changedBy = 0;
   /** Whether the inode is unused: it has no name, no handle and nothing durable. */
   removed = false;
-  /** What the volume's user keeps with the inode, such as permissions. Copies of the volume share it: never change it. */
+  /**
+   * What the volume's user keeps with the inode, such as permissions. Copies of the volume share it: never change it.
+   */
   attributes: object | undefined;
 
   constructor(number: number) {
@@ -73,8 +75,8 @@ export interface DirectoryOperation {
   /** For "link" and "rename", the inode that gets the name; for "unlink", the inode that loses it. */
   readonly inode: AnyInode;
   /**
-   * The operation's number among all metadata operations of the disk. The two halves of a move to another directory share
-   * it: a journal keeps or loses them together.
+   * The operation's number among all metadata operations of the disk. The two halves of a move to another directory
+   * share it: a journal keeps or loses them together.
    */
   readonly order: number;
   /**

@@ -181,8 +181,8 @@ export class VirtualDisk implements MountableDisk {
   }
 
   /**
-   * Draws how many bytes of a write stay in the page cache when its process is killed in the middle of it. Linux copies one page after the
-   * other, and stops between two of them if the process has been killed.
+   * Draws how many bytes of a write stay in the page cache when its process is killed in the middle of it. Linux copies
+   * one page after the other, and stops between two of them if the process has been killed.
    */
   keptOfWrite(position: number, length: number): number {
     const first = PAGE_BYTES - (position % PAGE_BYTES);

@@ -10,20 +10,21 @@ export interface ConnectionOptions {
   /** The receive window: bytes in flight to the receiving node or not read by it yet. Default: 1 MiB. */
   readonly receiveWindow: number;
   /**
-   * The minimum retransmission timeout. Default: 200 ms, Linux's TCP_RTO_MIN. On slow links, the timeout is twice the round
-   * trip. It doubles with each retransmission, up to 120 s.
+   * The minimum retransmission timeout. Default: 200 ms, Linux's TCP_RTO_MIN. On slow links, the timeout is twice the
+   * round trip. It doubles with each retransmission, up to 120 s.
    */
   readonly minimumRetransmission: Duration;
   /** The initial retransmission timeout of a SYN. Default: 1 s (RFC 6298, 2.1). */
   readonly initialRetransmission: Duration;
   /**
-   * The number of SYN retransmissions. Default: 6, Linux's tcp_syn_retries (tcp(7)). They are sent after 1, 3, 7, 15, 31 and 63 s;
-   * the attempt fails after 127 s.
+   * The number of SYN retransmissions. Default: 6, Linux's tcp_syn_retries (tcp(7)). They are sent after 1, 3, 7, 15,
+   * 31 and 63 s; the attempt fails after 127 s.
    */
   readonly attempts: number;
   /**
-   * How long segments may stay unacknowledged before the connection fails with ETIMEDOUT. Default: 924.6 s, which follows from
-   * Linux's tcp_retries2 of 15 (ip-sysctl). A design that must notice a dead peer sooner needs its own timeouts.
+   * How long segments may stay unacknowledged before the connection fails with ETIMEDOUT. Default: 924.6 s, which
+   * follows from Linux's tcp_retries2 of 15 (ip-sysctl). A design that must notice a dead peer sooner needs its own
+   * timeouts.
    */
   readonly timeout: Duration;
   /** The maximum number of connections waiting for accept(). Further SYNs are ignored. Default: 128. */

@@ -18,9 +18,9 @@ const FIRST_EPHEMERAL = 49_152;
 const LAST_PORT = 65_535;
 
 /**
- * Processor time for sending a message, and again for receiving it: system call, protocol stack, interrupt and wake-up. Redis answers
- * about 115,000 SETs per second one at a time, and 685,000 if 20 of them share a system call (redis-benchmark, -P). So one read and one
- * write cost about 7 µs on loopback; a network card adds to that.
+ * Processor time for sending a message, and again for receiving it: system call, protocol stack, interrupt and wake-up.
+ * Redis answers about 115,000 SETs per second one at a time, and 685,000 if 20 of them share a system call
+ * (redis-benchmark, -P). So one read and one write cost about 7 µs on loopback; a network card adds to that.
  */
 const MESSAGE_COST: Duration = 5 * MICROSECOND;
 
@@ -61,7 +61,10 @@ export class HostStack {
     this.find = find;
   }
 
-  /** Charges the processor for a message. Other work waits for it; the message does not, because the link's latency includes it. */
+  /**
+   * Charges the processor for a message. Other work waits for it; the message does not, because the link's latency
+   * includes it.
+   */
   handleMessage(): void {
     this.processor.charge(MESSAGE_COST);
   }

@@ -30,9 +30,9 @@ interface Epoch extends EpochOrigin {
 }
 
 /**
- * A failover keeps what was acknowledged: each epoch starts with all such entries of earlier ones. A former primary that
- * does not know of its successor acknowledges nothing more. Unlike reads at the end of a run, this also finds lost writes
- * that later ones have replaced.
+ * A failover keeps what was acknowledged: each epoch starts with all such entries of earlier ones. A former primary
+ * that does not know of its successor acknowledges nothing more. Unlike reads at the end of a run, this also finds lost
+ * writes that later ones have replaced.
  */
 export const acknowledgedIsKept: StepInvariant = {
   name: "acknowledged-is-kept",
@@ -48,8 +48,8 @@ export const acknowledgedIsKept: StepInvariant = {
           let epochs = groups.get(group);
           if (epochs === undefined) groups.set(group, (epochs = new Map<number, Epoch>()));
           const known = epochs.get(epoch);
-          // The number of an epoch is used again if only its primary knew of it and has lost its disk. Nothing can have been
-          // acknowledged in such an epoch.
+          // The number of an epoch is used again if only its primary knew of it and has lost its disk. Nothing can have
+          // been acknowledged in such an epoch.
           const isAnother = known !== undefined && start !== known.start && known.acknowledged <= known.start;
           if (known !== undefined && acknowledged <= known.acknowledged && !isAnother) continue;
           epochs.set(epoch, { start, follows: typeof follows === "number" ? follows : undefined, acknowledged });
@@ -74,8 +74,8 @@ export const acknowledgedIsKept: StepInvariant = {
 };
 
 /**
- * Whether nobody shows that an epoch has begun, and nothing was acknowledged in it. If only its primary knew of it and has lost its
- * disk, the former primary rightly goes on. If that one returns, the epoch is compared again.
+ * Whether nobody shows that an epoch has begun, and nothing was acknowledged in it. If only its primary knew of it and
+ * has lost its disk, the former primary rightly goes on. If that one returns, the epoch is compared again.
  */
 function hasVanished(epoch: number, { start, acknowledged }: Epoch, nodes: ReadonlyMap<string, NodeState>): boolean {
   return acknowledged <= start && ![...nodes.values()].some(({ fields }) => fields["epoch"] === epoch);

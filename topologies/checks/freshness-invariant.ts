@@ -24,7 +24,10 @@ interface Witness {
   readonly published: Map<number, Published[]>;
 }
 
-/** A replica that says how recent its data is has everything that its primary had published by then, even before they met. */
+/**
+ * A replica that says how recent its data is has everything that its primary had published by then, even before they
+ * met.
+ */
 export const freshnessIsTrue = ({ readerOf, ...names }: FreshnessFields): StepInvariant => ({
   name: "freshness-is-true",
   watch() {

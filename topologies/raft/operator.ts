@@ -23,8 +23,8 @@ const FINAL: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Refusals that pass once a step has begun. If a new member loses its disk, for example, its host still has the former member for a
- * moment, and no vote.
+ * Refusals that pass once a step has begun. If a new member loses its disk, for example, its host still has the former
+ * member for a moment, and no vote.
  */
 const RETRYABLE: ReadonlySet<string> = new Set(["change-pending", "already-member"]);
 

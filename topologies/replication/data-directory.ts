@@ -65,8 +65,8 @@ export class DataDirectory {
    */
   async removeUnused(fs: FileSystem, ...generations: readonly number[]): Promise<void> {
     const unused = this.unused(await fs.readdir(this.path), ...generations);
-    // The process may have been killed before it could sync the file that names the copy in use. Without this sync, a power loss could
-    // bring back the former file, but not the copy that it names.
+    // The process may have been killed before it could sync the file that names the copy in use. Without this sync, a
+    // power loss could bring back the former file, but not the copy that it names.
     if (unused.length > 0) await fs.syncDirectory(this.path);
     for (const path of unused) await removeDirectory(fs, path);
   }

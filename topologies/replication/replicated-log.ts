@@ -119,7 +119,9 @@ export class ReplicatedLog {
     return bytes;
   }
 
-  /** Returns the first LSN of the newest segments that together have at least `bytes`, or of the log if it is smaller. */
+  /**
+   * Returns the first LSN of the newest segments that together have at least `bytes`, or of the log if it is smaller.
+   */
   startOfLast(bytes: number): number {
     let size = 0;
     const segment = this.segments.findLast((each, at) => {

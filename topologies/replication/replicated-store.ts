@@ -201,8 +201,8 @@ export class ReplicatedStore {
   }
 
   /**
-   * Like {@link digestOfContent}, but also checks the digest that is updated with every change, by which nodes compare their
-   * data.
+   * Like {@link digestOfContent}, but also checks the digest that is updated with every change, by which nodes compare
+   * their data.
    *
    * @param poll called with each key and value
    * @throws DigestError if the two differ

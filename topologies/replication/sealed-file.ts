@@ -88,8 +88,8 @@ export abstract class SealedFile<Content> {
   }
 
   /**
-   * Whether {@link current} is what the disk has. Otherwise, nobody knows yet whether there is a file. When a machine starts for the
-   * first time, there is none.
+   * Whether {@link current} is what the disk has. Otherwise, nobody knows yet whether there is a file. When a machine
+   * starts for the first time, there is none.
    */
   isKnown({ incarnation }: Pick<Host, "incarnation">): boolean {
     return this.isRead || incarnation === 1;

@@ -31,8 +31,8 @@ export class MalformedEntryError extends StoreError {
 }
 
 /**
- * The digest that was updated with every change differs from that of the content: a change was lost, or applied twice. No
- * disk can cause this, so it is no {@link StoreError}, which a node would survive.
+ * The digest that was updated with every change differs from that of the content: a change was lost, or applied twice.
+ * No disk can cause this, so it is no {@link StoreError}, which a node would survive.
  */
 export class DigestError extends Error {
   override readonly name = "DigestError";

@@ -6,10 +6,11 @@ import type { StoredKind } from "../stored-values.ts";
 import { decodeProcedureCommand, type ProcedureCommand } from "./procedure-command.ts";
 
 /**
- * The commands that clients propose and groups replicate in their logs. A change is one log entry of its home group, the lowest
- * group that owns one of its keys. Before it, the client locks the keys that other groups own; after it, the client sends those
- * groups the new values. This is two-phase commit in which the last participant decides, so that a change within one group costs
- * nothing extra. Clients lock groups from the highest number down to the home, so that changes cannot deadlock.
+ * The commands that clients propose and groups replicate in their logs. A change is one log entry of its home group,
+ * the lowest group that owns one of its keys. Before it, the client locks the keys that other groups own; after it, the
+ * client sends those groups the new values. This is two-phase commit in which the last participant decides, so that a
+ * change within one group costs nothing extra. Clients lock groups from the highest number down to the home, so that
+ * changes cannot deadlock.
  */
 export type ShardCommand =
   /** Opens a client session with an id higher than `after`. */

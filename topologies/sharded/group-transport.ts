@@ -15,8 +15,8 @@ interface GroupMessage {
 }
 
 /**
- * Carries the messages of all groups between two nodes over the same connections. Heartbeats of different groups share a frame, so
- * that a further idle group costs no further frames. Each message begins with the number of its group.
+ * Carries the messages of all groups between two nodes over the same connections. Heartbeats of different groups share
+ * a frame, so that a further idle group costs no further frames. Each message begins with the number of its group.
  */
 export class GroupTransport implements MessageEndpoint<GroupMessage> {
   private readonly host: Host;

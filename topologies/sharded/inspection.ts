@@ -53,8 +53,8 @@ interface View {
 }
 
 /**
- * Finds the state of a node and its replicas. Invariants read it after almost every step, and most nodes have not changed since, so
- * each state stays the same object until it changes.
+ * Finds the state of a node and its replicas. Invariants read it after almost every step, and most nodes have not
+ * changed since, so each state stays the same object until it changes.
  */
 export class Inspection {
   private readonly replicas: ReadonlyMap<number, Replica>;

@@ -35,8 +35,8 @@ export function seatOf(settings: ShardedSettings, group: number): ShardSeat {
 }
 
 /**
- * The hosts on which a group begins. Each group starts one node later than the one before, so that all nodes have about as many
- * replicas.
+ * The hosts on which a group begins. Each group starts one node later than the one before, so that all nodes have about
+ * as many replicas.
  */
 export function foundersOf(
   config: ClusterConfig,
@@ -55,7 +55,10 @@ export function copiesOf(config: ClusterConfig, settings: ShardedSettings): numb
   return foundersOf(config, settings, COORDINATOR + 1).length;
 }
 
-/** Every host that may have a replica of a group, likeliest first. Replicas move, and a host without one refuses the request. */
+/**
+ * Every host that may have a replica of a group, likeliest first. Replicas move, and a host without one refuses the
+ * request.
+ */
 export function likelyHosts(config: ClusterConfig, settings: ShardedSettings, group: number): string[] {
   return [...new Set([...foundersOf(config, settings, group), ...nodeNames(config)])];
 }

@@ -227,8 +227,8 @@ export class ShardedNode implements TopologyNode, ServedNode {
   }
 
   /**
-   * Gives this node a new identity in every group, because whatever damaged one replica may have damaged all of them. Records the
-   * damage first and the new identity last, so that after a crash in between the node starts over.
+   * Gives this node a new identity in every group, because whatever damaged one replica may have damaged all of them.
+   * Records the damage first and the new identity last, so that after a crash in between the node starts over.
    */
   private async giveUp(identity: Identity): Promise<void> {
     const { state } = this;

@@ -29,7 +29,10 @@ export type ShardStep =
 const TIMEOUT: Duration = 10 * SECOND;
 const RETRY: Duration = 100 * MILLISECOND;
 
-/** An operator of a sharded cluster. Steps that name a node act on a range owned by one of the groups that this node leads. */
+/**
+ * An operator of a sharded cluster. Steps that name a node act on a range owned by one of the groups that this node
+ * leads.
+ */
 class Operator {
   private readonly host: Host;
   private readonly config: ClusterConfig;

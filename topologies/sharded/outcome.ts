@@ -30,14 +30,16 @@ export type ShardOutcome =
 const ENTRIES = 2 ** 24;
 
 /**
- * A change's position in the order of all changes of a key. The key may have had several owners, each with a log of its own, so
- * the range's epoch counts first, then the index of the log entry.
+ * A change's position in the order of all changes of a key. The key may have had several owners, each with a log of its
+ * own, so the range's epoch counts first, then the index of the log entry.
  */
 export function positionIn(epoch: number, index: number): number {
   return epoch * ENTRIES + index;
 }
 
-/** Returns the index of the log entry, if both positions are of the same epoch; otherwise the first position as it is. */
+/**
+ * Returns the index of the log entry, if both positions are of the same epoch; otherwise the first position as it is.
+ */
 export function indexWithin(position: number, other: number): number {
   return Math.floor(position / ENTRIES) === Math.floor(other / ENTRIES) ? position % ENTRIES : position;
 }

@@ -4,8 +4,8 @@ import { ShardMachine } from "./shard/shard-machine.ts";
 import { ShardReads } from "./shard/shard-reads.ts";
 
 /**
- * The classes that make up a sharded cluster. Each makes its decisions in protected methods, so that a variant of the design can
- * replace a class by a subclass that decides differently.
+ * The classes that make up a sharded cluster. Each makes its decisions in protected methods, so that a variant of the
+ * design can replace a class by a subclass that decides differently.
  */
 export interface ShardedParts {
   /** The classes of each Raft group. */

@@ -7,12 +7,15 @@ import { FIRST_TOKEN, type Route, RouteTable } from "./route-table.ts";
 /**
  * How keys map to the token space that is divided among groups.
  *
- * - "ranges": the key is its own token. Neighbours stay together and a scan asks few groups, but hot keys may be neighbours too.
- * - "slots": the token is one of a fixed number of slots, chosen by hash. Load spreads evenly, but a scan must ask every group.
- * - "ring": the token is the key's place on a hash ring (consistent hashing). Each group has several points on the ring, its virtual
- *   nodes, and owns the part before each of them. Another group only takes over the parts before its own points.
- * - "modulo": one slot for each group, the proposal's `hash(key) % shards.len()`. One more group would change the slot of nearly
- *   every key.
+ * - "ranges": the key is its own token. Neighbours stay together and a scan asks few groups, but hot keys may be
+ *   neighbours too.
+ * - "slots": the token is one of a fixed number of slots, chosen by hash. Load spreads evenly, but a scan must ask
+ *   every group.
+ * - "ring": the token is the key's place on a hash ring (consistent hashing). Each group has several points on the
+ *   ring, its virtual nodes, and owns the part before each of them. Another group only takes over the parts before its
+ *   own points.
+ * - "modulo": one slot for each group, the proposal's `hash(key) % shards.len()`. One more group would change the slot
+ *   of nearly every key.
  */
 export type PlacementKind = "ranges" | "slots" | "ring" | "modulo";
 
@@ -51,8 +54,8 @@ const RING_DIGITS = 8;
 function ringToken(text: string): string {
   const bytes = encodeUtf8(text);
   let hash = crc32c(bytes, 0, bytes.length);
-  // Similar texts have similar checksums, which would put the points of a group close together. These steps, which end MurmurHash3
-  // too, let every bit affect all others.
+  // Similar texts have similar checksums, which would put the points of a group close together. These steps, which end
+  // MurmurHash3 too, let every bit affect all others.
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return ((hash ^ (hash >>> 16)) >>> 0).toString(16).padStart(RING_DIGITS, "0");
@@ -79,8 +82,8 @@ export interface InitialPlacement {
 }
 
 /**
- * The routes when a cluster begins. Slots are divided evenly among the groups. Ranges end at the given boundaries and are
- * assigned to the groups in turn. On a ring, the groups' points decide.
+ * The routes when a cluster begins. Slots are divided evenly among the groups. Ranges end at the given boundaries and
+ * are assigned to the groups in turn. On a ring, the groups' points decide.
  *
  * @param first the number of the first group
  */

@@ -3,9 +3,9 @@ import { type RangeMetadata, rangeMetadataOf } from "./range-metadata.ts";
 import { decodeRoutes, type EncodedRoute, type Route } from "./route-table.ts";
 
 /**
- * The steps that the coordinator asks of groups during a procedure. A step may arrive twice, late, or from a coordinator that has
- * been replaced. It therefore names its procedure: a group that has finished this procedure answers that the step is done, or
- * refuses it.
+ * The steps that the coordinator asks of groups during a procedure. A step may arrive twice, late, or from a
+ * coordinator that has been replaced. It therefore names its procedure: a group that has finished this procedure
+ * answers that the step is done, or refuses it.
  */
 export type ProcedureCommand =
   /** Splits a range in two. */
@@ -18,7 +18,10 @@ export type ProcedureCommand =
   | { readonly do: "freeze"; readonly procedure: number; readonly route: EncodedRoute }
   /** Prepares to receive a copy of a range. Each attempt to copy it has a number of its own. */
   | { readonly do: "expect"; readonly procedure: number; readonly route: EncodedRoute; readonly attempt: number }
-  /** Stores a part of the copy. Parts are numbered from 0 and accepted in order, because later ones may have newer values. */
+  /**
+   * Stores a part of the copy. Parts are numbered from 0 and accepted in order, because later ones may have newer
+   * values.
+   */
   | {
       readonly do: "fill";
       readonly procedure: number;

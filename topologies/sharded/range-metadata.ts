@@ -1,8 +1,8 @@
 import { isNatural } from "../protocol.ts";
 
 /**
- * The state that moves with a range in addition to its data. Each table reads its own part. Messages and log entries call it
- * `luggage`: another name would change their size, and so every fingerprint.
+ * The state that moves with a range in addition to its data. Each table reads its own part. Messages and log entries
+ * call it `luggage`: another name would change their size, and so every fingerprint.
  */
 export interface RangeMetadata {
   readonly clients: unknown;
@@ -35,8 +35,8 @@ const isDecision = rowOf(
 const isLock = rowOf(isString, isString, isNatural, isNatural, isString, isBoolean);
 
 /**
- * Checks everything, because a group that has agreed on a step cannot refuse it any more: each replica would fail at it again after
- * every restart.
+ * Checks everything, because a group that has agreed on a step cannot refuse it any more: each replica would fail at it
+ * again after every restart.
  *
  * @returns undefined if the fields are not the metadata of a range
  */

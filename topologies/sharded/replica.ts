@@ -17,7 +17,9 @@ import type { ClusterConfig } from "../topology.ts";
 /** How often a replica with a vote and a leader checks its membership. A node may have many idle replicas. */
 const MEMBERSHIP_PERIOD: Duration = SECOND / 2;
 
-/** How long a new replica waits until its group adds it. By then, the coordinator has given up moving a replica there. */
+/**
+ * How long a new replica waits until its group adds it. By then, the coordinator has given up moving a replica there.
+ */
 const SPARE_TIMEOUT: Duration = 20 * SECOND;
 
 /** The generation of a removed replica: no directory has this number. */
@@ -82,8 +84,8 @@ export class Replica extends LocalMember implements ControlledNode, SnapshotOwne
   }
 
   /**
-   * Deletes the replica's data, and records that the group has removed it. Without this record, the empty directory would look
-   * like that of a new group. Call after {@link close}.
+   * Deletes the replica's data, and records that the group has removed it. Without this record, the empty directory
+   * would look like that of a new group. Call after {@link close}.
    */
   async leave(): Promise<void> {
     await this.state.replace({ ...(this.state.current as NodeFile), generation: REMOVED, damaged: 0 });

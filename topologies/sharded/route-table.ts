@@ -9,12 +9,12 @@ export interface TokenRange {
 }
 
 /**
- * Which group owns a part of the token space. A token is a key's place in that space: the key itself or its slot, depending on
- * the placement.
+ * Which group owns a part of the token space. A token is a key's place in that space: the key itself or its slot,
+ * depending on the placement.
  *
- * Each part has an epoch that rises whenever its bounds or its owner change. Of two overlapping routes, the one with the higher
- * epoch is newer, whatever its source. Any two tables can therefore be joined, and a client finds the owner without a node that
- * knows the latest table.
+ * Each part has an epoch that rises whenever its bounds or its owner change. Of two overlapping routes, the one with
+ * the higher epoch is newer, whatever its source. Any two tables can therefore be joined, and a client finds the owner
+ * without a node that knows the latest table.
  */
 export interface Route extends TokenRange {
   readonly epoch: number;

@@ -14,8 +14,8 @@ const DEFAULTS = {
   /** Number of nodes that store the shard map. 0: the same as `copies`. */
   coordinators: 0,
   /**
-   * Whether clients find a key's group by `hash(key) % shards`, although groups own ranges of tokens. Groups then serve every key
-   * that they are asked for, like the proposal's code, which never looks at a shard's `key_range`.
+   * Whether clients find a key's group by `hash(key) % shards`, although groups own ranges of tokens. Groups then serve
+   * every key that they are asked for, like the proposal's code, which never looks at a shard's `key_range`.
    */
   hashOverRanges: false,
   /** Whether a client reads keys of several groups one group after the other, so that changes may happen in between. */
@@ -24,7 +24,10 @@ const DEFAULTS = {
   fixedPrimary: false,
   /** Keys at which ranges end when the cluster begins, in order and separated by spaces. */
   boundaries: "",
-  /** Number of points that each group has on a hash ring. More points make the shares more equal, and the shard map larger. */
+  /**
+   * Number of points that each group has on a hash ring. More points make the shares more equal, and the shard map
+   * larger.
+   */
   virtualNodes: 16,
   /** How often the coordinator balances the load. 0: never. */
   balanceEvery: 0,

@@ -45,12 +45,16 @@ export type ShardReply =
   | Extract<ShardOutcome, { readonly ok: true }>
   | {
       readonly ok: false;
-      /** "failed": this request has changed nothing and never will. "unknown": it may have been carried out, or still may be. */
+      /**
+       * "failed": this request has changed nothing and never will. "unknown": it may have been carried out, or still
+       * may be.
+       */
       readonly outcome: "failed" | "unknown";
       readonly code: string;
       readonly message: string;
       /**
-       * Whether the group has agreed on this answer. If not, it is one node's knowledge, and says nothing about earlier attempts.
+       * Whether the group has agreed on this answer. If not, it is one node's knowledge, and says nothing about earlier
+       * attempts.
        */
       readonly agreed: boolean;
       /** The change whose lock prevented the request. */
@@ -64,8 +68,8 @@ export type ShardReply =
 export type Refusal = Extract<ShardReply, { readonly ok: false }>;
 
 /**
- * Encodes and decodes the messages between clients and nodes. Each host needs its own instance, because the codec reuses its
- * buffers.
+ * Encodes and decodes the messages between clients and nodes. Each host needs its own instance, because the codec
+ * reuses its buffers.
  */
 export class ShardProtocol {
   private readonly codec = new Codec();

@@ -104,8 +104,8 @@ export class ShardService {
   }
 
   /**
-   * Adds the known routes if nobody leads the group, and another one owns the keys. The client could otherwise not use a range that has
-   * moved as long as the former owner is down.
+   * Adds the known routes if nobody leads the group, and another one owns the keys. The client could otherwise not use
+   * a range that has moved as long as the former owner is down.
    */
   private withNextOwner(reply: ShardReply, { group, ask }: ShardRequest): ShardReply {
     if (reply.ok || reply.primary !== undefined || !WITHOUT_LEADER.has(reply.code)) return reply;

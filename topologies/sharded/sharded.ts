@@ -24,21 +24,21 @@ import { parseShardSwitches } from "./switches.ts";
 /**
  * A sharded cluster: the data is divided among many Raft groups that run on the same nodes.
  *
- * - Keys map to tokens ({@link placementOf}), and one group owns each part of the token space at an epoch ({@link RouteTable}).
- *   Every group knows its own ranges, and the owners of the others as of the last news. Any group can therefore redirect a client,
- *   and none has to ask another before it answers.
- * - Each group is a Raft group from `topologies/raft`. {@link ShardCommand} describes its log entries, and {@link ShardMachine}
- *   applies them.
- * - A change that involves several groups is decided by one of them, by two-phase commit with locks. The client drives it, and
- *   any other client can finish it.
+ * - Keys map to tokens ({@link placementOf}), and one group owns each part of the token space at an epoch
+ *   ({@link RouteTable}). Every group knows its own ranges, and the owners of the others as of the last news. Any group
+ *   can therefore redirect a client, and none has to ask another before it answers.
+ * - Each group is a Raft group from `topologies/raft`. {@link ShardCommand} describes its log entries, and
+ *   {@link ShardMachine} applies them.
+ * - A change that involves several groups is decided by one of them, by two-phase commit with locks. The client drives
+ *   it, and any other client can finish it.
  */
 
 /** 50 election timeouts, as for a single Raft group. */
 const PROGRESS = 20 * SECOND;
 const CONVERGENCE = 30 * SECOND;
 /**
- * Long enough to give up a move of a replica, which takes 10 s, and then the replica, which takes another 20 s. The locks of vanished
- * clients are released after 10 s.
+ * Long enough to give up a move of a replica, which takes 10 s, and then the replica, which takes another 20 s. The
+ * locks of vanished clients are released after 10 s.
  */
 const CLEANUP = 60 * SECOND;
 
@@ -78,8 +78,8 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     id,
     summary,
     promises,
-    // In each group, fewer than half of the voters may lose their disks. If all groups have the same hosts, this limits the hosts
-    // as well.
+    // In each group, fewer than half of the voters may lose their disks. If all groups have the same hosts, this limits
+    // the hosts as well.
     faultModel: toleratesLostDisks("minority", "bit-rot"),
     roles: [
       // In plans made for other designs, "primary" means the node that accepts changes.
@@ -108,7 +108,8 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     idlePackets: (config) => {
       const { balanceEvery, raft } = settingsOf(config, mode);
       const rate = idleRate(raft);
-      // One frame has the heartbeats of all groups that a node leads, and one its answers for the others. The balancer never rests.
+      // One frame has the heartbeats of all groups that a node leads, and one its answers for the others. The balancer
+      // never rests.
       return balanceEvery === 0 && rate !== undefined ? 2 * rate : undefined;
     },
     leftovers: (config, nodes, namesIn) => shardedLeftovers(config, settingsOf(config, mode), nodes, namesIn),
@@ -139,7 +140,8 @@ export const shardedAsWritten = sharded({
 });
 
 /**
- * Returns the mode that an id names: a base, followed by parts of the proposal's code, as in "sharded:read-index+any-replica".
+ * Returns the mode that an id names: a base, followed by parts of the proposal's code, as in
+ * "sharded:read-index+any-replica".
  *
  * @returns undefined for an id of another design
  * @throws UnknownModeError if the base or a switch does not exist

@@ -19,7 +19,10 @@ export interface ReplicaSurvey {
   readonly answer: SurveyAnswer | undefined;
 }
 
-/** Compares the data of all nodes that answer. Returns nothing while a group has no leader: its members are then unknown. */
+/**
+ * Compares the data of all nodes that answer. Returns nothing while a group has no leader: its members are then
+ * unknown.
+ */
 export async function survey(
   host: Host,
   config: ClusterConfig,
@@ -34,8 +37,8 @@ export async function survey(
 }
 
 /**
- * Returns a report for each node. Nodes store different groups, so each replica is compared with the most advanced one of its
- * group; nodes whose replicas all match get equal reports.
+ * Returns a report for each node. Nodes store different groups, so each replica is compared with the most advanced one
+ * of its group; nodes whose replicas all match get equal reports.
  */
 export function reportsOf(config: ClusterConfig, parts: readonly ReplicaSurvey[]): ReplicaReport[] {
   const furthest = new Map<number, SurveyAnswer>();

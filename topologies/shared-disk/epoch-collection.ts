@@ -9,9 +9,9 @@ const PERIOD = 250 * MILLISECOND;
 const DIRECTORY_PATTERN = /^([0-9]{6,})(\.checkpoint)?$/;
 
 /**
- * Deletes the databases of epochs before `own`, with further attempts until that succeeds. The primary that continued them
- * runs this; their tables live on under the names that it gave them. Claims that were begun but never continued leave files,
- * too. The claims themselves stay, so that no number is given twice.
+ * Deletes the databases of epochs before `own`, with further attempts until that succeeds. The primary that continued
+ * them runs this; their tables live on under the names that it gave them. Claims that were begun but never continued
+ * leave files, too. The claims themselves stay, so that no number is given twice.
  *
  * @param settling whether everything must stay for now, because others may lease it
  * @param closed whether the primary has ended

@@ -42,8 +42,8 @@ export class PinTable {
     const { holder, number } = statement;
     const known = this.holders.get(holder);
     if (known !== undefined && known.number >= number) return { granted: false };
-    // A pinned table has not been deleted, whatever else is known of it. If a renewal dropped it, it could be deleted while its holder
-    // still relies on the former lease.
+    // A pinned table has not been deleted, whatever else is known of it. If a renewal dropped it, it could be deleted
+    // while its holder still relies on the former lease.
     const missing = statement.tables.filter((table) => !isThere(table) && !this.isPinned(table, now));
     const tables = new Set(statement.tables.filter((table) => !missing.includes(table)));
     this.holders.set(holder, { number, tables, expires: now + this.lease });

@@ -22,7 +22,8 @@ export class OvertakenError extends Error {
  * was ready. The new database shares the tables through hard links, so it keeps them even if the old primary deletes
  * its own names. The old logs are copied as far as they go.
  *
- * @param own the epoch that this host goes on with after a restart. If another host claims one meanwhile, that one was promoted, and must
+ * @param own the epoch that this host goes on with after a restart. If another host claims one meanwhile, that one was
+ * promoted, and must
  *   not be replaced.
  * @returns the claim; its database exists unless there was none to continue
  * @throws OvertakenError, DatabaseError, FileSystemError, ClaimError

@@ -56,7 +56,10 @@ export function withSwitches(base: Switches, changes: Partial<Switches>): Switch
   return { ...base, ...changes };
 }
 
-/** The document's diagram: no mitigations. The engine takes its lock and compacts as usual, and the export has its defaults. */
+/**
+ * The document's diagram: no mitigations. The engine takes its lock and compacts as usual, and the export has its
+ * defaults.
+ */
 export const AS_WRITTEN: Switches = switchedOn("lock", "concurrent-background", "sync-export");
 
 /** The switches that the careful mode needs for its promises: see shared-disk.ts. */

@@ -21,8 +21,8 @@ export interface BootstrapState {
 }
 
 /**
- * Reports whether two bootstrap states are equal. If two operators have different ones, they found the cluster in different
- * states.
+ * Reports whether two bootstrap states are equal. If two operators have different ones, they found the cluster in
+ * different states.
  */
 export function sameBootstrapState(a: BootstrapState, b: BootstrapState): boolean {
   return (

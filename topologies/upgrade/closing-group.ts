@@ -8,7 +8,9 @@ import type { ClientReply } from "../protocol.ts";
 import { failed } from "../refusal.ts";
 import { rowKey } from "../sharded/shard/stored-rows.ts";
 
-/** The progress of a Raft group that gives its data away: it accepts changes, answers only reads, or answers nothing. */
+/**
+ * The progress of a Raft group that gives its data away: it accepts changes, answers only reads, or answers nothing.
+ */
 export const STAGES = ["serving", "closed", "moved"] as const;
 
 export type Stage = (typeof STAGES)[number];
@@ -17,7 +19,10 @@ export type Stage = (typeof STAGES)[number];
 export const MOVED = "moved";
 /** The stage's row, which sorts after all registers (see topologies/stored-values.ts). */
 const STAGE_KEY: Uint8Array = (() => rowKey("u"))();
-/** The kind of the commands that change the stage. Clients' commands have lower numbers (see topologies/raft/group/command.ts). */
+/**
+ * The kind of the commands that change the stage. Clients' commands have lower numbers (see
+ * topologies/raft/group/command.ts).
+ */
 const ADVANCE = 2;
 
 export function encodeStage(codec: Codec, stage: Stage): Uint8Array {
@@ -25,8 +30,8 @@ export function encodeStage(codec: Codec, stage: Stage): Uint8Array {
 }
 
 /**
- * The data of a Raft group that can give it away. The stage is part of the log, so every change is either in the data that is
- * copied, or refused for good.
+ * The data of a Raft group that can give it away. The stage is part of the log, so every change is either in the data
+ * that is copied, or refused for good.
  */
 class ClosingMachine extends StateMachine {
   private readonly commands = new Codec();

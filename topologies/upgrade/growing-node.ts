@@ -22,8 +22,8 @@ export const REPLICATING = Uint8Array.of(1);
 export const REPLICATE = Uint8Array.of(1);
 
 /**
- * A node of a cluster that starts as a single node. The first node serves alone until an operator tells it to replicate.
- * The others wait without data, and copy it once there is a primary.
+ * A node of a cluster that starts as a single node. The first node serves alone until an operator tells it to
+ * replicate. The others wait without data, and copy it once there is a primary.
  */
 export class GrowingNode implements TopologyNode {
   private readonly host: Host;
@@ -94,7 +94,9 @@ export class GrowingNode implements TopologyNode {
     }
   }
 
-  /** Removes the database of the single node, which an earlier crash may have left. The metadata name the data in use. */
+  /**
+   * Removes the database of the single node, which an earlier crash may have left. The metadata name the data in use.
+   */
   private async removeDatabase(): Promise<void> {
     const fs = this.host.fs("local");
     try {

@@ -14,8 +14,8 @@ export type NodeProtocol =
       /** Whether the node refuses all changes, even as the primary. */
       readonly frozen: boolean;
       /**
-       * The bootstrap state with which the node has committed to start Raft. Its log no longer changes, and it neither leads
-       * nor follows. Undefined before that.
+       * The bootstrap state with which the node has committed to start Raft. Its log no longer changes, and it neither
+       * leads nor follows. Undefined before that.
        */
       readonly sealed: BootstrapState | undefined;
     }

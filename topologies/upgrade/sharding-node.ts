@@ -42,8 +42,8 @@ export interface StageReply {
 }
 
 /**
- * A node with two programs: a member of a Raft group that serves first, and a node of a sharded cluster that takes over its data.
- * The Raft group remains, and tells clients that still ask it where the data is.
+ * A node with two programs: a member of a Raft group that serves first, and a node of a sharded cluster that takes over
+ * its data. The Raft group remains, and tells clients that still ask it where the data is.
  */
 export class ShardingNode implements TopologyNode {
   private readonly host: Host;

@@ -24,7 +24,8 @@ const RETRY: Duration = 20 * MILLISECOND;
 const PROCEDURE = 1;
 
 /**
- * An operator's upgrade of a Raft group to a sharded cluster, with its data. Every step can be repeated by any operator:
+ * An operator's upgrade of a Raft group to a sharded cluster, with its data. Every step can be repeated by any
+ * operator:
  *
  * 1. Close: the group refuses changes. Reads continue.
  * 2. Copy: each shard gets the rows of its keys, by the same steps as a range that moves.

@@ -66,7 +66,10 @@ function leftovers(
   return [...single, ...streamLeftovers(nodes, namesIn)];
 }
 
-/** How the steps of WAL streaming fail before there is any: the single node does not answer them, and the others have no data. */
+/**
+ * How the steps of WAL streaming fail before there is any: the single node does not answer them, and the others have no
+ * data.
+ */
 const REFUSALS_BEFORE: ReadonlyMap<string, readonly string[]> = new Map([
   ["promote", ["unreachable", "no-data"]],
   ["promote-anyway", ["unreachable", "no-data"]],

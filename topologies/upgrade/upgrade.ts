@@ -35,7 +35,8 @@ class FailoverStep extends Failover {
  * 2. Level: wait until all nodes have the same data, with a failover if there is no primary. From then on the data no
  *    longer changes.
  * 3. Seal: each node commits to starting Raft with this data, and neither leads nor follows any more. This requires a
- *    majority that includes a node with all acknowledged changes, so two different bootstrap states cannot both succeed.
+ *    majority that includes a node with all acknowledged changes, so two different bootstrap states cannot both
+ *    succeed.
  * 4. Convert: each node creates Raft's data and runs Raft. All sealed nodes have the same data and no votes, so any
  *    majority of them can elect a leader.
  * 5. A node that was not sealed joins as a new member once another node runs Raft.
@@ -127,8 +128,8 @@ export class Upgrade {
   }
 
   /**
-   * Seals one node after the other, so that concurrent operators with different bootstrap states meet at the first node.
-   * Otherwise each could seal half of the nodes.
+   * Seals one node after the other, so that concurrent operators with different bootstrap states meet at the first
+   * node. Otherwise each could seal half of the nodes.
    */
   private async seal(bootstrap: BootstrapState): Promise<void> {
     let bound = 0;
@@ -147,8 +148,8 @@ export class Upgrade {
   }
 
   /**
-   * Returns how many nodes must commit to the same bootstrap state: a majority, so that there is only one, and enough to
-   * include every acknowledged change.
+   * Returns how many nodes must commit to the same bootstrap state: a majority, so that there is only one, and enough
+   * to include every acknowledged change.
    */
   private enough(): number {
     return Math.max(Math.floor(this.nodes.length / 2) + 1, this.failover.enough);

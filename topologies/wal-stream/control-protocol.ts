@@ -17,8 +17,9 @@ export interface NodeStatus {
   readonly epoch: number;
   readonly promised: number;
   /**
-   * The latest epoch whose start its log has reached. To find the most advanced node, compare this before the LSN, and not
-   * the epoch of the last entry: a primary may show its clients entries of earlier epochs before it writes its first one.
+   * The latest epoch whose start its log has reached. To find the most advanced node, compare this before the LSN, and
+   * not the epoch of the last entry: a primary may show its clients entries of earlier epochs before it writes its
+   * first one.
    */
   readonly lastEpoch: number;
   /** The last entry of its log, which is durable completely. */
@@ -57,7 +58,10 @@ export type ControlRequest =
   /** Read all data, to report its digest. */
   | { readonly ask: "survey" };
 
-/** The code of an answer if the disk failed during the request. The request may have taken effect once the node has recovered. */
+/**
+ * The code of an answer if the disk failed during the request. The request may have taken effect once the node has
+ * recovered.
+ */
 export const DISK_FAILED = "disk-failed";
 
 /** Whether the request was carried out, and if not, why. */

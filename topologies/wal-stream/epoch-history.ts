@@ -62,16 +62,16 @@ export class EpochHistory {
   }
 
   /**
-   * Returns the latest epoch whose start is not after an entry. The entry itself may belong to an earlier one: a primary
-   * that has written nothing yet has still decided which entries are before its epoch.
+   * Returns the latest epoch whose start is not after an entry. The entry itself may belong to an earlier one: a
+   * primary that has written nothing yet has still decided which entries are before its epoch.
    */
   epochReachedAt(lsn: number): number {
     return this.starts.findLast(({ after }) => after <= lsn)?.epoch ?? 0;
   }
 
   /**
-   * Returns the history of a node that begins another epoch after its last entry. It leaves out epochs that start later: a
-   * replica knows the primary's history before it has all its entries.
+   * Returns the history of a node that begins another epoch after its last entry. It leaves out epochs that start
+   * later: a replica knows the primary's history before it has all its entries.
    *
    * @throws RangeError if the epoch is not a later one
    */

@@ -113,8 +113,8 @@ export class Failover {
   }
 
   /**
-   * Returns the most advanced node: the one that has reached the highest epoch, and among those the one with the longest
-   * log. A longer log alone does not count.
+   * Returns the most advanced node: the one that has reached the highest epoch, and among those the one with the
+   * longest log. A longer log alone does not count.
    */
   protected choose(candidates: readonly NodeStatus[]): NodeStatus {
     return candidates.reduce((best, next) => (compareCandidates(next, best) > 0 ? next : best));
@@ -157,7 +157,10 @@ export class Failover {
   }
 }
 
-/** Compares which of two nodes should rather be promoted. Of equally advanced ones, it is one whose data no operator wants replaced. */
+/**
+ * Compares which of two nodes should rather be promoted. Of equally advanced ones, it is one whose data no operator
+ * wants replaced.
+ */
 export function compareCandidates(a: NodeStatus, b: NodeStatus): number {
   return comparePositions(positionOf(a), positionOf(b)) || Number(b.renewing === true) - Number(a.renewing === true);
 }

@@ -29,8 +29,8 @@ const CHECKSUM = 18;
 const HEADER = 22;
 
 /**
- * Why a frame is refused. Only "out-of-place" happens between healthy nodes: the frame is valid, but its receiver has lost its
- * data since it asked, or follows another epoch or cluster.
+ * Why a frame is refused. Only "out-of-place" happens between healthy nodes: the frame is valid, but its receiver has
+ * lost its data since it asked, or follows another epoch or cluster.
  */
 export type FrameFault = "out-of-place" | "foreign" | "newer-version" | "cut-short" | "corrupt";
 

@@ -180,8 +180,8 @@ export class NodeData {
   }
 
   /**
-   * Asks for a new copy of all data, also after a restart. The current one stays in use until then: if the primary is lost
-   * meanwhile, a failover may need it.
+   * Asks for a new copy of all data, also after a restart. The current one stays in use until then: if the primary is
+   * lost meanwhile, a failover may need it.
    */
   async renew(): Promise<void> {
     await this.change((now) => ({ ...now, renewing: true }));
@@ -218,8 +218,8 @@ export class NodeData {
           `the log ends in epoch ${log.last.epoch}, of which the metadata know nothing there`,
         );
       }
-      // A power loss can undo what was applied since a rewind. Apply it again from the log: without a primary, only a node
-      // with consistent data can be promoted.
+      // A power loss can undo what was applied since a rewind. Apply it again from the log: without a primary, only a
+      // node with consistent data can be promoted.
       const { epoch, lsn } = consistentFrom;
       const canComplete = log.last.lsn >= lsn && history.contains(epoch, lsn) === true;
       if (!copy.consistent && canComplete) await copy.applyUpTo(lsn);

@@ -276,7 +276,8 @@ export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
   /**
    * Runs a change of the node's state exclusively. A disk error fails the node instead of the caller.
    *
-   * @param whenFailed gives the result in that case. Without it, the caller never continues: it belongs to the role that has ended
+   * @param whenFailed gives the result in that case. Without it, the caller never continues: it belongs to the role
+   * that has ended
    */
   async alone<T>(change: () => Promise<T>, whenFailed?: () => T): Promise<T> {
     const outcome = await this.changes.run(async () => {

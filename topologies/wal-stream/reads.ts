@@ -118,8 +118,8 @@ export class Reads {
   private async awaitFreshness(bound: Duration | undefined): Promise<ClientReply | undefined> {
     if (bound === undefined) return undefined;
     const { owner } = this;
-    // Staleness counts from the start of a read. If the waiting counted too, an answer of the primary that takes longer than the bound
-    // would be too old when it arrives, and the read would be refused although nothing is wrong.
+    // Staleness counts from the start of a read. If the waiting counted too, an answer of the primary that takes longer
+    // than the bound would be too old when it arrives, and the read would be refused although nothing is wrong.
     const asked = owner.context.host.clock.monotonic();
     const fresh = (): boolean => owner.leads || this.isFresh(owner.freshness.asOf, asked, bound);
     if (fresh()) return undefined;

@@ -158,8 +158,8 @@ export class Receiver {
   }
 
   /**
-   * Resolves when nothing more is appended to the log or undone. Call it after {@link end}. Entries may still be applied,
-   * which can take long on a full disk. That is harmless, because they were published.
+   * Resolves when nothing more is appended to the log or undone. Call it after {@link end}. Entries may still be
+   * applied, which can take long on a full disk. That is harmless, because they were published.
    */
   settled(): Promise<void> {
     const { undoing, entries } = this;

@@ -49,7 +49,9 @@ export class Replica {
     return this.receiver_;
   }
 
-  /** The number of the search for the primary that is under way, or was the last; undefined while the node follows one. */
+  /**
+   * The number of the search for the primary that is under way, or was the last; undefined while the node follows one.
+   */
   get search(): number | undefined {
     return this.following ? undefined : this.searches;
   }

@@ -334,7 +334,11 @@ export class Sender implements LogHolder {
     return this.connection.send(encodeMessage(primary.context.frames, primary.cluster, message));
   }
 
-  /** Returns the next message that is more than a sign of life. @throws FrameError, also for one from another cluster */
+  /**
+   * Returns the next message that is more than a sign of life.
+   *
+   * @throws FrameError, also for one from another cluster
+   */
   private async receive(): Promise<StreamMessage | undefined> {
     const { primary } = this;
     for (;;) {

@@ -29,7 +29,9 @@ export class StreamListener {
     });
   }
 
-  /** Ends connections without a hello after a while: the replica may have lost power, and nothing else would show that. */
+  /**
+   * Ends connections without a hello after a while: the replica may have lost power, and nothing else would show that.
+   */
   tick(now: MonotonicTime): void {
     const { copySilence } = this.node.context.settings;
     for (const [connection, since] of this.silent) if (now - since > copySilence) connection.reset();

@@ -35,7 +35,9 @@ export class ClientData {
     return count;
   }
 
-  /** Returns the pages of a range, and whether all of them came from memory and were out of date. Fetches missing ones. */
+  /**
+   * Returns the pages of a range, and whether all of them came from memory and were out of date. Fetches missing ones.
+   */
   private async loadPages(cached: CachedInode, position: number, length: number, caller: Caller): Promise<LoadedPages> {
     const first = Math.floor(position / PAGE_BYTES);
     const last = Math.floor((position + length - 1) / PAGE_BYTES);
@@ -71,7 +73,11 @@ export class ClientData {
     return { pages, stale: !fetched && this.client.isStale(cached) };
   }
 
-  /** Reads a range from the server, bypassing the cache. Returns fewer bytes only at the end of the file. @throws Errno */
+  /**
+   * Reads a range from the server, bypassing the cache. Returns fewer bytes only at the end of the file.
+   *
+   * @throws Errno
+   */
   async fetch(inode: number, position: number, length: number, caller: Caller): Promise<Uint8Array> {
     const whole = new Uint8Array(length);
     let got = 0;
@@ -92,7 +98,11 @@ export class ClientData {
     return this.fetch(cached.inode, position, length, caller);
   }
 
-  /** Writes past the cache, after sending the file's unsent writes, and drops the range from the cache. @throws Errno */
+  /**
+   * Writes past the cache, after sending the file's unsent writes, and drops the range from the cache.
+   *
+   * @throws Errno
+   */
   async writeDirect(cached: CachedInode, bytes: Uint8Array, position: number, caller: Caller): Promise<void> {
     this.write(cached, bytes, position);
     await this.commit(cached.inode, caller);

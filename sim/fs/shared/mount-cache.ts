@@ -5,8 +5,9 @@ import { PAGE_BYTES } from "../page.ts";
 import type { Attributes } from "./shared-protocol.ts";
 
 /**
- * Bounds on how long cached attributes stay valid. The lifetime starts at the minimum. It doubles, up to the maximum, each
- * time the server confirms attributes unchanged after a whole lifetime. A change resets it (`nfs_update_inode` in Linux).
+ * Bounds on how long cached attributes stay valid. The lifetime starts at the minimum. It doubles, up to the maximum,
+ * each time the server confirms attributes unchanged after a whole lifetime. A change resets it (`nfs_update_inode` in
+ * Linux).
  */
 export interface AttributeTimes {
   readonly fileMin: Duration;
@@ -101,7 +102,8 @@ export class MountCache {
   /**
    * Stores attributes that the server has sent.
    *
-   * @param before the change count before this machine's own operation: if it equals the cached count, no other machine has
+   * @param before the change count before this machine's own operation: if it equals the cached count, no other machine
+   * has
    *   changed the inode
    */
   confirm(attributes: Attributes, before?: number): CachedInode {

@@ -72,7 +72,8 @@ export class RemoteCalls {
   }
 
   /**
-   * Sends an operation to the server. The promise never settles if the caller's incarnation or the machine's power ends first.
+   * Sends an operation to the server. The promise never settles if the caller's incarnation or the machine's power ends
+   * first.
    *
    * @returns the reply, or EIO if a soft mount has given up
    */

@@ -48,8 +48,8 @@ export interface StaleCheck {
 }
 
 /**
- * The shared disk's client in one machine's operating system, with its caches and write-back. It outlives the processes that
- * use it and is lost when the machine loses power.
+ * The shared disk's client in one machine's operating system, with its caches and write-back. It outlives the processes
+ * that use it and is lost when the machine loses power.
  */
 export class SharedClient {
   readonly parts: ClientParts;
@@ -157,7 +157,10 @@ export class SharedClient {
     return names;
   }
 
-  /** Renames a file to a hidden unique name instead of removing or replacing it, so that handles open on this machine keep working. */
+  /**
+   * Renames a file to a hidden unique name instead of removing or replacing it, so that handles open on this machine
+   * keep working.
+   */
   async renameSilly(directory: number, name: string, cached: CachedInode, caller: Caller): Promise<void> {
     const inode = cached.inode.toString(16).padStart(16, "0");
     const silly = `.nfs${inode}${(++this.sillyNames).toString(16).padStart(8, "0")}`;

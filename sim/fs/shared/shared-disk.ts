@@ -89,8 +89,8 @@ export interface SharedDiskOptions extends VirtualDiskOptions {
 }
 
 /**
- * A disk behind a server that many machines mount over the network. Each machine has its own caches, which do not see the
- * changes of other machines. The disk outlives every machine that mounts it.
+ * A disk behind a server that many machines mount over the network. Each machine has its own caches, which do not see
+ * the changes of other machines. The disk outlives every machine that mounts it.
  */
 export class SharedDisk implements MountableDisk {
   readonly name: string;

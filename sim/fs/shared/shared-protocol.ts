@@ -3,8 +3,8 @@ import type { FileSystemStat, FileType, Reservation } from "../../../host/file-s
 import type { DiskCall } from "../disk-fault.ts";
 
 /**
- * The protocol between the clients of a shared disk and its server: the essentials of NFS version 3. Requests name files by
- * inode number, the server does not track open files, and every request may arrive twice.
+ * The protocol between the clients of a shared disk and its server: the essentials of NFS version 3. Requests name
+ * files by inode number, the server does not track open files, and every request may arrive twice.
  */
 
 export interface Attributes {

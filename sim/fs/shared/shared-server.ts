@@ -243,8 +243,8 @@ export class SharedServer {
   }
 
   /**
-   * Makes a stable write durable, like a commit, before it is answered. Other clients can read the data in the meantime, since
-   * it is in the server's memory.
+   * Makes a stable write durable, like a commit, before it is answered. Other clients can read the data in the
+   * meantime, since it is in the server's memory.
    */
   private syncWritten(request: Request, key: string, written: Reply, done: Answer): void {
     const { operation } = request;
@@ -317,8 +317,8 @@ export class SharedServer {
 
   private lock(inode: number, owner: LockOwner, reclaims: boolean): Partial<Reply> {
     const file = this.operations.file(inode);
-    // Like nlmsvc_lock in Linux: refuse new locks during the grace period, since a previous owner may still reclaim them.
-    // Refuse reclaims afterwards, since another client may have held the lock in the meantime.
+    // Like nlmsvc_lock in Linux: refuse new locks during the grace period, since a previous owner may still reclaim
+    // them. Refuse reclaims afterwards, since another client may have held the lock in the meantime.
     if (reclaims !== this.parts.kernel.now < this.graceEnds) return { grace: true };
     const holder = this.locks.ownerOf(inode);
     if (holder !== undefined && !sameOwner(holder, owner)) {

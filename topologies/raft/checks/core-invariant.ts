@@ -2,8 +2,8 @@ import type { TraceEvent } from "../../../host/trace.ts";
 import type { CoreInspection } from "../core/inspection.ts";
 
 /**
- * The running cores. A core that has not changed since the last check may be the same object, which is then skipped where
- * that saves time: the invariants run after nearly every step.
+ * The running cores. A core that has not changed since the last check may be the same object, which is then skipped
+ * where that saves time: the invariants run after nearly every step.
  */
 export type Cores = readonly CoreInspection[];
 

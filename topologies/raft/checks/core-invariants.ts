@@ -63,8 +63,8 @@ export const oneVotePerTerm: CoreInvariant = {
 };
 
 /**
- * The votes that elect a leader are on disk when they are counted. After a power loss, a voter could otherwise vote again in the same
- * term, for another leader.
+ * The votes that elect a leader are on disk when they are counted. After a power loss, a voter could otherwise vote
+ * again in the same term, for another leader.
  */
 export const votesAreDurable: CoreInvariant = {
   name: "votes-are-durable",
@@ -187,7 +187,10 @@ export const membersLeaveForGood: CoreInvariant = eachCore("members-leave-for-go
   return member === undefined ? undefined : { kind: "invariant-removal-forgotten", host: core.id, member, index };
 });
 
-/** A node ignores a member only once the member's removal is committed. Until then, it may be undone, and the member be needed. */
+/**
+ * A node ignores a member only once the member's removal is committed. Until then, it may be undone, and the member be
+ * needed.
+ */
 export const membersAreHeard: CoreInvariant = eachCore("members-are-heard", (core, before) => {
   const { id: host, ignored: member, committedConfiguration: committed } = core;
   if (member === undefined || member === before?.ignored) return undefined;
@@ -229,7 +232,10 @@ export function heardBy({ id: host, now, longestSilence, peers, configuration }:
   }).length;
 }
 
-/** Nodes that have committed the same entries know the same members, whether from the log, a snapshot, or their own data. */
+/**
+ * Nodes that have committed the same entries know the same members, whether from the log, a snapshot, or their own
+ * data.
+ */
 export const membersAgree: CoreInvariant = {
   name: "members-agree",
   watch() {
@@ -268,7 +274,10 @@ function membersIn({ voters, learners, removed }: Configuration): string {
   return [voters, learners, removed].map((names) => names.join(" ")).join("; ");
 }
 
-/** A leader answers a read only after a majority has answered a heartbeat that was sent after the read arrived (dissertation 6.4). */
+/**
+ * A leader answers a read only after a majority has answered a heartbeat that was sent after the read arrived
+ * (dissertation 6.4).
+ */
 export const readsAreConfirmed: CoreInvariant = eachCore("reads-are-confirmed", (core, before) => {
   const { id: host, term, confirmedRead: read } = core;
   if (read === undefined || read === before?.confirmedRead || read.answered > read.begun) return undefined;
@@ -299,8 +308,8 @@ export const leaseExcludesOthers: CoreInvariant = {
 };
 
 /**
- * A leader commits entries of earlier terms only together with one of its own. Otherwise a later leader could still overwrite
- * them, although a majority has them (dissertation 3.6.2, figure 3.7).
+ * A leader commits entries of earlier terms only together with one of its own. Otherwise a later leader could still
+ * overwrite them, although a majority has them (dissertation 3.6.2, figure 3.7).
  */
 export const commitsEndInOwnTerm: CoreInvariant = eachCore("commits-end-in-own-term", (core, before) => {
   const { id: host, role, term, commit: index, log } = core;

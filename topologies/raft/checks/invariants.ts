@@ -106,9 +106,9 @@ const refusalsAreFinal: StepInvariant = {
 };
 
 /**
- * While a node sends a snapshot, it keeps the log after it. Otherwise, the receiver would need another snapshot at once. A member that
- * waits for a snapshot is being sent one, and not two, of which the second would break off the first. Without one to send, a node keeps
- * no log for it.
+ * While a node sends a snapshot, it keeps the log after it. Otherwise, the receiver would need another snapshot at
+ * once. A member that waits for a snapshot is being sent one, and not two, of which the second would break off the
+ * first. Without one to send, a node keeps no log for it.
  */
 const snapshotsCanBeContinued: StepInvariant = {
   name: "snapshots-can-be-continued",
@@ -154,8 +154,8 @@ interface FollowedCopy {
 }
 
 /**
- * A member that has received a snapshot gets the entries that follow it. Otherwise, it would be sent one snapshot after the other as long
- * as clients write.
+ * A member that has received a snapshot gets the entries that follow it. Otherwise, it would be sent one snapshot after
+ * the other as long as clients write.
  */
 const copiesAreFollowedUp: StepInvariant = {
   name: "copies-are-followed-up",
@@ -232,7 +232,10 @@ const damagedDataIsKept: StepInvariant = {
 /** The number of entries after which memories are compared again. */
 const BETWEEN_COMPARISONS = 64;
 
-/** Nodes that have applied the same entries remember the same, whether they have kept it in memory or loaded it from disk. */
+/**
+ * Nodes that have applied the same entries remember the same, whether they have kept it in memory or loaded it from
+ * disk.
+ */
 const memoriesAgree: StepInvariant = {
   name: "memories-agree",
   watch() {
@@ -257,8 +260,8 @@ const memoriesAgree: StepInvariant = {
 };
 
 /**
- * A command that was carried out never counts as new again, since its client may repeat it at any time. If there are too many client
- * sessions, those that have been idle for the longest time are forgotten first.
+ * A command that was carried out never counts as new again, since its client may repeat it at any time. If there are
+ * too many client sessions, those that have been idle for the longest time are forgotten first.
  */
 const commandsAreCarriedOutOnce: StepInvariant = {
   name: "commands-are-carried-out-once",

@@ -10,8 +10,8 @@ interface DueCommit {
 }
 
 /**
- * A follower that answers a heartbeat knows what was committed when the heartbeat was sent. Otherwise, its data stays old until the next
- * change.
+ * A follower that answers a heartbeat knows what was committed when the heartbeat was sent. Otherwise, its data stays
+ * old until the next change.
  */
 export const followersLearnCommits: CoreInvariant = {
   name: "followers-learn-commits",
@@ -43,8 +43,8 @@ export const followersLearnCommits: CoreInvariant = {
 };
 
 /**
- * Once all entries are committed or acknowledged, none count towards the limits any more. Otherwise, a leader would sooner or later
- * refuse all proposals, or send a follower nothing.
+ * Once all entries are committed or acknowledged, none count towards the limits any more. Otherwise, a leader would
+ * sooner or later refuse all proposals, or send a follower nothing.
  */
 export const limitsAreReleased: CoreInvariant = eachCore("limits-are-released", (core) => {
   const { id: host, role, term, commit, lastIndex, uncommittedBytes, peers } = core;
@@ -55,7 +55,9 @@ export const limitsAreReleased: CoreInvariant = eachCore("limits-are-released", 
   return peer && { kind: "invariant-limit-kept", host, term, bytes: peer.inflights.bytes };
 });
 
-/** A majority that answers a leader's latest heartbeat renews its lease. Otherwise, reads take longer than they have to. */
+/**
+ * A majority that answers a leader's latest heartbeat renews its lease. Otherwise, reads take longer than they have to.
+ */
 export const leasesAreRenewed: CoreInvariant = eachCore("leases-are-renewed", (core) => {
   const { id: host, term, now, leaseEnd, leaseRound, latestRound } = core;
   return leaseEnd === undefined || leaseRound < latestRound || now <= leaseEnd
@@ -71,8 +73,8 @@ interface BegunRounds {
 }
 
 /**
- * A lease counts from the beginning of the round that confirmed it: from then on, the voters that answered are bound. It ends before
- * the fastest of their clocks releases them (dissertation 6.4.1).
+ * A lease counts from the beginning of the round that confirmed it: from then on, the voters that answered are bound.
+ * It ends before the fastest of their clocks releases them (dissertation 6.4.1).
  */
 export const leasesEndInTime: CoreInvariant = {
   name: "leases-end-in-time",
@@ -108,8 +110,8 @@ export const leasesEndInTime: CoreInvariant = {
 };
 
 /**
- * A leader sends a copy of all data only to members that need entries from before the beginning of its log. A refusal shows how far two
- * logs agree.
+ * A leader sends a copy of all data only to members that need entries from before the beginning of its log. A refusal
+ * shows how far two logs agree.
  */
 export const copiesAreNeeded: CoreInvariant = {
   name: "copies-are-needed",
@@ -143,7 +145,10 @@ export const copiesAreNeeded: CoreInvariant = {
   },
 };
 
-/** Returns the last entry that two members have in common, with the second one's on its disk; 0 if it is no longer in their logs. */
+/**
+ * Returns the last entry that two members have in common, with the second one's on its disk; 0 if it is no longer in
+ * their logs.
+ */
 function agreementOf({ log, lastIndex }: CoreInspection, { log: other, durable }: CoreInspection): number {
   const oldest = Math.max(log.base.index, other.base.index);
   for (let index = Math.min(lastIndex, durable.index); index >= oldest; index--)

@@ -22,8 +22,9 @@ export function latestMembers(nodes: ReadonlyMap<string, NodeState>): Configurat
 }
 
 /**
- * Finds what the nodes of a group have not cleaned up: members that do not notice their removal, learners without a vote, copies of
- * the data that are not in use, damaged data that voters gave up, and logs that were not compacted or are kept for copies that nobody receives.
+ * Finds what the nodes of a group have not cleaned up: members that do not notice their removal, learners without a
+ * vote, copies of the data that are not in use, damaged data that voters gave up, and logs that were not compacted or
+ * are kept for copies that nobody receives.
  *
  * @param directory of the group's data
  */

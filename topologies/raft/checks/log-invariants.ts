@@ -160,7 +160,10 @@ export const committedEntriesStay: CoreInvariant = {
   },
 };
 
-/** What a follower has acknowledged to the leader of its term stays on its disk: the leader counts it when it commits entries. */
+/**
+ * What a follower has acknowledged to the leader of its term stays on its disk: the leader counts it when it commits
+ * entries.
+ */
 export const acknowledgedStays: CoreInvariant = {
   name: "acknowledged-stays",
   watch: () => ({
@@ -185,7 +188,8 @@ export const acknowledgedStays: CoreInvariant = {
 /**
  * When a leader commits an entry, a majority of its voters has it on disk.
  *
- * @param seesAll whether it is checked after every step. Otherwise, a node that is down may have stored an entry after it was
+ * @param seesAll whether it is checked after every step. Otherwise, a node that is down may have stored an entry after
+ * it was
  *   last seen, and counts as if it had. Else its last known state counts, even if its disk has been wiped since.
  */
 export function commitsDurably(seesAll: boolean): CoreInvariant {

@@ -6,8 +6,8 @@ import { MAX_LAG } from "../group/membership.ts";
 /** These invariants hold because nodes change members only by request; see {@link RaftCore.requestChange}. */
 
 /**
- * A leader proposes new members only once a majority of their voters has answered. Otherwise, too few of them may be up to commit
- * the change or to undo it.
+ * A leader proposes new members only once a majority of their voters has answered. Otherwise, too few of them may be up
+ * to commit the change or to undo it.
  */
 const changesAreConfirmed: CoreInvariant = eachCore("changes-are-confirmed", (core, before) => {
   if (!hasChangedMembers(core, before)) return undefined;
@@ -18,7 +18,10 @@ const changesAreConfirmed: CoreInvariant = eachCore("changes-are-confirmed", (co
     : { kind: "invariant-change-unconfirmed", host: core.id, heard, voters: voters.join(" ") };
 });
 
-/** A new member gets the data before it gets its vote. Otherwise, commits may have to wait until it has received everything. */
+/**
+ * A new member gets the data before it gets its vote. Otherwise, commits may have to wait until it has received
+ * everything.
+ */
 const votersHaveCaughtUp: CoreInvariant = eachCore("voters-have-caught-up", (core, before) => {
   if (!hasChangedMembers(core, before)) return undefined;
   const { index: former, configuration: old } = before.configuration;
@@ -37,9 +40,9 @@ function longestRest({ leaseEnd, now, leaseDriftPpm = 0 }: CoreInspection): numb
 }
 
 /**
- * While a leader may answer reads under its lease, the voters on whose answers the lease is based vote for nobody else, even after a
- * restart, and even if their clocks are as fast as they may be (dissertation 6.4.1). This shows a lease that is too long even if
- * nobody campaigns and all clocks are right.
+ * While a leader may answer reads under its lease, the voters on whose answers the lease is based vote for nobody else,
+ * even after a restart, and even if their clocks are as fast as they may be (dissertation 6.4.1). This shows a lease
+ * that is too long even if nobody campaigns and all clocks are right.
  */
 const leaseBindsVoters: CoreInvariant = {
   name: "lease-binds-voters",

@@ -17,8 +17,8 @@ export function membersChange(members: MemberChange): NonNullable<OperatorAction
 }
 
 /**
- * Returns how a node shows that it has taken over; see {@link OperatorAction.completedBy}. With another election timeout, an election may
- * take longer than a second, or be given up before its votes arrive.
+ * Returns how a node shows that it has taken over; see {@link OperatorAction.completedBy}. With another election
+ * timeout, an election may take longer than a second, or be given up before its votes arrive.
  */
 export function handOverShows({ settings = {} }: ClusterConfig): string | undefined {
   return "tick" in settings || "electionTicks" in settings ? undefined : "became-leader";

@@ -9,8 +9,8 @@ export const MAX_INCARNATIONS = 2 ** 20;
 export interface CoreSettings {
   readonly id: string;
   /**
-   * Must differ from those of the member's recent starts, so that an answer to a read of an earlier start is told apart. Below
-   * {@link MAX_INCARNATIONS}.
+   * Must differ from those of the member's recent starts, so that an answer to a read of an earlier start is told
+   * apart. Below {@link MAX_INCARNATIONS}.
    */
   readonly incarnation: number;
   /**
@@ -22,8 +22,8 @@ export interface CoreSettings {
   /** The number of ticks between two heartbeat rounds. */
   readonly heartbeatTicks: number;
   /**
-   * The number of the node's first tick, counted from a moment that its groups share. Their leaders then send heartbeats in the same
-   * tick. Undefined: a leader counts from its election.
+   * The number of the node's first tick, counted from a moment that its groups share. Their leaders then send
+   * heartbeats in the same tick. Undefined: a leader counts from its election.
    */
   readonly firstTick: number | undefined;
   /** Whether a node runs a pre-vote before it starts an election (dissertation 9.6). */

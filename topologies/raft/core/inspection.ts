@@ -64,7 +64,10 @@ export interface CoreInspection {
   /** The last tick in which the leader may answer reads under its lease, and the current tick. */
   readonly leaseEnd: number | undefined;
   readonly now: number;
-  /** How much faster than the leader's clock those of its followers may run, in parts per million. Undefined without leases. */
+  /**
+   * How much faster than the leader's clock those of its followers may run, in parts per million. Undefined without
+   * leases.
+   */
   readonly leaseDriftPpm: number | undefined;
   /** The latest heartbeat round that a leader has begun. */
   readonly latestRound: number;
@@ -76,9 +79,14 @@ export interface CoreInspection {
   readonly confirmedRead: ConfirmedRead | undefined;
   /** How many reads this node has answered under its lease. In the step in which this rises, `now` is the present. */
   readonly leaseReads: number;
-  /** For how many ticks the node will vote for no candidate of a later term. Undefined without leases, which rely on it. */
+  /**
+   * For how many ticks the node will vote for no candidate of a later term. Undefined without leases, which rely on it.
+   */
   readonly boundFor: number | undefined;
-  /** Whether the leader has asked a member to campaign in this term. Voters elect that one although they hear the leader. */
+  /**
+   * Whether the leader has asked a member to campaign in this term. Voters elect that one although they hear the
+   * leader.
+   */
   readonly askedForSuccessor: boolean;
   /** The member to which the leader is transferring its leadership. */
   readonly transferTarget: string | undefined;

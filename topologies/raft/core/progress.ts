@@ -24,8 +24,8 @@ export class Progress {
   /** The latest heartbeat round that the follower has answered. */
   round = 0;
   /**
-   * The latest tick of which the follower is known to have all entries. Known once per round: each ends when the follower has the
-   * entries with which it began (dissertation 4.2.1).
+   * The latest tick of which the follower is known to have all entries. Known once per round: each ends when the
+   * follower has the entries with which it began (dissertation 4.2.1).
    */
   freshAt = -Infinity;
   private roundEnd: number;

@@ -69,7 +69,9 @@ export class RaftCore extends CoreRoles {
     }
   }
 
-  /** Reports whether the given number of ticks would only advance the clock, so that the driver can report them later. */
+  /**
+   * Reports whether the given number of ticks would only advance the clock, so that the driver can report them later.
+   */
   isIdleFor(ticks: number): boolean {
     return ticks < this.state.nextEffectiveTick();
   }

@@ -12,7 +12,10 @@ interface PendingRead {
   readonly index: number;
   /** The first heartbeat round that starts after the read arrived. */
   readonly round: number;
-  /** How many rounds had started when the read arrived. An invariant checks `round` by this, so neither is derived from the other. */
+  /**
+   * How many rounds had started when the read arrived. An invariant checks `round` by this, so neither is derived from
+   * the other.
+   */
   readonly begun: number;
 }
 
@@ -49,7 +52,10 @@ export class ReadRounds {
     return this.round;
   }
 
-  /** The tick in which the latest round began. An invariant checks the lease by this, so neither is derived from the other. */
+  /**
+   * The tick in which the latest round began. An invariant checks the lease by this, so neither is derived from the
+   * other.
+   */
   get latestAt(): number {
     return this.roundAt;
   }

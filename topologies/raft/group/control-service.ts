@@ -52,8 +52,8 @@ export function serveControl(node: ControlledNode): Service {
 }
 
 /**
- * After a restart, returns no status until the node has read its identity. If it said that it had none, a node that has lost its disk
- * could take the cluster for a new one, and vote again in terms in which it has voted.
+ * After a restart, returns no status until the node has read its identity. If it said that it had none, a node that has
+ * lost its disk could take the cluster for a new one, and vote again in terms in which it has voted.
  */
 function statusOf({ context, driver, state, spare }: ControlledNode): NodeStatus | ControlAnswer {
   if (!state.isKnown(context.host)) return NOT_READY;

@@ -35,8 +35,8 @@ export interface DriverContext {
 }
 
 /**
- * Work that a node does once for all of its groups instead of once for each, so that an idle group costs little. The node
- * calls {@link RaftDriver.tick} in every tick.
+ * Work that a node does once for all of its groups instead of once for each, so that an idle group costs little. The
+ * node calls {@link RaftDriver.tick} in every tick.
  */
 export interface SharedWork {
   /** Connects a group to the others' transport. */

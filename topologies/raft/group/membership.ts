@@ -8,8 +8,8 @@ import type { RaftSettings } from "./settings.ts";
 /** A learner that lacks at most this many entries is promoted. From then on, commits may have to wait for it. */
 export const MAX_LAG = 64;
 /**
- * Under constant load, a learner never has the latest entries. It is also promoted if it lacks only those of the last few election
- * timeouts: commits then wait no longer than after the loss of a leader.
+ * Under constant load, a learner never has the latest entries. It is also promoted if it lacks only those of the last
+ * few election timeouts: commits then wait no longer than after the loss of a leader.
  */
 const MAX_TIMEOUTS = 2;
 

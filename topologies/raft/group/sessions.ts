@@ -109,7 +109,10 @@ export class Sessions {
     );
   }
 
-  /** Returns a session that has been used since it counts as used. It could be removed before one that is idle for longer. */
+  /**
+   * Returns a session that has been used since it counts as used. It could be removed before one that is idle for
+   * longer.
+   */
   get neglected(): number | undefined {
     for (const [id, { used, outcomes }] of this.sessions) {
       for (const { index } of outcomes.values()) if (index > used) return id;

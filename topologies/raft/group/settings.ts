@@ -60,8 +60,8 @@ export function settingsOf(config: ClusterConfig, mode: ModeSettings): RaftSetti
 }
 
 /**
- * Returns the packets per second that an idle leader sends to each follower. Undefined if connections count as silent between two
- * heartbeats, and are replaced all the time.
+ * Returns the packets per second that an idle leader sends to each follower. Undefined if connections count as silent
+ * between two heartbeats, and are replaced all the time.
  */
 export function idleRate({ tick, heartbeatTicks, silence }: RaftSettings): number | undefined {
   const period = tick * heartbeatTicks;

@@ -6,7 +6,10 @@ import type { SnapshotSender } from "./snapshot-sender.ts";
 
 /** How long a member may take to catch up after it has received a snapshot, unless that took longer. */
 const CATCH_UP: Duration = 10 * SECOND;
-/** How long the log is kept for a member that does not answer. While it installs a snapshot, its disk may be too busy for answers. */
+/**
+ * How long the log is kept for a member that does not answer. While it installs a snapshot, its disk may be too busy
+ * for answers.
+ */
 const SILENCE: Duration = 10 * SECOND;
 
 /** A snapshot that a member has received, or may have. */
@@ -19,8 +22,8 @@ interface ReceivedCopy {
 }
 
 /**
- * Sends snapshots to members that need entries from before the beginning of the log. Keeps the log that follows a snapshot until the
- * member has caught up.
+ * Sends snapshots to members that need entries from before the beginning of the log. Keeps the log that follows a
+ * snapshot until the member has caught up.
  */
 export class SnapshotTransfers {
   private readonly driver: RaftDriver;
@@ -44,7 +47,10 @@ export class SnapshotTransfers {
     return { copies: this.senders, copiesKeptFor: this.kept.size };
   }
 
-  /** The index after which transfers, and members that continue from a snapshot, need the log; Infinity if there are none. */
+  /**
+   * The index after which transfers, and members that continue from a snapshot, need the log; Infinity if there are
+   * none.
+   */
   get logKeptAfter(): number {
     let index = Math.min(...this.kept.values());
     for (const [member, copy] of this.received) index = Math.min(index, this.neededAfter(member, copy));
@@ -74,8 +80,8 @@ export class SnapshotTransfers {
       if (sender.index !== undefined) this.keepForCopy(need, Math.min(sender.index, earlier), began);
       // Without an answer, the core's next probe shows whether the member has installed it.
       if (!sender.answered) index = sender.index;
-      // The end of an older transfer says nothing about the latest one. If the core took it for that one's, it would ask for yet another
-      // snapshot, whose transfer would break off the latest one, and so on for ever.
+      // The end of an older transfer says nothing about the latest one. If the core took it for that one's, it would
+      // ask for yet another snapshot, whose transfer would break off the latest one, and so on for ever.
       if (isLatest) driver.snapshotSent(need.to, index);
     });
   }
@@ -108,8 +114,9 @@ export class SnapshotTransfers {
   }
 
   /**
-   * Keeps the log for a member that has received a snapshot, until the member has caught up. Otherwise, while clients write much, the
-   * entries that it needs next would be deleted before it asks for them, and it would be sent one snapshot after the other.
+   * Keeps the log for a member that has received a snapshot, until the member has caught up. Otherwise, while clients
+   * write much, the entries that it needs next would be deleted before it asks for them, and it would be sent one
+   * snapshot after the other.
    *
    * @param began when the transfer began
    */

@@ -4,7 +4,9 @@ import type { RaftCore } from "../core/raft-core.ts";
 
 /** Counts the ticks of a core by the clock of its machine. */
 export class TickCounter {
-  /** The number of the first tick, counted from a moment that all groups of a node share; undefined for a single group. */
+  /**
+   * The number of the first tick, counted from a moment that all groups of a node share; undefined for a single group.
+   */
   readonly first: number | undefined;
   private readonly clock: Clock;
   private readonly length: Duration;
@@ -30,8 +32,8 @@ export class TickCounter {
   }
 
   /**
-   * Reports all ticks that have passed. This must come before anything else that the core is told, because leases are measured in ticks
-   * and the process may have been paused.
+   * Reports all ticks that have passed. This must come before anything else that the core is told, because leases are
+   * measured in ticks and the process may have been paused.
    */
   report(core: RaftCore): void {
     const { due } = this;

@@ -4,8 +4,8 @@ import type { ShardedNodeState } from "../inspection.ts";
 import { contains, type TokenRange } from "../route-table.ts";
 
 /**
- * What the balancer recommends helps: a move makes two groups more equal, a split divides the load of a hot range, and only cold
- * ranges of the same group are merged.
+ * What the balancer recommends helps: a move makes two groups more equal, a split divides the load of a hot range, and
+ * only cold ranges of the same group are merged.
  */
 export const balancerHelps: StepInvariant = {
   name: "balancer-helps",

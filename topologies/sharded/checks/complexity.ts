@@ -77,7 +77,8 @@ const STEPS: Readonly<Record<ShardStep, 1>> = {
 };
 
 /**
- * Counts the messages, states, settings and operator steps of a sharded cluster: those of a Raft group plus those of sharding.
+ * Counts the messages, states, settings and operator steps of a sharded cluster: those of a Raft group plus those of
+ * sharding.
  */
 export function shardedComplexity(): Complexity {
   const group = complexityOf(false);

@@ -12,8 +12,8 @@ import { ShardMachine } from "../shard/shard-machine.ts";
 import { type ShardMap, tableOf } from "../coordinator/shard-map.ts";
 
 /**
- * Checks an invariant in each group separately, as if the group were a cluster of its own. Groups in which nobody has traced
- * anything since the last check are skipped.
+ * Checks an invariant in each group separately, as if the group were a cluster of its own. Groups in which nobody has
+ * traced anything since the last check are skipped.
  */
 export function inEachGroup(invariant: StepInvariant): StepInvariant {
   return {
@@ -108,8 +108,9 @@ const epochsRise: StepInvariant = {
 };
 
 /**
- * The generation of the shard map never falls. While no procedure is open, every group owns exactly the ranges that the map gives
- * it, and expects no further step. Otherwise the next procedure would start from a wrong map, or a group would wait for ever.
+ * The generation of the shard map never falls. While no procedure is open, every group owns exactly the ranges that the
+ * map gives it, and expects no further step. Otherwise the next procedure would start from a wrong map, or a group
+ * would wait for ever.
  */
 const mapAgrees: StepInvariant = {
   name: "map-agrees",
@@ -150,7 +151,10 @@ const movesAreComplete: StepInvariant = {
   watch() {
     const compared = new Set<number>();
     const moving = new MovingRanges();
-    /** What the former owners had finished when they stopped serving a range, by procedure. They go on with other ranges. */
+    /**
+     * What the former owners had finished when they stopped serving a range, by procedure. They go on with other
+     * ranges.
+     */
     const finished = new Map<number, readonly CommandId[]>();
     return {
       check(nodes) {
@@ -184,8 +188,8 @@ const movesAreComplete: StepInvariant = {
 };
 
 /**
- * The group that serves a range after a move, or after its cancellation, learns of that before the other one. Otherwise, nobody would
- * serve the range as long as the other group does not answer.
+ * The group that serves a range after a move, or after its cancellation, learns of that before the other one.
+ * Otherwise, nobody would serve the range as long as the other group does not answer.
  */
 const serversKnowFirst: StepInvariant = {
   name: "servers-know-first",
@@ -273,8 +277,8 @@ function formerOwner(nodes: ReadonlyMap<string, NodeState>, procedure: number): 
 }
 
 /**
- * A decision about a change of several groups is kept as long as the change holds a lock: whoever finds the lock learns the new
- * value from the decision.
+ * A decision about a change of several groups is kept as long as the change holds a lock: whoever finds the lock learns
+ * the new value from the decision.
  */
 const decisionsOutliveLocks: StepInvariant = {
   name: "decisions-outlive-locks",
@@ -289,8 +293,8 @@ const decisionsOutliveLocks: StepInvariant = {
         if (decided.size === 0 && !haveDecided(nodes)) return undefined;
         const latest = latestMachines(nodes);
         for (const [group, { store }] of latest) known.set(group, Math.max(known.get(group) ?? 0, store.applied.lsn));
-        // If the replicas that know the latest state of a group are down, the others may still have its old locks. One that
-        // applies entries already remembers what they change.
+        // If the replicas that know the latest state of a group are down, the others may still have its old locks. One
+        // that applies entries already remembers what they change.
         for (const [group, applied] of known) {
           const machine = latest.get(group);
           if (machine === undefined || machine.applying || machine.store.applied.lsn < applied) return undefined;
@@ -318,8 +322,8 @@ const decisionsOutliveLocks: StepInvariant = {
 };
 
 /**
- * Changes that write a key exclude each other, and a group forgets locks, decisions and changed keys with the range or the copy that
- * they belong to.
+ * Changes that write a key exclude each other, and a group forgets locks, decisions and changed keys with the range or
+ * the copy that they belong to.
  */
 const memoryIsInOrder: StepInvariant = {
   name: "memory-is-in-order",
@@ -346,7 +350,9 @@ interface SeenSessions {
   readonly oldest: number | undefined;
 }
 
-/** None of a client session's commands counts as new once the session has expired: it may have been carried out before. */
+/**
+ * None of a client session's commands counts as new once the session has expired: it may have been carried out before.
+ */
 const sessionsExpireForGood: StepInvariant = {
   name: "sessions-expire-for-good",
   watch() {

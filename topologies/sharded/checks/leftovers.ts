@@ -13,8 +13,9 @@ import type { ShardedSettings } from "../settings.ts";
 import type { ShardMap } from "../coordinator/shard-map.ts";
 
 /**
- * Finds what a sharded cluster has not cleaned up: changes of the shard map that never end, locks and decisions of vanished clients,
- * groups with too many or too few replicas, votes without a replica, and data of groups that have moved away.
+ * Finds what a sharded cluster has not cleaned up: changes of the shard map that never end, locks and decisions of
+ * vanished clients, groups with too many or too few replicas, votes without a replica, and data of groups that have
+ * moved away.
  *
  * @param root the directory in which the groups have their own
  */

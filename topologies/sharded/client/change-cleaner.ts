@@ -13,8 +13,8 @@ const POLL_INTERVAL: Duration = 2 * SECOND;
 const OLD: Duration = 10 * SECOND;
 
 /**
- * Finishes changes whose clients have vanished. Without this, a lock would stay until another client needs the key, and a decision
- * for ever. Runs on every node, for the groups that the node leads.
+ * Finishes changes whose clients have vanished. Without this, a lock would stay until another client needs the key, and
+ * a decision for ever. Runs on every node, for the groups that the node leads.
  */
 export class ChangeCleaner {
   private readonly host: Host;

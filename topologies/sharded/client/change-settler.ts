@@ -9,8 +9,8 @@ import type { Refusal } from "../shard-protocol.ts";
 export type Settled = Required<Pick<Extract<ShardOutcome, { readonly ok: true }>, "values" | "told">>;
 
 /**
- * Ends changes that involve several groups, whoever began them: finds out their results, sends the groups the new values, and
- * releases the locks.
+ * Ends changes that involve several groups, whoever began them: finds out their results, sends the groups the new
+ * values, and releases the locks.
  */
 export class ChangeSettler {
   private readonly router: Router;
@@ -62,7 +62,10 @@ export class ChangeSettler {
     return left.length === 0;
   }
 
-  /** Waits before a request is repeated. If the same lock has blocked it for too long, settles the change that holds the lock. */
+  /**
+   * Waits before a request is repeated. If the same lock has blocked it for too long, settles the change that holds the
+   * lock.
+   */
   async wait(
     { holder }: Refusal,
     kind: StoredKind,

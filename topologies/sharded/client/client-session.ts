@@ -17,7 +17,10 @@ export class ClientSession {
     return { session: this.id, sequence, received: Math.min(...this.open) };
   }
 
-  /** Closes a command. The client will ask about neither the command nor its locks again, so groups may forget its result. */
+  /**
+   * Closes a command. The client will ask about neither the command nor its locks again, so groups may forget its
+   * result.
+   */
   end({ sequence }: Pick<Origin, "sequence">): void {
     this.open.delete(sequence);
   }

@@ -48,7 +48,8 @@ export class GroupCaller {
    * @param hostsOf the hosts of a group's nodes
    * @param membersOf finds out who leads a group
    * @param isFixed whether the first node that answers for a group is taken for its leader for ever
-   * @param learn takes routes that a node knows. Returns whether some were new: then the request may be for another group
+   * @param learn takes routes that a node knows. Returns whether some were new: then the request may be for another
+   * group
    */
   constructor(
     host: Host,

@@ -24,8 +24,9 @@ export interface Part {
 /**
  * Finds the group that owns a key, and sends requests to groups. Learns newer routes from their refusals.
  *
- * Routes of any age lead to the owner. A former owner knows to whom the range went, at a higher epoch than the client's, so no group
- * sends a client on twice. While no range changes, a key is found after one refusal per group at most.
+ * Routes of any age lead to the owner. A former owner knows to whom the range went, at a higher epoch than the
+ * client's, so no group sends a client on twice. While no range changes, a key is found after one refusal per group at
+ * most.
  */
 export class Router {
   readonly placement: Placement;

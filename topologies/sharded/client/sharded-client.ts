@@ -21,8 +21,8 @@ import type { ShardedSettings } from "../settings.ts";
 import type { Refusal, ShardReply, ShardRequest } from "../shard-protocol.ts";
 
 /**
- * Refusals of a change that are final once the group has agreed on them: the group has stored the result, or the change was sent
- * for an epoch that will never be current again.
+ * Refusals of a change that are final once the group has agreed on them: the group has stored the result, or the change
+ * was sent for an epoch that will never be current again.
  */
 const SETTLED: ReadonlySet<string> = new Set(["mismatch", "overdrawn", "out-of-range", "given-up", "old-route"]);
 
@@ -33,9 +33,9 @@ type Attempt =
   | { readonly kind: "again"; readonly refusal: Refusal; readonly node: string | undefined };
 
 /**
- * A client of a sharded cluster. Sends each operation along the routes that it knows, and learns newer ones from refusals. Drives
- * changes that involve several groups itself: see {@link ShardCommand}. If another client's lock stays too long, settles that
- * client's change and releases the lock for it.
+ * A client of a sharded cluster. Sends each operation along the routes that it knows, and learns newer ones from
+ * refusals. Drives changes that involve several groups itself: see {@link ShardCommand}. If another client's lock stays
+ * too long, settles that client's change and releases the lock for it.
  */
 export class ShardedClient implements ClusterClient {
   private readonly host: Host;
@@ -47,8 +47,8 @@ export class ShardedClient implements ClusterClient {
   /** Id of the latest session. */
   private last = 0;
   /**
-   * The group that reported the latest session as expired. It must assign the next id, because no other group knows how high the
-   * id has to be.
+   * The group that reported the latest session as expired. It must assign the next id, because no other group knows how
+   * high the id has to be.
    */
   private expiredBy: number | undefined;
 
@@ -95,8 +95,8 @@ export class ShardedClient implements ClusterClient {
   }
 
   /**
-   * Reads registers in key order. If tokens have the same order, asks the ranges one after the other; otherwise asks all groups
-   * at once.
+   * Reads registers in key order. If tokens have the same order, asks the ranges one after the other; otherwise asks
+   * all groups at once.
    */
   private async scan(
     { from, limit }: Extract<ClientOperation, { readonly op: "scan" }>,
@@ -165,8 +165,8 @@ export class ShardedClient implements ClusterClient {
   }
 
   /**
-   * Tries a change once: locks the keys of other groups, lets the home group decide, and returns the result. The other groups get
-   * the new values afterwards.
+   * Tries a change once: locks the keys of other groups, lets the home group decide, and returns the result. The other
+   * groups get the new values afterwards.
    *
    * @throws OperationError if the change is refused for good, or its result is unknown
    */
@@ -183,8 +183,8 @@ export class ShardedClient implements ClusterClient {
       if (locked.length === 0) for (const each of begun) session.end(each);
       else {
         this.host.spawn("finish a change", async () => {
-          // The home group must keep its decision until all locks are released: a client that finds a remaining lock asks there
-          // for the new value.
+          // The home group must keep its decision until all locks are released: a client that finds a remaining lock
+          // asks there for the new value.
           await this.settler.release(change, kind, locked, values, Infinity);
           for (const each of begun) session.end(each);
         });
@@ -211,7 +211,8 @@ export class ShardedClient implements ClusterClient {
       finish(reply.values ?? []);
       return { kind: "done", answer: { value: reply.value, node: node ?? "", position: reply.position } };
     }
-    // An earlier attempt may still be on its way and be carried out later, unless the group has agreed on a final answer.
+    // An earlier attempt may still be on its way and be carried out later, unless the group has agreed on a final
+    // answer.
     if (maybeApplied && !(reply.agreed && SETTLED.has(reply.code))) return this.findOut(change, decided, until, finish);
     finish([]);
     if (isRetryable(reply) || reply.code === "session-expired" || reply.code === "given-up") {

@@ -12,21 +12,23 @@ export type Advice =
   | { readonly change: "none"; readonly hotKey: string };
 
 /**
- * Two neighbours are merged only if each has less than a tenth of a hot range's load. Otherwise a fresh split would be merged
- * again at once.
+ * Two neighbours are merged only if each has less than a tenth of a hot range's load. Otherwise a fresh split would be
+ * merged again at once.
  */
 export const COLDER = 10;
 /** Consecutive samples in which a range must be hot, or cold, before it is split or merged. */
 const SAMPLES = 3;
 /** If one token has more than this share of a range's requests, the range has a hot key. */
 const DOMINANT_SHARE = 0.5;
-/** A range is moved only if the loads of the busiest and the least busy group differ by this share of the higher one. */
+/**
+ * A range is moved only if the loads of the busiest and the least busy group differ by this share of the higher one.
+ */
 const TOLERANCE = 0.5;
 
 /**
- * Decides how to balance the load: splits hot ranges, moves ranges from the busiest group to the least busy one, and merges
- * neighbours that have been cold for a while. Makes one change at a time. Splits and merges wait for several samples in a row, so
- * that short peaks change nothing.
+ * Decides how to balance the load: splits hot ranges, moves ranges from the busiest group to the least busy one, and
+ * merges neighbours that have been cold for a while. Makes one change at a time. Splits and merges wait for several
+ * samples in a row, so that short peaks change nothing.
  */
 export class Balancer {
   /** Consecutive samples in which a range was hot, or cold, by the range's first token. */
@@ -41,7 +43,8 @@ export class Balancer {
 
   /**
    * @param groups all groups that can own data
-   * @param reported the loads that all of these groups reported; a range that has just moved is in the reports of two groups
+   * @param reported the loads that all of these groups reported; a range that has just moved is in the reports of two
+   * groups
    */
   advise({ routes }: RouteTable, groups: readonly number[], reported: TokenLoads): Advice | undefined {
     const loads = summed(reported);

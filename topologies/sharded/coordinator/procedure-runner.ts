@@ -37,10 +37,10 @@ export type Move = Extract<Procedure, { readonly kind: "move" }>;
 export type Progress = (map: ShardMap) => ShardMap;
 
 /**
- * Carries out the procedures in the shard map, on the node that leads the coordinator's group. The runner has no state that
- * must survive: a new leader finds every open procedure in the map and repeats its current step. Two conductors may be active for
- * a moment, until the replaced leader notices. That is safe, because groups take each step only once, and whether a move is
- * committed is decided in the map.
+ * Carries out the procedures in the shard map, on the node that leads the coordinator's group. The runner has no state
+ * that must survive: a new leader finds every open procedure in the map and repeats its current step. Two conductors
+ * may be active for a moment, until the replaced leader notices. That is safe, because groups take each step only once,
+ * and whether a move is committed is decided in the map.
  */
 export class ProcedureRunner {
   protected readonly host: Host;
@@ -103,7 +103,10 @@ export class ProcedureRunner {
     }
   }
 
-  /** Advances a procedure as far as possible, in a task of its own: a frozen range must not wait for a slow replica to join. */
+  /**
+   * Advances a procedure as far as possible, in a task of its own: a frozen range must not wait for a slow replica to
+   * join.
+   */
   private startProcedure(id: number, kind: Procedure["kind"]): void {
     const { host, mapStore, running } = this;
     if (running.has(id)) return;
@@ -198,7 +201,10 @@ export class ProcedureRunner {
     }
   }
 
-  /** Adds the new member before it removes the old one, so that the group tolerates as many failures as before at any time. */
+  /**
+   * Adds the new member before it removes the old one, so that the group tolerates as many failures as before at any
+   * time.
+   */
   private async relocate(procedure: Extract<Procedure, { kind: "relocate" }>): Promise<Progress | undefined> {
     const { id, group, from, to, phase } = procedure;
     const members = this.mapStore.membersOf(group);
@@ -206,12 +212,14 @@ export class ProcedureRunner {
       case "planned": {
         const hosts = await members.hosts();
         if (hosts === undefined) return undefined;
-        // The members may have changed since the request. Adding or removing only one of the two would change the group's size.
+        // The members may have changed since the request. Adding or removing only one of the two would change the
+        // group's size.
         const makesSense = hosts.includes(from) && !hosts.includes(to);
         return (map) => (makesSense ? relocating(map, procedure, "joining") : ended(map, procedure, []));
       }
       case "joining":
-        // The old member leaves only once the new one has its vote. From then on, the new one must stay, even if it is down for long.
+        // The old member leaves only once the new one has its vote. From then on, the new one must stay, even if it is
+        // down for long.
         if ((await members.hosts())?.includes(from) === false) {
           return (await members.remove(from)) ? (map) => ended(map, procedure, []) : undefined;
         }

@@ -15,7 +15,8 @@ export interface PlanRefusal {
 }
 
 /**
- * Plans how to empty a node: each of its replicas moves to the node with the fewest replicas that has none of the same group.
+ * Plans how to empty a node: each of its replicas moves to the node with the fewest replicas that has none of the same
+ * group.
  *
  * @param nodes the nodes that can have replicas
  */

@@ -23,8 +23,8 @@ export interface ReadMap {
 }
 
 /**
- * Reads and replaces the shard map, a single register in a Raft group of its own. Replacing is a compare-and-set against the text
- * that was read, so that an outdated coordinator fails at its next change.
+ * Reads and replaces the shard map, a single register in a Raft group of its own. Replacing is a compare-and-set
+ * against the text that was read, so that an outdated coordinator fails at its next change.
  */
 export class ShardMapStore {
   private readonly host: Host;

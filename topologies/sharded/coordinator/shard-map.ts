@@ -1,6 +1,9 @@
 import { decodeRoutes, encodeRoutes, type EncodedRoute, FIRST_TOKEN, type Route, RouteTable } from "../route-table.ts";
 
-/** A change of the map that is in progress. A step is done when the groups confirm it, and any coordinator may carry it out. */
+/**
+ * A change of the map that is in progress. A step is done when the groups confirm it, and any coordinator may carry it
+ * out.
+ */
 export type Procedure =
   | { readonly id: number; readonly kind: "split"; readonly route: EncodedRoute; readonly at: string }
   /** Merges two neighbouring ranges of the same group. */
@@ -12,8 +15,8 @@ export type Procedure =
       readonly route: EncodedRoute;
       readonly target: number;
       /**
-       * A move in phase "copying" may still be committed or called off. In the other phases this is decided, and the groups only
-       * have to be told.
+       * A move in phase "copying" may still be committed or called off. In the other phases this is decided, and the
+       * groups only have to be told.
        */
       readonly phase: "copying" | "committed" | "called-off";
       /** Whether to merge the range with the one before it after the move. */
@@ -26,7 +29,9 @@ export type Procedure =
       readonly group: number;
       readonly from: string;
       readonly to: string;
-      /** "planned": the group's members have not been checked yet. "withdrawing": the new member is being removed again. */
+      /**
+       * "planned": the group's members have not been checked yet. "withdrawing": the new member is being removed again.
+       */
       readonly phase: "planned" | "joining" | "withdrawing";
     };
 

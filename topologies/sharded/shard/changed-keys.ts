@@ -11,8 +11,8 @@ interface ChangedKey {
 }
 
 /**
- * The keys that were changed or deleted since a range began to be copied. Stored with the data, so that the next leader knows them
- * too.
+ * The keys that were changed or deleted since a range began to be copied. Stored with the data, so that the next leader
+ * knows them too.
  */
 export class ChangedKeys {
   /** By name, which determines the order in which they are copied. */

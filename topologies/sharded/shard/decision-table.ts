@@ -8,7 +8,9 @@ import { rowKey } from "./stored-rows.ts";
 /** The letter under which decisions are stored. */
 export const DECISION_LETTER = "t";
 
-/** A change, the token at which it was decided, the new values of keys that other groups own, and all keys locked there. */
+/**
+ * A change, the token at which it was decided, the new values of keys that other groups own, and all keys locked there.
+ */
 type Decision = readonly [
   session: number,
   sequence: number,
@@ -20,8 +22,8 @@ type Decision = readonly [
 ];
 
 /**
- * Changes that this group decided and that affect keys of other groups. If another group still holds a lock of such a change,
- * clients learn the new values here. A decision is kept until its client reports that every lock is released.
+ * Changes that this group decided and that affect keys of other groups. If another group still holds a lock of such a
+ * change, clients learn the new values here. A decision is kept until its client reports that every lock is released.
  */
 export class DecisionTable {
   private readonly codec: Codec;

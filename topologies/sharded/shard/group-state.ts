@@ -57,9 +57,9 @@ export interface GroupInspection extends MachineInspection {
 }
 
 /**
- * The data of one group, with the state that sharding needs: the known routes, the locks for changes that involve other groups,
- * the decisions about such changes, and the results sent to clients. Only entries of the group's log change this state, in the
- * same writes as the data, so that every node reaches the same state.
+ * The data of one group, with the state that sharding needs: the known routes, the locks for changes that involve other
+ * groups, the decisions about such changes, and the results sent to clients. Only entries of the group's log change
+ * this state, in the same writes as the data, so that every node reaches the same state.
  */
 export abstract class GroupState extends StateMachine {
   protected readonly seat: ShardSeat;

@@ -12,8 +12,8 @@ export type EncodedLock = readonly [
 ];
 
 /**
- * The keys of a group that are locked for changes involving other groups. Any number of changes may lock a key for reading, but
- * only one for writing. Immutable.
+ * The keys of a group that are locked for changes involving other groups. Any number of changes may lock a key for
+ * reading, but only one for writing. Immutable.
  */
 export class LockTable {
   readonly locks: readonly EncodedLock[];

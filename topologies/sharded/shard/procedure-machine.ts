@@ -25,8 +25,8 @@ export interface LastChanges {
 /** Applies the steps of splits, merges and moves to a group: see {@link ProcedureCommand}. */
 export abstract class ProcedureMachine extends GroupState {
   /**
-   * Returns the next keys of a frozen range that changed after its first copy, in order. With the last of them come the other
-   * things that move with the range. Returns undefined if the procedure has not frozen the range.
+   * Returns the next keys of a frozen range that changed after its first copy, in order. With the last of them come the
+   * other things that move with the range. Returns undefined if the procedure has not frozen the range.
    *
    * @param after the name of the last key that was copied; "" for the first call
    */

@@ -38,10 +38,10 @@ const GROUPS = 2 ** 12;
 export const SESSION_LETTER = "x";
 
 /**
- * The results of the commands that a group has carried out, by client session (Raft dissertation, section 6.3). A client uses one
- * session with all groups; each group learns of it with the client's first command. The table is bounded: when it is full, the
- * oldest session expires, and with it every session with a lower id, known or not. Otherwise a repeated command could be mistaken
- * for a new one.
+ * The results of the commands that a group has carried out, by client session (Raft dissertation, section 6.3). A
+ * client uses one session with all groups; each group learns of it with the client's first command. The table is
+ * bounded: when it is full, the oldest session expires, and with it every session with a lower id, known or not.
+ * Otherwise a repeated command could be mistaken for a new one.
  */
 export class SessionTable {
   private readonly codec: Codec;
@@ -100,8 +100,8 @@ export class SessionTable {
   }
 
   /**
-   * The results that move with a range, and the numbers below which clients have received everything, so that the new owner
-   * repeats no command.
+   * The results that move with a range, and the numbers below which clients have received everything, so that the new
+   * owner repeats no command.
    */
   metadataOf(range: TokenRange): SessionMetadata {
     const sessions = [...this.sessions].map(([id, { received, outcomes }]): SessionMetadata[1][number] => [
@@ -127,7 +127,10 @@ export class SessionTable {
     );
   }
 
-  /** For each session, the last command whose result its client has received; and the last possible one of an expired session. */
+  /**
+   * For each session, the last command whose result its client has received; and the last possible one of an expired
+   * session.
+   */
   finishedCommands(): Pick<Origin, "session" | "sequence">[] {
     const received = [...this.sessions].map(([session, { received: next }]) => ({ session, sequence: next - 1 }));
     const expired = { session: this.floor - 1, sequence: Number.MAX_SAFE_INTEGER };

@@ -35,8 +35,9 @@ export interface LeftOver {
 /** Applies the commands of clients and of the coordinator: see {@link ShardCommand}. */
 export class ShardMachine extends ProcedureMachine {
   /**
-   * Returns the refusal that a command would get if it were proposed now, as far as this node knows; undefined if there is none.
-   * The group may have agreed on newer entries, so this says nothing about earlier attempts of the same command.
+   * Returns the refusal that a command would get if it were proposed now, as far as this node knows; undefined if there
+   * is none. The group may have agreed on newer entries, so this says nothing about earlier attempts of the same
+   * command.
    */
   predictRefusal(command: ShardCommand): ShardOutcome | undefined {
     if (command.do !== "change" && command.do !== "lock") return undefined;
@@ -55,7 +56,8 @@ export class ShardMachine extends ProcedureMachine {
   /**
    * All changes involving other groups that are not finished as far as this group knows.
    *
-   * @param isOwn whether a token is the group's. While a range moves, two groups remember its changes, but only one can finish them.
+   * @param isOwn whether a token is the group's. While a range moves, two groups remember its changes, but only one can
+   * finish them.
    */
   leftOvers(isOwn: (token: string) => boolean = () => true): LeftOver[] {
     const has = (key: string): boolean => isOwn(this.seat.placement.tokenOf(key));
@@ -101,8 +103,8 @@ export class ShardMachine extends ProcedureMachine {
     const keys = ownKeys(command);
     const first = keys[0] ?? NO_KEY;
     const token = this.seat.placement.tokenOf(first);
-    // The result of a command is stored with its first key. Only the owner of that key can tell whether the command was carried
-    // out.
+    // The result of a command is stored with its first key. Only the owner of that key can tell whether the command was
+    // carried out.
     const elsewhere = this.notOwned([first]);
     if (elsewhere !== undefined) return elsewhere;
     this.decisions.forget(origin.session, origin.received, changes);
@@ -163,7 +165,8 @@ export class ShardMachine extends ProcedureMachine {
   }
 
   /**
-   * Releases only locks that the change still holds, and writes only their keys, because the command may arrive twice or late.
+   * Releases only locks that the change still holds, and writes only their keys, because the command may arrive twice
+   * or late.
    */
   private release(
     { change, kind, keys, values }: Command<"release">,
@@ -190,8 +193,8 @@ export class ShardMachine extends ProcedureMachine {
   }
 
   /**
-   * Returns the new values of a change's keys in other groups, and the result that its client received. A change without a result
-   * has not been carried out: it is given up, and never will be.
+   * Returns the new values of a change's keys in other groups, and the result that its client received. A change
+   * without a result has not been carried out: it is given up, and never will be.
    */
   protected settle({ change }: Command<"settle">, changes: StoredChange[]): ShardOutcome {
     const elsewhere = this.notOwned([change.home]);
@@ -233,8 +236,8 @@ export class ShardMachine extends ProcedureMachine {
   }
 
   /**
-   * Whether a command was sent for the current epoch of its key's range. Commands for any other epoch are refused. A late command
-   * for an older epoch must never be carried out, because its client may have tried another route since.
+   * Whether a command was sent for the current epoch of its key's range. Commands for any other epoch are refused. A
+   * late command for an older epoch must never be carried out, because its client may have tried another route since.
    */
   protected isCurrent(asked: number | undefined, epoch: number): boolean {
     return asked === epoch || this.seat.servesAll;

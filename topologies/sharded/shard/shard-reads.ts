@@ -54,8 +54,8 @@ class LoadMeter {
 }
 
 /**
- * Answers reads from a group's data. Reads the routes and locks from the same view as the data, because a move or a lock may take
- * effect at any moment.
+ * Answers reads from a group's data. Reads the routes and locks from the same view as the data, because a move or a
+ * lock may take effect at any moment.
  */
 export class ShardReads extends Reads {
   protected readonly seat: ShardSeat;
@@ -131,8 +131,8 @@ export class ShardReads extends Reads {
   }
 
   /**
-   * Reads registers in order. Ignores locks: only changes of accounts and lists affect several keys, and a scan reads registers
-   * alone.
+   * Reads registers in order. Ignores locks: only changes of accounts and lists affect several keys, and a scan reads
+   * registers alone.
    */
   private async scan(
     { from, limit }: { readonly from: string; readonly limit: number },

@@ -2,8 +2,8 @@ import type { Database } from "../../../engine/index.ts";
 import { encodeUtf8 } from "../../../host/utf8.ts";
 
 /**
- * First byte of the keys under which a group stores its own state. They sort after all registers, and each kind of row has a
- * letter of its own (see topologies/stored-values.ts). The rows change in the same writes as the clients' data.
+ * First byte of the keys under which a group stores its own state. They sort after all registers, and each kind of row
+ * has a letter of its own (see topologies/stored-values.ts). The rows change in the same writes as the clients' data.
  */
 const MARK = 0xff;
 

@@ -9,7 +9,10 @@ import { Shards } from "./shards.ts";
 
 type Of<Op extends ClientOperation["op"]> = Extract<ClientOperation, { readonly op: Op }>;
 
-/** A client with a session in each group. It sends an operation to the group of its first key, which refuses keys of others. */
+/**
+ * A client with a session in each group. It sends an operation to the group of its first key, which refuses keys of
+ * others.
+ */
 export class ShardedStreamClient implements ClusterClient {
   private readonly shards: Shards;
   private readonly clients: ReadonlyMap<number, RoutedClient>;

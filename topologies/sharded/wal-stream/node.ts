@@ -29,8 +29,8 @@ interface Member {
 }
 
 /**
- * One machine of the cluster. It runs a node of WAL streaming for each of its groups, and a member of the coordinator: a Raft group
- * that stores which node is the primary of each group.
+ * One machine of the cluster. It runs a node of WAL streaming for each of its groups, and a member of the coordinator:
+ * a Raft group that stores which node is the primary of each group.
  */
 export class ShardedStreamNode implements TopologyNode {
   private readonly host: Host;
@@ -89,7 +89,10 @@ export class ShardedStreamNode implements TopologyNode {
   }
 }
 
-/** Returns the classes of a node that refuses other groups' keys. Otherwise a misled client could write where nobody reads. */
+/**
+ * Returns the classes of a node that refuses other groups' keys. Otherwise a misled client could write where nobody
+ * reads.
+ */
 function ownKeysOnly(shards: Shards, group: number): WalStreamParts {
   return {
     ...defaultWalStreamParts,

@@ -17,9 +17,10 @@ import { Shards, type StreamGroup } from "./shards.ts";
 /**
  * A sharded cluster whose groups use WAL streaming: the document's shards with a primary and replicas each.
  *
- * Every group is a cluster of `wal-stream:semi:supervised` with a part of the keys, and keeps its promises. The coordinator is the
- * Raft group that stores the leases of all primaries. The shards are those with which the cluster began: unlike a Raft group, a
- * group with WAL streaming cannot make sure that its former primary no longer serves keys that have moved away.
+ * Every group is a cluster of `wal-stream:semi:supervised` with a part of the keys, and keeps its promises. The
+ * coordinator is the Raft group that stores the leases of all primaries. The shards are those with which the cluster
+ * began: unlike a Raft group, a group with WAL streaming cannot make sure that its former primary no longer serves keys
+ * that have moved away.
  */
 
 /** Long enough to read all data of a node. */

@@ -5,8 +5,8 @@ import type { ClaimantState } from "../node.ts";
 import type { ReaderState } from "../replica.ts";
 
 /**
- * A node replaces another one as the primary only if an operator asks for it. Otherwise a former primary would take its role back, which
- * loses no data, but ends what clients are doing.
+ * A node replaces another one as the primary only if an operator asks for it. Otherwise a former primary would take its
+ * role back, which loses no data, but ends what clients are doing.
  */
 export const successorsArePromoted: StepInvariant = {
   name: "successors-are-promoted",
@@ -29,8 +29,8 @@ export const successorsArePromoted: StepInvariant = {
 };
 
 /**
- * Only replicas that read the primary's log report a position that can be compared. Two groups use the same numbers for their epochs, so
- * nodes of several groups are not compared.
+ * Only replicas that read the primary's log report a position that can be compared. Two groups use the same numbers for
+ * their epochs, so nodes of several groups are not compared.
  */
 export const replicasAreFresh = freshnessIsTrue({
   readerOf: (state) => (state.fields["group"] === undefined ? (state as Partial<ReaderState>).reader : undefined),
@@ -60,8 +60,8 @@ export const positionsRiseWithinEpoch: StepInvariant = {
 };
 
 /**
- * What a replica holds a lease on is there: its primary has pinned it, so that it cannot delete it, and no later one has deleted its
- * whole epoch.
+ * What a replica holds a lease on is there: its primary has pinned it, so that it cannot delete it, and no later one
+ * has deleted its whole epoch.
  */
 export const leasedTablesStay: StepInvariant = {
   name: "leased-tables-stay",
@@ -92,7 +92,10 @@ export const leasedTablesStay: StepInvariant = {
   },
 };
 
-/** A replica leases tables only for its current version, and for reads in progress. Otherwise the primary could never delete them. */
+/**
+ * A replica leases tables only for its current version, and for reads in progress. Otherwise the primary could never
+ * delete them.
+ */
 export const readsReleaseTables: StepInvariant = {
   name: "reads-release-tables",
   watch: () => ({

@@ -23,7 +23,10 @@ const oneBootstrapState: StepInvariant = {
   },
 };
 
-/** Once a node has committed to a bootstrap state, its log gets no further entries: the others rely on its data being the same. */
+/**
+ * Once a node has committed to a bootstrap state, its log gets no further entries: the others rely on its data being
+ * the same.
+ */
 const sealedLogsStay: StepInvariant = {
   name: "sealed-logs-stay",
   watch: () => ({

@@ -5,9 +5,10 @@ import { rolesOf } from "./invariants.ts";
 import type { Primary } from "../primary.ts";
 
 /**
- * What a primary believes of its replicas is true. It counts a replica's acknowledgements only while their stream lasts, because the
- * replica can return with less, and only once the replica has reached the primary's epoch and has consistent data. Otherwise a
- * failover could prefer a node that lacks what the primary has shown, or could not promote the only one that has it.
+ * What a primary believes of its replicas is true. It counts a replica's acknowledgements only while their stream
+ * lasts, because the replica can return with less, and only once the replica has reached the primary's epoch and has
+ * consistent data. Otherwise a failover could prefer a node that lacks what the primary has shown, or could not promote
+ * the only one that has it.
  */
 export const acknowledgementsAreTrue: StepInvariant = {
   name: "acknowledgements-are-true",
@@ -32,7 +33,9 @@ export const acknowledgementsAreTrue: StepInvariant = {
   }),
 };
 
-/** Reports whether acknowledgements belong to an earlier connection. A stream that ends takes a moment to be forgotten. */
+/**
+ * Reports whether acknowledgements belong to an earlier connection. A stream that ends takes a moment to be forgotten.
+ */
 function isStale({ connected }: Primary, replica: string): boolean {
   const sender = connected.get(replica);
   return sender === undefined || (!sender.streaming && !sender.ended);

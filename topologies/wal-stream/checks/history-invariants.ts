@@ -6,8 +6,8 @@ import type { Metadata } from "../metadata.ts";
 import type { NodeRoles } from "../node-roles.ts";
 
 /**
- * A node that begins an epoch continues the epochs of its data, and no node forgets any by itself. Otherwise sessions would be refused
- * because of positions that the data includes, and logs would seem to diverge where they do not.
+ * A node that begins an epoch continues the epochs of its data, and no node forgets any by itself. Otherwise sessions
+ * would be refused because of positions that the data includes, and logs would seem to diverge where they do not.
  */
 export const epochsAreRemembered: StepInvariant = {
   name: "epochs-are-remembered",
@@ -38,8 +38,8 @@ export const epochsAreRemembered: StepInvariant = {
 };
 
 /**
- * An operator begins no round twice, even if no node that knows of it answers. Otherwise changes of a lost primary would share their
- * positions with others. Two operators may not know of each other.
+ * An operator begins no round twice, even if no node that knows of it answers. Otherwise changes of a lost primary
+ * would share their positions with others. Two operators may not know of each other.
  */
 export const roundsAreNew: StepInvariant = {
   name: "rounds-are-new",
@@ -72,7 +72,10 @@ function includes({ starts }: EpochHistory, epoch: number, after: number): boole
   return starts.some((start) => start.epoch === epoch && start.after === after);
 }
 
-/** A primary that restarts goes on, unless another node knows a later epoch. Otherwise it would take a failover each time. */
+/**
+ * A primary that restarts goes on, unless another node knows a later epoch. Otherwise it would take a failover each
+ * time.
+ */
 export const restartedGoOn: StepInvariant = {
   name: "restarted-go-on",
   watch() {
@@ -105,8 +108,8 @@ export const restartedGoOn: StepInvariant = {
 };
 
 /**
- * A replica that restarts has consistent data if its log has all that it takes: without a primary, only such a node can be promoted. A
- * power loss can undo what it had applied since a rewind.
+ * A replica that restarts has consistent data if its log has all that it takes: without a primary, only such a node can
+ * be promoted. A power loss can undo what it had applied since a rewind.
  */
 export const restartsAreWhole: StepInvariant = {
   name: "restarts-are-whole",

@@ -43,8 +43,9 @@ export const positionsNeverRegress: StepInvariant = {
 };
 
 /**
- * Entries are durable in a node's log before they are applied to its data. Otherwise a crash could leave the data ahead. And a node counts
- * on its data to survive a crash only up to where it is, even after a rewind. Otherwise it could drop a part of its log that it needs.
+ * Entries are durable in a node's log before they are applied to its data. Otherwise a crash could leave the data
+ * ahead. And a node counts on its data to survive a crash only up to where it is, even after a rewind. Otherwise it
+ * could drop a part of its log that it needs.
  */
 export const appliedIsDurable: StepInvariant = {
   name: "applied-is-durable",
@@ -96,8 +97,8 @@ export const logIsKept: StepInvariant = {
 };
 
 /**
- * A change that is over, or was given up, no longer locks its keys, nor counts as waiting. Otherwise nobody could change them any more,
- * or the primary would refuse all changes sooner or later.
+ * A change that is over, or was given up, no longer locks its keys, nor counts as waiting. Otherwise nobody could
+ * change them any more, or the primary would refuse all changes sooner or later.
  */
 export const changesUnlock: StepInvariant = {
   name: "changes-unlock",
@@ -199,7 +200,9 @@ export const endedTermsStayOver: StepInvariant = {
   }),
 };
 
-/** A node that has heard of a later epoch does not begin to lead an earlier one: another node may be the primary by now. */
+/**
+ * A node that has heard of a later epoch does not begin to lead an earlier one: another node may be the primary by now.
+ */
 export const replacedStayReplaced: StepInvariant = {
   name: "replaced-stay-replaced",
   watch() {
@@ -221,8 +224,8 @@ export const replacedStayReplaced: StepInvariant = {
 };
 
 /**
- * A node keeps its promise to follow no primary of an earlier epoch, even after a crash, and serves in none. One that has changed to the
- * timeline of an epoch has promised that, too.
+ * A node keeps its promise to follow no primary of an earlier epoch, even after a crash, and serves in none. One that
+ * has changed to the timeline of an epoch has promised that, too.
  */
 export const promisesAreKept: StepInvariant = {
   name: "promises-are-kept",

@@ -6,9 +6,9 @@ import type { NodeRoles } from "../node-roles.ts";
 import type { LogHolder } from "../retention.ts";
 
 /**
- * Finds copies of the data that the nodes no longer use, those that were never completed, and parts of the log that nobody needs.
- * Finds changes that still wait for replicas, too, replicas that do not follow the primary, and logs that are kept for connections
- * that have ended.
+ * Finds copies of the data that the nodes no longer use, those that were never completed, and parts of the log that
+ * nobody needs. Finds changes that still wait for replicas, too, replicas that do not follow the primary, and logs that
+ * are kept for connections that have ended.
  *
  * @param root the directory in which the nodes have their own; "" for that of the disk
  */
@@ -45,8 +45,8 @@ function holdsInVain({ primary }: NodeRoles): boolean {
 }
 
 /**
- * Reports whether the log should have been trimmed: everything that was applied can be made durable at any time, and above the limit, the
- * log is kept for no replica. Does not ask the node's own rules, which may be wrong.
+ * Reports whether the log should have been trimmed: everything that was applied can be made durable at any time, and
+ * above the limit, the log is kept for no replica. Does not ask the node's own rules, which may be wrong.
  */
 export function isLogTooLong({ copy, primary, context }: NodeRoles): boolean {
   if (copy === undefined) return false;

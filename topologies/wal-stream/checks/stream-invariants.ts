@@ -6,7 +6,10 @@ import { rolesOf } from "./invariants.ts";
 import type { NodeRoles } from "../node-roles.ts";
 import type { Sender } from "../sender.ts";
 
-/** How often a node may do its periodic work before it tells its replicas what it has published: a process may have been stopped. */
+/**
+ * How often a node may do its periodic work before it tells its replicas what it has published: a process may have been
+ * stopped.
+ */
 const MAX_TICKS = 2;
 
 /** A primary that has published more than it has told its replicas. */
@@ -19,8 +22,9 @@ interface LateNotice {
 }
 
 /**
- * Both ends of a stream tell the other one soon what is new: a replica what it has made durable, and a primary what it has published.
- * Otherwise changes wait and replicas lag behind until the next heartbeat, which no client could tell from a slow network.
+ * Both ends of a stream tell the other one soon what is new: a replica what it has made durable, and a primary what it
+ * has published. Otherwise changes wait and replicas lag behind until the next heartbeat, which no client could tell
+ * from a slow network.
  */
 export const progressIsSent: StepInvariant = {
   name: "news-is-told",
@@ -55,7 +59,10 @@ export const progressIsSent: StepInvariant = {
   },
 };
 
-/** The log is kept for a replica only from the last entry on that it has acknowledged. Otherwise it grows as long as they are connected. */
+/**
+ * The log is kept for a replica only from the last entry on that it has acknowledged. Otherwise it grows as long as
+ * they are connected.
+ */
 export const holdsMoveOn: StepInvariant = {
   name: "holds-move-on",
   watch: () => ({
@@ -78,7 +85,10 @@ export const holdsMoveOn: StepInvariant = {
 /** One end of a connection between a primary and a replica. */
 type StreamEnd = Pick<Sender, "streaming" | "ended" | "heard">;
 
-/** A node gives a connection up if it has heard nothing for too long. Otherwise it waits for a node that may never answer. */
+/**
+ * A node gives a connection up if it has heard nothing for too long. Otherwise it waits for a node that may never
+ * answer.
+ */
 export const silenceEndsStreams: StepInvariant = {
   name: "silence-ends-streams",
   watch() {

@@ -13,7 +13,10 @@ interface Renewal {
   readonly at: ReadonlyMap<string, number>;
 }
 
-/** The part of the term that must have passed before another node takes the lease. The rest allows for clocks that drift. */
+/**
+ * The part of the term that must have passed before another node takes the lease. The rest allows for clocks that
+ * drift.
+ */
 const PART = 0.9;
 
 /** A node takes the lease of another one only after its term, and carries out a failover only with the lease. */
@@ -47,7 +50,10 @@ export const leaseExcludesOthers: StepInvariant = {
   },
 };
 
-/** Names a supervisor's clock. Times from before a restart cannot be compared with later ones: a power loss resets the clock. */
+/**
+ * Names a supervisor's clock. Times from before a restart cannot be compared with later ones: a power loss resets the
+ * clock.
+ */
 function clockOf(host: string, { incarnation }: LeaseState): string {
   return `${host}/${incarnation}`;
 }
@@ -62,7 +68,10 @@ function timesOf(nodes: ReadonlyMap<string, NodeState>, age: number): ReadonlyMa
   return times;
 }
 
-/** A lease counts from when its holder asked for it. If it counted from the answer, it would last longer here than for the others. */
+/**
+ * A lease counts from when its holder asked for it. If it counted from the answer, it would last longer here than for
+ * the others.
+ */
 export const leaseCountsFromRequest: StepInvariant = {
   name: "lease-counts-from-request",
   watch: () => ({
@@ -80,7 +89,9 @@ export const leaseCountsFromRequest: StepInvariant = {
 export const leaseEndsPrimary: StepInvariant = {
   name: "lease-ends-primary",
   watch() {
-    /** How often a primary has done its periodic work since its lease was found to have expired, and when last, by host. */
+    /**
+     * How often a primary has done its periodic work since its lease was found to have expired, and when last, by host.
+     */
     const late = new Map<string, { readonly ticked: number; readonly ticks: number }>();
     return {
       check(nodes) {
@@ -105,11 +116,15 @@ export const leaseEndsPrimary: StepInvariant = {
   },
 };
 
-/** A primary renews its lease in good time. Otherwise it would give its role up again and again, although nothing fails. */
+/**
+ * A primary renews its lease in good time. Otherwise it would give its role up again and again, although nothing fails.
+ */
 export const leaseIsRenewed: StepInvariant = {
   name: "lease-is-renewed",
   watch() {
-    /** How often a primary has done its periodic work since its renewal was found to be late, and when last, by host. */
+    /**
+     * How often a primary has done its periodic work since its renewal was found to be late, and when last, by host.
+     */
     const late = new Map<string, { readonly ticked: number; readonly ticks: number }>();
     return {
       check(nodes) {

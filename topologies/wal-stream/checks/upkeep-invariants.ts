@@ -9,8 +9,8 @@ import type { NodeRoles } from "../node-roles.ts";
 import { longestSearch, type Replica } from "../replica.ts";
 
 /**
- * How often a node may do its periodic work and write to its log in between, before it has deleted a part that is too old. Only this
- * counts, and no time, because a disk may be slow or not answer.
+ * How often a node may do its periodic work and write to its log in between, before it has deleted a part that is too
+ * old. Only this counts, and no time, because a disk may be slow or not answer.
  */
 const MAX_TICKS = 4;
 
@@ -32,7 +32,9 @@ interface LongLog {
   readonly ticks: number;
 }
 
-/** A node soon deletes what it need not keep of its log. Otherwise its disk fills up, however slow or lost a replica is. */
+/**
+ * A node soon deletes what it need not keep of its log. Otherwise its disk fills up, however slow or lost a replica is.
+ */
 export const logsAreTrimmed: StepInvariant = {
   name: "logs-are-trimmed",
   watch() {
@@ -87,8 +89,8 @@ export const searchesGoOn: StepInvariant = {
           }
           const before = searches.get(host);
           const ticks = before?.replica === replica && before.search === search ? before.ticks + 1 : 0;
-          // A process that was stopped does all overdue work at once, so its periodic work, which it does twice within the time between two
-          // heartbeats, measures how long it has run.
+          // A process that was stopped does all overdue work at once, so its periodic work, which it does twice within
+          // the time between two heartbeats, measures how long it has run.
           if ((ticks * context.settings.heartbeat) / 2 > 2 * longestSearch(context.config))
             return { kind: "invariant-search-stuck", host };
           searches.set(host, { replica, search, ticks });

@@ -95,7 +95,9 @@ export class Lease {
     return unchanged > this.term;
   }
 
-  /** Reports whether this node wrote a value. What it wrote before a restart counts too, because nobody else acts on it. */
+  /**
+   * Reports whether this node wrote a value. What it wrote before a restart counts too, because nobody else acts on it.
+   */
   private isOwn(value: string): boolean {
     return value.startsWith(`${this.host.name}/`);
   }
