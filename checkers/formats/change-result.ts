@@ -22,10 +22,9 @@ export function resultBeside(entry: Fields, f: string, value: unknown): HistoryV
   // A delete is sent no value.
   if (f === "delete") return result ?? resultIn({ result: value ?? result }, "") ?? result;
   if (!isRead) return result;
-  // A read with two answers.
-  return result === null || result === value || identityOf(result) === identityOf(value as HistoryValue)
-    ? undefined
-    : result;
+  if ((result ?? value) === value) return undefined;
+  // The read has two answers.
+  return identityOf(result) === identityOf(value as HistoryValue) ? undefined : result;
 }
 
 /** Returns the result in an entry, or in a map within it. */

@@ -13,6 +13,9 @@ import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 
 const HINT = text("system-file-template");
 
+/** All are counted, but a file with more than these is rather something else than a system file. */
+const MAX_MISTAKES = 50;
+
 /** Reads an architect's system file, or takes the standard system of that name. @throws UsageError that lists everything that is wrong with it */
 export function readSystemFile(path: string): ReadSystem & { readonly taken: readonly Sentence[] } {
   if (isStandardSystem(path) && !existsSync(path)) {
@@ -20,10 +23,12 @@ export function readSystemFile(path: string): ReadSystem & { readonly taken: rea
   }
   const { content, problems, taken } = withSources(path, parse(path, readTextFile("system", path, HINT)));
   const read = readSystem(content);
-  const ofFields = read.mistakes.flatMap(({ id, params, known = [] }) => [
-    text(id as MessageId, params),
-    ...suggest(String(params["place"]), known),
-  ]);
+  const ofFields = read.mistakes
+    .slice(0, MAX_MISTAKES)
+    .flatMap(({ id, params, known = [] }) => [
+      text(id as MessageId, params),
+      ...suggest(String(params["place"]), known),
+    ]);
   const [first, ...others] = [...ofFields, ...problems];
   if (first === undefined) return { ...read, taken };
   const count = read.mistakes.length + problems.length;

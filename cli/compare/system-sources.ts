@@ -11,6 +11,12 @@ import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 /** More operations of a trace would not fit into memory. */
 const MAX_TRACED = 2_000_000;
 
+/** The commands that measure each latency. */
+const FIO_COMMANDS = {
+  sync: "fio --name=sync --rw=write --bs=4k --size=64m --fdatasync=1 --output-format=json --output=FILE",
+  read: "fio --name=read --rw=randread --bs=4k --size=64m --direct=1 --output-format=json --output=FILE",
+} as const;
+
 /** A field of a system file that names a source. */
 interface Request {
   readonly value: unknown;
@@ -95,7 +101,7 @@ function fromFio(request: Request): Taken {
   const file = fileIn(request);
   const disk = diskOfFio(readTextFile("tool-output", file));
   const refusal = (kind: "sync" | "read", reason: Message): UsageError =>
-    fileError("tool-output", file, text("fio-refused", {}, { reason, command: text(`fio-command-${kind}`) }));
+    fileError("tool-output", file, text("fio-refused", {}, { reason, command: FIO_COMMANDS[kind] }));
   const wanted = (["sync", "read"] as const).filter(request.lacks);
   // The default would be far too fast for many disks, and the reader believes that the job has measured it.
   if (wanted.includes("sync") && disk.sync !== undefined && "id" in disk.sync) throw refusal("sync", disk.sync);
@@ -108,7 +114,7 @@ function fromFio(request: Request): Taken {
     const result = disk[kind] ?? text(`fio-without-${kind}`);
     const [place, source] = [`${request.group}.${kind}`, nameIn(request)];
     if ("id" in result) {
-      return [text("taken-nothing", { place, source }, { reason: result, command: text(`fio-command-${kind}`) })];
+      return [text("taken-nothing", { place, source }, { reason: result, command: FIO_COMMANDS[kind] })];
     }
     const { latency, job, caveats } = result;
     fields[kind] = { p50: `${latency.p50}ns`, p99: `${latency.p99}ns` };

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { readHistoryFile } from "../../../cli/check/read-history-file.ts";
+import { readSystemFile } from "../../../cli/compare/system-file.ts";
 import { readTextFile, type FileKind } from "../../../cli/files/read-text-file.ts";
 import { parseOperationTrace } from "../../../scenarios/traces/operation-trace.ts";
 
@@ -58,6 +59,16 @@ test("a file that is too large is refused without reading it", async () => {
   truncateSync(path, 5 * 1_024 ** 3);
   expect(() => readTextFile("system", path)).toThrow("more than 256 MiB");
   await expect(history(path)).rejects.toThrow("more than 4,096 MiB");
+});
+
+test("a system file with countless mistakes lists the first ones", () => {
+  const path = save(JSON.stringify(Object.fromEntries(Array.from({ length: 60 }, (_, at) => [`x${at}`, 1]))));
+  expect(() => readSystemFile(path)).toThrow(
+    expect.objectContaining({
+      message: expect.stringContaining("60 mistakes") as string,
+      hints: expect.toSatisfy((hints: unknown[]) => hints.length <= 51) as unknown,
+    }),
+  );
 });
 
 test("a file may be compressed twice, but not again and again", async () => {
