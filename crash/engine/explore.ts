@@ -1,3 +1,10 @@
+/**
+ * Crash exploration of the engine. Instead of crashing at random moments, it visits the moment after each disk call of
+ * a workload (`workloads.ts`, `record-workload.ts`). `crash/states/` lists what the disk may hold then, `recovery.ts`
+ * opens the database on each such state, and `ledger.ts` says which writes must be there and which may.
+ *
+ * `explore-errors.ts` and `explore-rot.ts` do the same for failing calls and for damaged bytes.
+ */
 import { defaultEngineParts, type EngineParts } from "../../engine/index.ts";
 import type { Drain } from "../../host/drain.ts";
 import type { RandomStream } from "../../host/random.ts";

@@ -1,3 +1,10 @@
+/**
+ * A local disk with a POSIX file system. A call takes effect in memory (`volume.ts`, `inode.ts`) and takes the time of
+ * a device (`device-queue.ts`). It becomes durable only through a sync or the background write-back (`write-back.ts`).
+ * At a power loss, `crash.ts` decides which of the other changes survive, whole or torn.
+ *
+ * Nodes reach the disk through `local-file-system.ts`. `disk-faults.ts` injects errors.
+ */
 import type { FileSystem, Watcher, WatchEvent } from "../../host/file-system.ts";
 import { SECOND } from "../../host/time.ts";
 import type { RandomStream } from "../../host/random.ts";

@@ -1,3 +1,10 @@
+/**
+ * The simulated network. Packets travel over directed links with latency, bandwidth and loss (`link.ts`). Rules
+ * (`rule.ts`, `partition.ts`) drop or delay them.
+ *
+ * On top of packets, each machine has a stack (`host-stack.ts`) with datagrams and with connections that behave like
+ * TCP: a handshake, retransmission, order and resets (`connection.ts`). Nodes reach it through `node-network.ts`.
+ */
 import type { LocalHost } from "../../host/host.ts";
 import type { Network } from "../../host/network.ts";
 import type { NetworkDevice, PacketCarrier, Wait } from "../device.ts";

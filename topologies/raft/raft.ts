@@ -1,3 +1,10 @@
+/**
+ * The Raft design: one group whose members agree on a log of commands, and apply it to an engine each. The modes differ
+ * mainly in how they answer reads (`group/settings.ts`).
+ *
+ * This file defines the modes with their promises and invariants. `core/` decides, `group/` does the input and output,
+ * and `node.ts` serves clients. README.md is a guide to the folder.
+ */
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
 import { contentsAgree } from "../checks/contents-agree.ts";

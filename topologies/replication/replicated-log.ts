@@ -1,3 +1,12 @@
+/**
+ * What WAL streaming and Raft share. A node has a log (this file) and a store that applies its entries to the engine
+ * (`replicated-store.ts`). The store records the last applied position with the data, so after a crash the node applies
+ * the rest of the log again.
+ *
+ * A node that is too far behind receives a copy of the store (`copy-sender.ts`, `copy-receiver.ts`) as a new generation
+ * of its data (`data-directory.ts`). A small file that is replaced atomically says which generation counts
+ * (`sealed-file.ts`).
+ */
 import { Condition, type MaybePromise, Mutex } from "../../engine/index.ts";
 import type { FileSystem } from "../../host/file-system.ts";
 import type { LocalHost } from "../../host/host.ts";

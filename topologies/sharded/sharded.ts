@@ -1,3 +1,10 @@
+/**
+ * The sharded cluster: keys map to tokens, ranges of tokens belong to Raft groups, and all groups share the same nodes.
+ * One more group, the coordinator, stores the shard map and changes it. Reads and writes do not need the coordinator,
+ * because each group knows what it owns and refuses the rest.
+ *
+ * This file defines the modes with their promises and invariants. README.md is a guide to the folder.
+ */
 import { SECOND } from "../../host/time.ts";
 import { contentsAgree } from "../checks/contents-agree.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks } from "../replication/local-disks.ts";

@@ -1,3 +1,11 @@
+/**
+ * The shared-disk design: one primary writes a database on network storage, and replicas read the same files. Nothing
+ * is replicated, so the hard parts are files that vanish under a reader, caches that show old data, and a former
+ * primary that still writes.
+ *
+ * Each remedy is a switch (`switches.ts`). This file turns a set of switches into a topology with the promises that go
+ * with it. README.md is a guide to the folder.
+ */
 import type { Host } from "../../host/host.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import { NodeCaller } from "../cluster-client.ts";

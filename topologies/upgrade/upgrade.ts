@@ -1,3 +1,11 @@
+/**
+ * Upgrades of a running cluster from one design to the next. All three follow one rule: the old design stops accepting
+ * changes before the new one gets the data, and a durable record says which of them counts. So a node may crash at any
+ * moment, and any operator may repeat the action.
+ *
+ * This file has the operator's side of the switch from WAL streaming to Raft. README.md names the files of the other
+ * two.
+ */
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { nodeNames } from "../replication/local-disks.ts";

@@ -1,3 +1,10 @@
+/**
+ * WAL streaming: a primary appends each change to its log and streams the log to replicas. A change is published, that
+ * is applied and acknowledged, once as many replicas have it as the mode asks for. Nodes elect nobody: an operator or a
+ * supervisor promotes a replica, which begins a new epoch.
+ *
+ * This file defines the modes with their promises, invariants and operator steps. README.md is a guide to the folder.
+ */
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
 import { acknowledgedIsKept, onePrimaryAnEpoch } from "../checks/epoch-invariants.ts";

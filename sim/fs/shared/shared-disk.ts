@@ -1,3 +1,12 @@
+/**
+ * A network file system in the manner of NFS. A server (`shared-server.ts`) owns an ordinary virtual disk. Each machine
+ * has a client (`shared-client.ts`) whose calls cross the simulated network (`remote-calls.ts`), so they suffer its
+ * delays and partitions.
+ *
+ * A client caches attributes, names and pages (`mount-cache.ts`, `client-data.ts`). It may therefore see old data, or
+ * hold a handle of a file that another machine has deleted. These effects are what the shared-disk design is tested
+ * against.
+ */
 import type { FileSystem } from "../../../host/file-system.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import type { RandomStream } from "../../../host/random.ts";

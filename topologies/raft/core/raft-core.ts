@@ -1,3 +1,11 @@
+/**
+ * The Raft protocol without input or output. The behaviour of each role has its own class (`follower.ts`,
+ * `pre-candidate.ts`, `candidate.ts`, `leader.ts`), and `core-roles.ts` switches between them. They share the log
+ * (`raft-log.ts`) and a record of what is durable (`durability.ts`).
+ *
+ * Whatever must be stored, sent or applied is collected in a batch, which `ready.ts` describes. Because of this, tests
+ * can drive the core message by message: see the transcripts in test/topologies/raft/core/.
+ */
 import type { RandomStream } from "../../../host/random.ts";
 import type { Configuration, ConfigurationChange } from "./configuration.ts";
 import { CoreRoles } from "./core-roles.ts";

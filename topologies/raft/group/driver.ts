@@ -1,3 +1,12 @@
+/**
+ * One member of a Raft group on a host. After every input, the driver takes the batch of effects from the core and
+ * hands out its parts: entries and votes to `disk-queue.ts`, messages to `transport.ts`, committed entries to
+ * `state-machine.ts`, and snapshots to `snapshot-transfers.ts`. Each reports back to the core when it is done.
+ * `pending-requests.ts` holds the clients that wait for results.
+ *
+ * `local-member.ts` creates a driver and `lifecycle.ts` decides when, both for a Raft node and for a node of a sharded
+ * cluster.
+ */
 import type { Codec } from "../../../host/codec.ts";
 import type { Host } from "../../../host/host.ts";
 import type { MonotonicTime } from "../../../host/time.ts";

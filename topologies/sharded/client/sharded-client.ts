@@ -1,3 +1,11 @@
+/**
+ * The client side of a sharded cluster, in three layers. This file splits an operation by group and runs two-phase
+ * commit if there are several. `router.ts` knows which group owns a key. `group-caller.ts` repeats a request until that
+ * group answers.
+ *
+ * `change-settler.ts` finishes the change of a client that has vanished, and `change-cleaner.ts` looks for such changes
+ * on behalf of the nodes.
+ */
 import type { Host } from "../../../host/host.ts";
 import type { Duration, MonotonicTime } from "../../../host/time.ts";
 import { REQUEST_TIMEOUT } from "../../cluster-client.ts";

@@ -1,3 +1,10 @@
+/**
+ * The coordinator. The shard map (`shard-map.ts`) holds the routes and the open procedures:
+ * splits, merges, and moves of ranges or replicas. It is a single value in a Raft group of its own
+ * (`shard-map-store.ts`).
+ *
+ * An operator or the balancer (`balancer.ts`) only adds a procedure to the map. This file carries it out.
+ */
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 import { type Advice, Balancer, type TokenLoads, type BalancerAdvice } from "./balancer.ts";
@@ -38,7 +45,7 @@ export type Progress = (map: ShardMap) => ShardMap;
 
 /**
  * Carries out the procedures in the shard map, on the node that leads the coordinator's group. The runner has no state
- * that must survive: a new leader finds every open procedure in the map and repeats its current step. Two conductors
+ * that must survive: a new leader finds every open procedure in the map and repeats its current step. Two runners
  * may be active for a moment, until the replaced leader notices. That is safe, because groups take each step only once,
  * and whether a move is committed is decided in the map.
  */

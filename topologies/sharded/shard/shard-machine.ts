@@ -1,3 +1,10 @@
+/**
+ * The state machine of a shard, built from three classes. `group-state.ts` holds the data with its routes, locks,
+ * decisions and sessions. `procedure-machine.ts` adds the steps of splits, merges and moves. This file adds the
+ * commands of clients.
+ *
+ * Only log entries change this state, so every member of a group has the same. `shard-reads.ts` answers reads from it.
+ */
 import { decodeUtf8, encodeUtf8 } from "../../../host/utf8.ts";
 import { effectOf, isBlind, kindOf } from "../../effect.ts";
 import { isReadOnly, keysOf } from "../../operation.ts";

@@ -1,3 +1,8 @@
+/**
+ * A sharded cluster whose groups use WAL streaming instead of Raft. Each group is a supervised primary with replicas,
+ * and one Raft group stores the leases of all primaries (`node.ts`). Keys never move between groups (`shards.ts`), and
+ * no operation may change keys of several groups.
+ */
 import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
 import { holding } from "../../roles.ts";
