@@ -9,6 +9,14 @@ const startTimer = setTimeout;
 const MAX_MILLISECONDS = 1_000;
 const POLL_MILLISECONDS = 2;
 
+/** A program that polls the disk is never idle, so give up after this many rounds of the event loop. */
+const MAX_ROUNDS = 4;
+
+/** Lets the calls end that a program has begun and not waited for, and those that follow from them. Ignores timers. */
+export async function finishCalls(incarnation: SimulatedProcess): Promise<void> {
+  for (let round = 0; round < MAX_ROUNDS && incarnation.pending > 0; round++) await nextEventLoopRound();
+}
+
 /** Node has no public way to ask a timer for its state. */
 interface Timer {
   readonly _destroyed?: boolean;

@@ -1,9 +1,13 @@
 import type { Checks } from "./checks.ts";
 import { Judge } from "./judge.ts";
+import { longestWrite } from "./long-writes.ts";
 import type { Settings } from "./options.ts";
 import type { Outcome } from "./outcome.ts";
 import type { CrashPoint, Recording } from "./recording.ts";
 import type { Stage } from "./stage.ts";
+
+/** States of files beyond this size count several times, because each takes time in proportion to it. */
+const BYTES_A_STATE = 65_536;
 
 /** The run of the workload without faults, with which every case is compared. */
 export class Baseline {
@@ -13,6 +17,8 @@ export class Baseline {
   readonly recording: Recording;
   readonly untouched: Outcome;
   readonly judge: Judge;
+  /** How many states to try. */
+  readonly states: number;
   private readonly shown = new Map<CrashPoint, number>();
   private latest = 0;
 
@@ -22,6 +28,7 @@ export class Baseline {
     this.checks = checks;
     this.recording = recording;
     this.untouched = untouched;
+    this.states = settings.states * Math.min(1, BYTES_A_STATE / longestWrite(recording.calls));
     this.judge = new Judge(settings.promise, untouched, recording.saves, checks);
   }
 

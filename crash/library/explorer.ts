@@ -20,6 +20,8 @@ const STATES_AFTER_FAILURE = 200;
 const NESTED_EVERY = 16;
 const MAX_NESTED_POINTS = 40;
 const NESTED_STATES = 6;
+/** Running the workload again counts as this many states. */
+const STATES_A_RESUME = 10;
 
 /** A crash of the workload that has been tried. */
 interface Tried {
@@ -92,15 +94,14 @@ export class Explorer {
   }
 
   private async cutPowerEverywhere(): Promise<void> {
-    const { recording, settings, checks } = this.baseline;
-    // After a complete write, the sizes of its file include those of the torn one.
-    const points = recording.points.filter(({ torn }) => torn === undefined);
+    const { recording, checks } = this.baseline;
+    const points = recording.points.filter(({ isCovered }) => !isCovered);
     const moments = [
       ...points.map((point) => ({ point, settled: false })),
       ...points.filter((point) => this.unsettledSave(point) !== undefined).map((point) => ({ point, settled: true })),
     ];
     const cache = new VariantCache(this.random, "sparse");
-    const bound = Math.max(MIN_STATES, Math.floor(settings.states / moments.length));
+    const bound = Math.max(MIN_STATES, Math.floor(this.baseline.states / moments.length));
     for (const { point, settled } of moments) {
       if (settled && this.hasFailed()) return;
       const before = (settled ? this.settled(point) : undefined) ?? point.volume;
@@ -189,7 +190,7 @@ export class Explorer {
       while (repairs.length > MAX_NESTED_POINTS) repairs.splice(this.random.below(repairs.length), 1);
       for (const repair of repairs) {
         await this.judgeNested(tried, repair, crashAt(repair, undefined), await checks.afterKill(repair.volume));
-        if (repair.torn !== undefined) continue;
+        if (repair.isCovered) continue;
         for (const state of new CrashStates(repair.volume, cache, this.random).states(NESTED_STATES, this.random)) {
           if (this.hasFailed()) return;
           await this.judgeNested(
@@ -225,9 +226,9 @@ export class Explorer {
   }
 
   private async resumeEverywhere(): Promise<void> {
-    const { settings, checks } = this.baseline;
+    const { states, checks } = this.baseline;
     const all = [...this.distinct.values()];
-    const max = Math.ceil(settings.states / 10);
+    const max = Math.ceil(states / STATES_A_RESUME);
     if (all.length > max) checks.note(msg`the workload was resumed after a sample of the crashes`);
     while (all.length > max) all.splice(this.random.below(all.length), 1);
     for (const tried of all) {

@@ -45,9 +45,9 @@ export class FaultExplorer {
   }
 
   private async strikeAll(atRestart: boolean): Promise<Failure | undefined> {
-    const { settings, checks } = this.baseline;
+    const { checks } = this.baseline;
     const clean = await this.withoutFault(atRestart);
-    const { aims, all } = chooseAims(clean.calls, this.posix, settings.states / STATES_A_RUN);
+    const { aims, all } = chooseAims(clean.calls, this.posix, this.baseline.states / STATES_A_RUN);
     if (aims.length < all) {
       checks.note(msg`a sample of ${aims.length} of ${all} faults was tried, with each kind of call at each call site`);
     }
@@ -75,7 +75,7 @@ export class FaultExplorer {
     const plan = { strikes, after: clean.calls.indexOf(target), settles: settings.promise === "whole" };
     const saved = endOf(recording);
     const struck = await (atRestart ? stage.check(stage.copy(saved.volume), plan) : stage.repeat(plan));
-    if (struck.beforeFault === undefined) return "missing";
+    if (struck.beforeFault.length === 0) return "missing";
     checks.faults++;
     if ("error" in struck.outcome && struck.outcome.error instanceof HangingError) {
       this.hanging.add(sortOf(aim));

@@ -3,6 +3,7 @@ import type { Position } from "./case-code.ts";
 import { isNumbered, onlyReads, type DiskCall, type Strike } from "./disk/disk-call.ts";
 import { settled } from "./disk/power-loss.ts";
 import type { CallObserver } from "./disk/system-calls.ts";
+import { thinned } from "./long-writes.ts";
 import type { Callers } from "./node-fs/call-site.ts";
 import type { SimulatedProcess } from "./node-fs/scope.ts";
 import { keep, type Outcome } from "./outcome.ts";
@@ -19,6 +20,8 @@ export interface RecordedCall extends Position {
 /** A moment at which a crash is tried. Its position is that of the last call, or of the write that it tears. */
 export interface CrashPoint extends Position {
   readonly torn: number | undefined;
+  /** Whether the next complete write offers all the states that a power loss could leave here. */
+  readonly isCovered: boolean;
   readonly volume: Volume;
   /** The number of recorded calls that had begun. */
   readonly begun: number;
@@ -27,6 +30,9 @@ export interface CrashPoint extends Position {
   /** The number of saves that had been acknowledged before the next change. */
   acknowledged: number;
 }
+
+/** The disk after a number of recorded calls. */
+type Moment = Pick<CrashPoint, "begun" | "volume">;
 
 /** A call of `saved()`. */
 export interface Save {
@@ -45,9 +51,9 @@ export interface Recording {
   readonly saves: readonly Save[];
   readonly outcome: Outcome;
   readonly incarnation: SimulatedProcess;
-  /** In a run with a fault, the disk just before it struck; undefined if it never did. */
-  readonly beforeFault: Volume | undefined;
-  /** Whether calls were under way when the program ended. */
+  /** The disk just before a fault struck, and before that while saves overlapped. Empty if none struck. */
+  readonly beforeFault: readonly Moment[];
+  /** Whether calls were under way when the program returned or threw. */
   readonly busy: boolean;
   /** The disk's count of changes at the end. */
   readonly changes: number;
@@ -66,8 +72,9 @@ export interface FaultPlan {
 export type Plan = FaultPlan | "every point" | "no points";
 
 /** After a fault, crashes are tried at this many points while the library deals with it, and after this many saves. */
-const POINTS_AFTER_FAULT = 32;
+const POINTS_AFTER_FAULT = 100;
 const SAVES_AFTER_FAULT = 3;
+const MIN_POINTS_A_SERIES = 6;
 /** A run with a fault looks up the lines of this many calls before and after it, which a message may show. */
 const TRACED_AROUND_FAULT = 64;
 
@@ -79,7 +86,8 @@ export class Recorder implements CallObserver {
   private readonly incarnation: SimulatedProcess;
   private readonly plan: Plan;
   private position: Position = { calls: 0, extra: 0 };
-  private beforeFault: Volume | undefined;
+  private readonly moments: Moment[] = [];
+  private hasStruck = false;
   private savesBeforeFault = 0;
   private isOver = false;
 
@@ -91,23 +99,22 @@ export class Recorder implements CallObserver {
     this.decideTracing();
   }
 
-  get hasStruck(): boolean {
-    return this.beforeFault !== undefined;
-  }
-
   before(call: DiskCall): Strike | undefined {
     const strike = typeof this.plan === "object" ? this.plan.strikes(call) : undefined;
-    if (strike !== undefined && !this.hasStruck) {
-      this.beforeFault = this.incarnation.disk.snapshot();
-      this.savesBeforeFault = this.saves.length;
+    if (typeof this.plan !== "object" || this.hasStruck) return strike;
+    const { disk, pending, traced } = this.incarnation;
+    if (strike !== undefined || (pending > 1 && traced)) {
+      this.moments.push({ begun: this.calls.length, volume: disk.snapshot() });
     }
+    this.hasStruck = strike !== undefined;
+    this.savesBeforeFault = this.saves.length;
     return strike;
   }
 
-  during(torn: number): void {
+  during(torn: number, syncs: boolean): void {
     if (!this.wantsPoint()) return;
     const { disk } = this.incarnation;
-    const place = { calls: this.position.calls + 1, extra: 0, torn, begun: this.calls.length + 1 };
+    const place = { calls: this.position.calls + 1, extra: 0, torn, isCovered: !syncs, begun: this.calls.length + 1 };
     this.points.push({
       ...place,
       volume: disk.snapshot(),
@@ -137,14 +144,20 @@ export class Recorder implements CallObserver {
     if (point !== undefined) point.acknowledged = saves.length;
   }
 
-  end(outcome: Outcome): Recording {
-    const { calls, points, saves, incarnation, beforeFault } = this;
+  end(outcome: Outcome, busy = false): Recording {
+    const { calls, saves, incarnation, hasStruck } = this;
     if (this.plan !== "no points") this.pointNow();
+    const { world } = incarnation.disk;
+    const points = hasStruck
+      ? thinned(this.points, calls, 0, 0)
+      : thinned(this.points, calls, world.cutBudget, MIN_POINTS_A_SERIES);
+    world.hasSampledCuts ||= !hasStruck && points.length < this.points.length;
+    const beforeFault = hasStruck ? this.moments : [];
     this.isOver = true;
     incarnation.disk.observer = undefined;
     incarnation.traced = false;
     const { changes } = incarnation.disk;
-    return { calls, points, saves, outcome, incarnation, beforeFault, busy: incarnation.pending > 0, changes };
+    return { calls, points, saves, outcome, incarnation, beforeFault, busy, changes };
   }
 
   private wantsPoint(): boolean {
@@ -159,6 +172,7 @@ export class Recorder implements CallObserver {
     const point = {
       ...this.position,
       torn: undefined,
+      isCovered: false,
       begun: this.calls.length,
       volume: disk.snapshot(),
       changes: disk.changes,

@@ -1,7 +1,7 @@
 import { copyVolume } from "../../sim/fs/copy-volume.ts";
 import { PAGE_BYTES } from "../../sim/fs/page.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
-import { Background } from "./background.ts";
+import { Background, finishCalls } from "./background.ts";
 import { settled } from "./disk/power-loss.ts";
 import { FOLDER, ROOT, TEMPORARY } from "./disk/root.ts";
 import { SimulatedDisk } from "./disk/simulated-disk.ts";
@@ -86,20 +86,33 @@ export class Stage {
   async repeat(plan: Plan, volume = this.untouched(), folder = FOLDER): Promise<Recording> {
     const { recorder, incarnation } = this.begin(volume, plan);
     const background = new Background(incarnation, this.usual.lingers);
+    let busy = false;
     const program = async (): Promise<void> => {
-      await this.workload(recorder, folder);
-      if (this.usual.lingers) await background.finish();
+      try {
+        await this.workload(recorder, folder);
+        if (this.usual.lingers) await background.finish();
+      } finally {
+        // A library may clean up after a failed save without waiting for it.
+        busy = incarnation.pending > 0;
+        await finishCalls(incarnation);
+      }
     };
     const outcome = await runProgram(incarnation, program, this.usual.milliseconds * 2);
     background.stop();
-    return recorder.end(outcome);
+    return recorder.end(outcome, busy);
   }
 
   /** Opens the library on a disk, which it may change. */
   async check(volume: Volume, plan: Plan = "no points", folder = FOLDER): Promise<Recording> {
     const { recorder, incarnation } = this.begin(volume, plan);
-    const outcome = await runProgram(incarnation, () => this.settings.check({ folder }));
-    return recorder.end("value" in outcome ? { value: keep(outcome.value) } : outcome);
+    const program = async (): Promise<unknown> => {
+      try {
+        return keep(await this.settings.check({ folder }));
+      } finally {
+        await finishCalls(incarnation);
+      }
+    };
+    return recorder.end(await runProgram(incarnation, program));
   }
 
   /** Like {@link check}, but at a path for which the library can have kept nothing in memory. */

@@ -74,7 +74,7 @@ export class StruckRun {
     const random = new NamedStream("crash-test/faults");
     const cache = new VariantCache(random, "sparse");
     const bound = this.target.call.kind === "sync" ? STATES_AFTER_SYNC : STATES_AFTER_FAULT;
-    for (const point of points.filter(({ torn }) => torn === undefined)) {
+    for (const point of points.filter(({ isCovered }) => !isCovered)) {
       const before = settles ? settled(stage.copy(point.volume)) : point.volume;
       const min = await this.earliest(point, true);
       for (const state of new CrashStates(before, cache, random).states(bound, random)) {
@@ -108,32 +108,41 @@ export class StruckRun {
   }
 
   /** Returns the values of the saves that may have begun by a point and failed. Each may have reached the disk or not. */
-  private async failedSaves({ acknowledged }: CrashPoint, min: number): Promise<Outcome[]> {
+  private async failedSaves({ acknowledged, changes }: CrashPoint, min: number): Promise<Outcome[]> {
+    const { struck, numbers } = this;
     const { judge, recording } = this.baseline;
-    const last = this.numbers[acknowledged] as number;
+    const last = numbers[acknowledged] as number;
     const next = await judge.lastBegun(recording.saves[last]?.changes ?? Infinity);
     // A workload that ends normally has tried all its saves.
-    const tried = this.numbers[acknowledged + 1] ?? ("value" in this.struck.outcome ? Infinity : next);
+    const tried = Math.max(next, numbers[acknowledged + 1] ?? ("value" in struck.outcome ? Infinity : 0));
     // If saves overlap, a fault changes which of them get ahead.
-    const mayBeAhead = (value: Outcome, at: number): boolean => this.struck.busy && judge.find(value) === at;
-    const first = (this.numbers[min] as number) + 1;
-    return judge.values.filter((value, at) => at >= first && (at <= Math.max(tried, next) || mayBeAhead(value, at)));
+    const overlap = struck.busy || [...struck.saves, ...recording.saves].some(({ busy }) => busy);
+    // Unless the disk has changed since the last save ended, a later one can be there only if it was written ahead.
+    const ended = struck.saves[acknowledged - 1];
+    const isUnchanged = ended?.changes === changes && !ended.busy;
+    const begun = isUnchanged ? await judge.lastBegun(recording.saves[last - 1]?.changes ?? Infinity) : tried;
+    return judge.values.filter((value, at) => {
+      if (at <= (numbers[min] as number)) return false;
+      if (at <= Math.max(last, begun)) return true;
+      return (overlap || at <= tried) && judge.find(value) === at;
+    });
   }
 
   /**
    * Whether a value is that of the failed save, which this run never told and which may hold random numbers. It is if the
-   * files had it just before the fault, at a moment when those of the run without faults had a save under way.
+   * files had it before the fault, at a moment when those of the run without faults had a save under way.
    */
   private async isRandomSave(outcome: Outcome, min: number): Promise<boolean> {
     const { baseline, struck, target } = this;
     const { checks, judge, recording } = baseline;
-    if (min > this.earlier || "error" in outcome || (this.own.find(outcome) ?? Infinity) <= this.earlier) return false;
+    if ("error" in outcome || this.own.find(outcome) !== undefined) return false;
     const at = recording.calls.indexOf(target);
     const isUnderWay = async ({ volume }: CrashPoint): Promise<boolean> =>
-      judge.find(await checks.peek(volume), this.earlier + 1) !== undefined;
-    const before = recording.points.findLast(({ begun }) => begun <= at) as CrashPoint;
-    if ((await isUnderWay(before)) && sameOutcome(outcome, await checks.peek(struck.beforeFault as Volume)))
-      return true;
+      judge.find(await checks.peek(volume), (this.numbers[min] as number) + 1) !== undefined;
+    for (const { begun, volume } of struck.beforeFault.toReversed()) {
+      const usual = recording.points.findLast((point) => point.begun <= Math.min(begun, at)) as CrashPoint;
+      if ((await isUnderWay(usual)) && sameOutcome(outcome, await checks.peek(volume))) return true;
+    }
     // The part of a write that a full disk takes may hold the first saves of a batch.
     for (const torn of recording.points.filter(({ begun, torn: bytes }) => begun === at + 1 && bytes !== undefined)) {
       if (await isUnderWay(torn)) return !(await this.hasFixedValues());

@@ -6,6 +6,7 @@ import { isNumbered, onlyReads } from "./disk/disk-call.ts";
 import { isWithin, ROOT } from "./disk/root.ts";
 import { codeOf, isSimulatedError } from "./disk/system-error.ts";
 import { nativeCode } from "./escapes.ts";
+import { filesOf } from "./folder-content.ts";
 import { describeOutcome } from "./judge.ts";
 import { describeError, describeValue, sameOutcome, type Outcome } from "./outcome.ts";
 import { endOf, type Recording } from "./recording.ts";
@@ -23,6 +24,13 @@ export async function verify(baseline: Baseline): Promise<void> {
   await verifyWorkload(baseline);
   verifyContained(baseline.stage);
   await verifyCheck(baseline);
+  const { recording, stage, checks } = baseline;
+  const { changes } = endOf(recording);
+  if (filesOf(stage.untouched()).size === 0 && recording.saves.every((save) => save.changes === changes)) {
+    checks.note(
+      msg`nothing was written after the first saved(), so no old data was at risk: save twice, or add a setup`,
+    );
+  }
 }
 
 /** @throws CrashTestError if a thread or a program was to work in the test's folder */

@@ -34,7 +34,7 @@ export interface DirtyFile {
 const MAX_COMBINATIONS = 3_000;
 /** A sample decides about at most this many pages in all, so that its cost does not multiply with the file's size. */
 const MAX_DRAWN_PAGES = 30_000;
-const MIN_DRAWS = 100;
+const MIN_DRAWS = 24;
 /**
  * For writes of at most this many sectors, every torn combination is tried. For longer writes, only those with a single
  * cut.
@@ -83,13 +83,16 @@ export function fileVariants(
   const sizes = size?.choice.options ?? 1;
   const chosenSizes = Array.from({ length: sizes }, (_, option) => sizeAfterCrash(file, option, floor));
   // A sparse draw must not spend its one page on one whose content the size decides, as in a new file on ext4.
-  const isDecided = (choice: PageChoice): boolean =>
-    chosenSizes.every((chosen) => {
+  const isDecided = (choice: PageChoice): boolean => {
+    const { page, touching } = choice;
+    // The later the size, the more of the page's writes must have reached the disk with it.
+    const covering = chosenSizes.filter((chosen) => inside(choice, chosen));
+    return [...covering.slice(0, 1), ...covering.slice(-1)].every((chosen) => {
       const versionUnder = (version: number): number =>
-        possibleFate(volume.crashModel, file, choice.page, choice.touching, { ...UNTOUCHED, version }, chosen, floor)
-          .version;
-      return !inside(choice, chosen) || versionUnder(0) === versionUnder(choice.touching.length);
+        possibleFate(volume.crashModel, file, page, touching, { ...UNTOUCHED, version }, chosen, floor).version;
+      return versionUnder(0) === versionUnder(touching.length);
     });
+  };
   const lists = pages.map(({ choice }) =>
     sampling === "sparse" && isDecided(choice) ? [0] : usefulOptions(choice, volume.sectorBytes),
   );
@@ -107,18 +110,18 @@ export function fileVariants(
   const all = pages.map(({ choice }) => choice.touching.length - choice.floor);
   add(0, none);
   const combinations = lists.reduce((product, list) => product * list.length, sizes);
-  const isSample = combinations > MAX_COMBINATIONS;
+  const affordable = sampling === "uniform" ? Infinity : Math.max(MIN_DRAWS, MAX_DRAWN_PAGES / lists.length);
+  const draws = Math.min(MAX_COMBINATIONS, affordable);
+  const isSample = combinations > draws;
   if (!isSample) {
     for (let option = 0; option < sizes; option++) {
       for (const options of product(lists)) add(option, options);
     }
   } else {
-    for (let option = 0; option < sizes; option++) {
+    for (let option = 0; option < sizes; option += Math.ceil(sizes / affordable) || 1) {
       add(option, none);
       add(option, all);
     }
-    const affordable = Math.max(MIN_DRAWS, MAX_DRAWN_PAGES / lists.length);
-    const draws = sampling === "uniform" ? MAX_COMBINATIONS : Math.min(MAX_COMBINATIONS, affordable);
     for (let draw = 0; draw < draws; draw++) {
       if (sampling === "sparse" && draw % 4 !== 0 && lists.length > 0) {
         add(random.chance(3, 4) ? sizes - 1 : random.below(sizes), drawSparse(lists, none, all, random));

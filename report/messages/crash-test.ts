@@ -231,5 +231,9 @@ export const crashTestChinese: readonly (readonly [string, string])[] = [
     "the library was still at work after the workload, which was not tested: let the workload wait for it",
     "workload 结束后库仍在工作，这部分未经测试：请让 workload 等它完成",
   ],
+  [
+    "nothing was written after the first saved(), so no old data was at risk: save twice, or add a setup",
+    "第一次 saved() 之后没有任何写入，因此没有测到旧数据是否会被破坏：请保存两次，或添加 setup",
+  ],
   ['only the case "{1}" was tried', '只测试了 "{1}" 这一种情况'],
 ];

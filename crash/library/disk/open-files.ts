@@ -110,8 +110,11 @@ export class OpenFiles {
       return this.calls.perform({ kind: "write", path, position: at, bytes, allocated }, (max) => {
         const count = this.writePages(inode, buffer.subarray(0, Math.min(bytes, max)), at);
         if (position === undefined) file.position = at + count;
-        const { volume } = this.calls;
-        if ((flags & (O_SYNC | O_DSYNC)) !== 0) volume.syncFile(inode, inode.unsynced.end, volume.order);
+        if ((flags & (O_SYNC | O_DSYNC)) === 0) return count;
+        // Such a write is safe when it returns, but no more atomic than any other.
+        const { volume, observer } = this.calls;
+        observer?.during(count, true);
+        volume.syncFile(inode, inode.unsynced.end, volume.order);
         return count;
       });
     });
@@ -197,7 +200,7 @@ export class OpenFiles {
     world.hasSampledCuts ||= isSample;
     let done = 0;
     for (const end of [...cuts, bytes.length]) {
-      if (done > 0) observer?.during(done);
+      if (done > 0) observer?.during(done, false);
       const slab = volume.slabs.copy(bytes, done, end - done);
       done += volume.write(file, slab, volume.slabs.start, end - done, position + done, false);
       stamp(file);

@@ -10,8 +10,8 @@ import type { World } from "./world.ts";
 export interface CallObserver {
   /** Called before a call that would succeed. Returns the fault that strikes it, if any. */
   before(call: DiskCall): Strike | undefined;
-  /** Called in the middle of a write, when `bytes` of it have taken effect. */
-  during(bytes: number): void;
+  /** Called in the middle of a write, when `bytes` of it have taken effect. @param syncs whether its sync is next */
+  during(bytes: number, syncs: boolean): void;
   /** Called after the call, also if a fault has struck it. */
   after(call: DiskCall, strike: Strike | undefined): void;
 }

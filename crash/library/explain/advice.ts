@@ -14,7 +14,7 @@ export function adviceFor(failure: Failure): Translatable | undefined {
     return msg`when opening, remove what a crash has left, such as an incomplete last record.`;
   // What happens in a recovery depends on code that the list of calls does not show.
   if (where.crashes.length > 1) return undefined;
-  const [{ calls: count, state }] = where.crashes;
+  const [{ calls: count, state, settled }] = where.crashes;
   const all = recording.calls.map(({ call }) => call).filter(isNumbered);
   const calls = all.slice(0, count);
   const isMissingSave = problem.kind === "lost" && recording.saves.some((save) => save.point === point);
@@ -46,7 +46,9 @@ export function adviceFor(failure: Failure): Translatable | undefined {
         ? msg`wait for the sync of ${source} before renaming it to ${name}.`
         : msg`sync ${source} before renaming it to ${name}.`;
     }
-    if (problem.kind === "lost") return msg`sync ${name} after writing it, before reporting the save as done.`;
+    // A sync would not help if the save that is lost had reached the disk.
+    if (problem.kind === "lost" && settled !== true && point.torn === undefined)
+      return msg`sync ${name} after writing it, before reporting the save as done.`;
     if (written?.kind === "write" && isAppended(calls, written)) return TOLERATE_TAIL;
     // A database that writes parts of its file has a way of its own to repair them.
     const isRewritten = calls.some((call) => /create|truncate/.test(call.kind) && nameOf(call.path) === name);

@@ -52,7 +52,9 @@ export function eventsOf({ where, recording, point, afterFault }: Failure): Fail
     if (caller !== undefined && caller !== place) add("place", sourceLine(caller));
     place = caller;
     const torn =
-      recorded === calls.at(-1) && point.torn !== undefined ? msg`cut off after ${point.torn} bytes` : undefined;
+      recorded === calls.at(-1) && point.torn !== undefined && point.isCovered
+        ? msg`cut off after ${point.torn} bytes`
+        : undefined;
     const remark = torn ?? (strike && describeStrike(strike));
     const text = [describeCall(call, nameOf), ...(remark === undefined ? [] : [" ← ", remark])];
     events.push({ kind: "call", text, ...(isNumbered(call) ? { call: recorded.calls } : {}) });

@@ -14,12 +14,14 @@ import {
 } from "./arguments.ts";
 import { cp } from "./copy-tree.ts";
 import { mkdir, mkdtemp, readdir, rm, rmdir, SimulatedDir, unlessMissing } from "./folders.ts";
-import type { Context } from "./sequence.ts";
+import type { Context, Sequence } from "./sequence.ts";
 import { unwatchFile, watch, watchFile } from "./watchers.ts";
 import { copyFile, readFile, sync, truncate, writeFile } from "./whole-files.ts";
 
 /** What statfs(2) calls EXT4_SUPER_MAGIC. */
 const EXT4 = 0xef53;
+
+const RENAME_TURNS = 3;
 
 function write({ disk }: Context, fd: number, ...data: [unknown, unknown?, unknown?, unknown?]): number {
   const [first, position, encoding] = data;
@@ -28,6 +30,12 @@ function write({ disk }: Context, fd: number, ...data: [unknown, unknown?, unkno
   if (typeof first === "string") return disk.files.write(fd, whole, positionOf(position));
   const { bytes, position: at } = transferOf(...data);
   return disk.files.write(fd, bytes, at);
+}
+
+/** Takes longer than opening a file, so that the sync of a folder overtakes a rename that nobody waits for. */
+function* rename({ disk }: Context, from: string, to: string): Sequence<void> {
+  for (let turn = 0; turn < RENAME_TURNS; turn++) yield;
+  disk.rename(from, to);
 }
 
 function readv({ disk }: Context, fd: number, buffers: readonly ArrayBufferView[], at?: unknown): number {
@@ -93,7 +101,7 @@ export const OPERATIONS: Readonly<Record<string, (context: Context, ...args: nev
   truncate,
   copyFile,
   cp,
-  rename: ({ disk }, from: string, to: string) => disk.rename(from, to),
+  rename,
   link: ({ disk }, existing: string, created: string) => disk.link(existing, created),
   symlink: ({ disk }, leadsTo: unknown, path: string) => disk.symlink(pathOf(leadsTo) ?? "", path),
   unlink: ({ disk }, path: string) => disk.unlink(path),

@@ -82,6 +82,23 @@ describe("saves that are under way together", () => {
     expect(report.states).toBeGreaterThan(20);
   });
 
+  test.each([
+    ["repeat", (n: number) => String(n % 2)],
+    ["are random", () => randomUUID()],
+  ])("may each replace the file, with values that %s", async (_, valueOf) => {
+    const save = async (folder: string, n: number, value: string): Promise<void> => {
+      await writeFile(join(folder, `tmp${n}`), value, { flush: true });
+      await rename(join(folder, `tmp${n}`), join(folder, "value"));
+      await syncFolder(folder);
+    };
+    const report = await crashTest<string | undefined>({
+      workload: ({ folder, saved }) =>
+        Promise.all([1, 2, 3].map(valueOf).map((value, n) => save(folder, n, value).then(() => saved(value)))),
+      check: ({ folder }) => textOf(join(folder, "value")),
+    });
+    expect(report.faults).toBeGreaterThan(30);
+  });
+
   test("must not count on a sync that began before their write", async () => {
     const message = await messageOf({
       workload: async ({ folder, saved }) => {

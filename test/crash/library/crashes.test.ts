@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { crashTest, type CrashTestOptions } from "../../../crash/library/index.ts";
 import { lastValue, lineOf, logOf, openLog } from "./support/log.ts";
-import { messageOf, storeThat, syncFolder, textOf, ways } from "./support/stores.ts";
+import { messageOf, settingsThat, storeThat, syncFolder, textOf, ways } from "./support/stores.ts";
 
 describe("a write that spans pages", () => {
   const strictly = async (context: { readonly folder: string }): Promise<string> => {
@@ -43,6 +43,20 @@ describe("a write that spans pages", () => {
     expect(notes).toContain("long writes were torn at a sample of their page boundaries");
   });
 
+  test("takes no more states if the file is four times as large and comes in pieces", async () => {
+    const statesFor = async (pieces: number): Promise<number> => {
+      const store = storeThat(async (path, text) => {
+        await writeFile(`${path}.tmp`, [text, ...Array.from({ length: pieces }, () => " ".repeat(9_000))], {
+          flush: true,
+        });
+        await rename(`${path}.tmp`, path);
+        await syncFolder(dirname(path));
+      });
+      return (await crashTest({ ...store, states: 50 })).states;
+    };
+    expect(await statesFor(32)).toBeLessThan((await statesFor(8)) * 1.2);
+  });
+
   test("can lose a page in the middle, which marks at both ends do not show", async () => {
     const record = `<${"x".repeat(20_000)}>`;
     const message = await messageOf<string>({
@@ -57,6 +71,23 @@ describe("a write that spans pages", () => {
     });
     expect(message).toContain("are not what was written");
   });
+});
+
+test("a write to a file that syncs by itself can be torn between its sectors", async () => {
+  const message = await messageOf<string | undefined>({
+    setup: ({ folder }) => writeFile(join(folder, "slot"), "a".repeat(2_000)),
+    workload: async ({ folder, saved }) => {
+      await writeFile(join(folder, "slot"), "b".repeat(2_000), { flag: "rs+" });
+      saved("b".repeat(2_000));
+    },
+    check: ({ folder }) => textOf(join(folder, "slot")),
+  });
+  expect(message).toMatch(/^after a power loss, data is damaged/);
+});
+
+test("a single save into an empty folder puts no old data at risk, and the report says so", async () => {
+  const { notes } = await crashTest(settingsThat(ways.syncsAll, [1], 0));
+  expect(notes).toEqual([expect.stringContaining("no old data was at risk")]);
 });
 
 test("with the option resume, a log must not append behind a torn record", async () => {
@@ -126,6 +157,14 @@ describe("a sync that only seems to be there", () => {
     expect(await messageOf(store)).toContain("wait for the sync of db.json.tmp before renaming it to db.json");
   });
 
+  test("it overtakes a rename that nobody waits for", async () => {
+    const store = storeThat(async (path, text) => {
+      await writeFile(`${path}.tmp`, text, { flush: true });
+      await Promise.all([rename(`${path}.tmp`, path), syncFolder(dirname(path))]);
+    });
+    expect(await messageOf(store)).toMatch(/^after a power loss, saved data is lost/);
+  });
+
   test("Node ignores flush for a handle", async () => {
     const store = storeThat(async (path, text) => {
       const file = await open(`${path}.tmp`, "w");
@@ -162,6 +201,8 @@ test("a library that rewrites its file when it opens it is crashed there too", a
       return n;
     };
   expect(await messageOf({ ...store, check: tidying(ways.writesInPlace) })).toContain("check begins to recover");
+  const unawaited = tidying((path, text) => Promise.resolve(void ways.writesInPlace(path, text)));
+  expect(await messageOf({ ...store, check: unawaited })).toContain("check begins to recover");
   expect((await crashTest({ ...store, check: tidying(ways.syncsAll) })).calls).toBe(10);
 });
 

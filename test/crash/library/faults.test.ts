@@ -65,6 +65,23 @@ test("a library that ignores a failed write is told so", async () => {
   expect(message).toContain("let the save fail when this call fails: the library ignores the error and goes on");
 });
 
+test("a later save that empties the store does not excuse one that a fault has wiped", async () => {
+  const write = (path: string, text: string) =>
+    (text.length > 5_000 ? ways.ignoresShortWrites : ways.syncsAll)(path, text);
+  const store = settingsThat(write, [["x".repeat(5_000)], []], []);
+  expect((await failureOf({ ...store, only: "2:partial-write" })).message).toContain("but the library found []");
+});
+
+test("cleaning up after a failed save counts, although nobody waits for it", async () => {
+  const store = storeThat((path, text) =>
+    ways.syncsAll(path, text).catch((error: unknown) => {
+      void unlink(path).catch(() => undefined);
+      throw error;
+    }),
+  );
+  expect(await messageOf(store)).toContain("1 had been saved, but the library found 0");
+});
+
 test("a loop must go on where a short write has ended", async () => {
   const write = async (path: string, text: string): Promise<void> => {
     const file = await open(`${path}.tmp`, "w");
