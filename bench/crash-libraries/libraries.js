@@ -3,7 +3,7 @@
  * copied to where the libraries are installed.
  */
 import { rmSync } from "node:fs";
-import { open, readFile } from "node:fs/promises";
+import { open, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 /**
@@ -15,7 +15,11 @@ import { join } from "node:path";
 const load = (name) => import(name);
 
 /** @typedef {import("../../crash/library/index.ts").CrashTestOptions<number>} Options */
-/** @typedef {Pick<Options, "workload" | "check" | "setup">} Program */
+/**
+ * `before` says what `setup` leaves in the folder.
+ *
+ * @typedef {Pick<Options, "workload" | "check" | "setup"> & { readonly before?: string }} Program
+ */
 
 /** More than a block of the disk, so that a full disk can have room for a part of it. */
 const PADDING = "x".repeat(6_000);
@@ -66,7 +70,21 @@ const store = (start, save, read) => ({
   check: async ({ folder }) => /** @type {number} */ ((await read(await start(folder))) ?? 0),
 });
 
-/** @type {Readonly<Record<string, () => Promise<Program>>>} */
+/**
+ * The program that saves as docs/crash-testing.md recommends.
+ *
+ * @param {string} padding
+ */
+export const safeProgram = (padding) =>
+  file(async (path, n) => {
+    await writeFile(`${path}.tmp`, JSON.stringify({ n, padding }), { flush: true });
+    await rename(`${path}.tmp`, path);
+    const folder = await open(join(path, ".."));
+    await folder.sync();
+    await folder.close();
+  });
+
+/** @type {Readonly<Record<string, () => Promise<Program | Program[]>>>} */
 export const libraries = {
   lowdb: async () => {
     const { Low } = await load("lowdb");
@@ -89,8 +107,8 @@ export const libraries = {
     return file((path, n) => writeFileAtomic(path, textOf(n)));
   },
   atomically: async () => {
-    const { writeFile } = await load("atomically");
-    return file((path, n) => writeFile(path, textOf(n)));
+    const atomically = await load("atomically");
+    return file((path, n) => atomically.writeFile(path, textOf(n)));
   },
   conf: async () => {
     const { default: Conf } = await load("conf");
@@ -145,9 +163,11 @@ export const libraries = {
       (db, n) => db.updateAsync({ _id: "state" }, { _id: "state", n, padding: PADDING }, { upsert: true }),
       async (db) => (await db.findOneAsync({ _id: "state" }))?.n,
     );
-    // It opens a database in which at most a tenth of the records are damaged, so one with few records would be an unfair test.
+    // It opens a database in which at most a tenth of the records are damaged, so the result depends on their number.
     const others = Array.from({ length: 40 }, (_, id) => ({ _id: `other ${id}` }));
-    return { ...program, setup: async ({ folder }) => (await start(folder)).insertAsync(others) };
+    /** @type {Program["setup"]} */
+    const setup = async ({ folder }) => (await start(folder)).insertAsync(others);
+    return [program, { ...program, setup, before: "40 other records" }];
   },
   cacache: async () => {
     const { default: cacache } = await load("cacache");
@@ -170,6 +190,7 @@ export const libraries = {
     const { default: fs } = await load("node:fs");
     const author = { name: "test", email: "test@example.org", timestamp: 1, timezoneOffset: 0 };
     return {
+      before: "an empty repository",
       setup: ({ folder: dir }) => git.init({ fs, dir }),
       workload: async ({ folder: dir, saved }) => {
         for (const n of [1, 2]) {
@@ -197,6 +218,7 @@ export const libraries = {
       }
     };
     return {
+      before: "a table with one row",
       setup: ({ folder }) => use(folder, (db) => db.exec("CREATE TABLE state (n); INSERT INTO state VALUES (0)")),
       workload: ({ folder, saved }) =>
         use(folder, (db) => {
@@ -213,21 +235,15 @@ export const libraries = {
     };
   },
   "crash-safe-write-file": async () => {
-    const { writeFile } = (await load("crash-safe-write-file")).default;
+    const { default: safe } = await load("crash-safe-write-file");
     return file(
       (path, n) =>
         new Promise((resolve, reject) => {
-          writeFile(path, textOf(n), (/** @type {unknown} */ error) => (error ? reject(error) : resolve(undefined)));
+          safe.writeFile(path, textOf(n), (/** @type {unknown} */ error) =>
+            error ? reject(error) : resolve(undefined),
+          );
         }),
     );
   },
-  "node:fs, as docs/crash-testing.md writes": async () =>
-    file(async (path, n) => {
-      const fs = await load("node:fs/promises");
-      await fs.writeFile(`${path}.tmp`, textOf(n), { flush: true });
-      await fs.rename(`${path}.tmp`, path);
-      const folder = await open(join(path, ".."));
-      await folder.sync();
-      await folder.close();
-    }),
+  "node:fs, as docs/crash-testing.md writes": async () => safeProgram(PADDING),
 };

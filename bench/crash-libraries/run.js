@@ -55,17 +55,19 @@ try {
   for (const file of FILES) cpSync(join(import.meta.dirname, file), join(folder, file));
   run("npm", ["ci", "--no-audit", "--no-fund", "--silent", "--ignore-scripts"], folder);
   process.stdout.write(
-    "| library | a crash never damages data | saved data survives a power loss | a full disk or an I/O error damages nothing |\n",
+    "| library | in the folder before | a crash never damages data | saved data survives a power loss | a full disk or an I/O error damages nothing |\n",
   );
-  process.stdout.write("| --- | --- | --- | --- |\n");
+  process.stdout.write("| --- | --- | --- | --- | --- |\n");
   for (const name of wanted.length > 0 ? wanted : Object.keys(libraries)) {
-    const { whole, durable, faults } = JSON.parse(run(process.execPath, ["try-library.js", name, library], folder));
+    const rows = JSON.parse(run(process.execPath, ["try-library.js", name, library], folder));
     const installed = join(folder, "node_modules", name, "package.json");
     const version = existsSync(installed) ? ` ${JSON.parse(readFileSync(installed, "utf8")).version}` : "";
-    process.stdout.write(`| ${name}${version} | ${cell(whole)} | ${cell(durable)} | ${cell(faults)} |\n`);
-    if (!details) continue;
-    for (const { failure } of [whole, durable, faults])
-      if (failure !== undefined) process.stdout.write(`\n${failure}\n\n`);
+    for (const { before, whole, durable, faults } of rows) {
+      process.stdout.write(`| ${name}${version} | ${before} | ${cell(whole)} | ${cell(durable)} | ${cell(faults)} |\n`);
+      if (!details) continue;
+      for (const { failure } of [whole, durable, faults])
+        if (failure !== undefined) process.stdout.write(`\n${failure}\n\n`);
+    }
   }
 } finally {
   rmSync(folder, { recursive: true });

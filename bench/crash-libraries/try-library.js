@@ -10,7 +10,7 @@ const { crashTest, CrashTestError } = /** @type {typeof import("../../crash/libr
   await import(pathToFileURL(module).href)
 );
 const { libraries } = await import("./libraries.js");
-const program = await /** @type {() => Promise<import("./libraries.js").Program>} */ (libraries[name])();
+const programs = [(await libraries[name]?.()) ?? []].flat();
 
 /** @type {Readonly<Record<string, Partial<import("../../crash/library/index.ts").CrashTestOptions<number>>>>} */
 const questions = {
@@ -19,18 +19,19 @@ const questions = {
   faults: { promise: "whole", faults: "only" },
 };
 
-/** @type {Record<string, { failure?: string, seconds: number }>} */
-const answers = {};
-for (const [question, options] of Object.entries(questions)) {
-  const begun = performance.now();
-  const answer = await crashTest({ ...program, ...options }).then(
-    () => ({}),
-    (error) => {
-      if (error instanceof CrashTestError) return { failure: error.message };
-      throw error;
-    },
-  );
-  answers[question] = { ...answer, seconds: (performance.now() - begun) / 1_000 };
+const rows = [];
+for (const { before = "nothing", ...program } of programs) {
+  /** @type {Record<string, { failure?: string }>} */
+  const answers = {};
+  for (const [question, options] of Object.entries(questions)) {
+    answers[question] = await crashTest({ ...program, ...options }).then(
+      () => ({}),
+      (error) => {
+        if (error instanceof CrashTestError) return { failure: error.message };
+        throw error;
+      },
+    );
+  }
+  rows.push({ before, ...answers });
 }
-process.stdout.write(JSON.stringify(answers));
-process.exit();
+process.stdout.write(JSON.stringify(rows), () => process.exit());
