@@ -256,7 +256,10 @@ export class BackgroundWork {
         await this.obsolete.collect();
         if (!patient) throw error;
         // A compaction may have had the room, so the flush tries alone before anybody is told.
-        if (context.standalone && name === "flush" && attempt === 1) continue;
+        if (context.standalone && name === "flush" && attempt === 1) {
+          context.trace({ kind: "disk-full", reason: reasonOf(error) });
+          continue;
+        }
         if (context.reserve !== undefined) await this.room.adjust();
         state.fullDisk = error;
         context.trace({ kind: "disk-full", reason: reasonOf(error) });

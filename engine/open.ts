@@ -54,6 +54,7 @@ export async function openDatabase(settings: DatabaseSettings, ...more: unknown[
       return database;
     } catch (error) {
       if (!context.standalone || !isFileSystemError(error, "ENOSPC") || attempt === 3) throw error;
+      context.trace({ kind: "disk-full", reason: error.message });
     }
   }
 }

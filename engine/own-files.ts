@@ -77,7 +77,7 @@ export async function refuseForeignDirectory(context: EngineContext): Promise<vo
   const headOf = (name: string): Promise<Uint8Array> =>
     readSmallFile(fs, context.path(name), LOG_BLOCK_BYTES).catch((error: unknown) => {
       // If the file is needed, the attempt to open the database meets the error again.
-      if (isFileSystemError(error)) return new Uint8Array(0);
+      if (isOutOfReach(error)) return new Uint8Array(0);
       throw error;
     });
   const manifests = names.filter((name) => parseFileName(name)?.kind === "manifest");
@@ -128,11 +128,16 @@ async function isOwn(
     // An expected file that cannot be read may hold writes, so the caller must meet the error. One that a running writer
     // has just deleted is no error yet.
     if (isExpected && isFileSystemError(error, "ENOENT")) return true;
-    if (isExpected || !isFileSystemError(error)) throw error;
+    if (isExpected || !isOutOfReach(error)) throw error;
     return false;
   } finally {
     await handle?.close();
   }
+}
+
+/** Whether an error says that a name is gone, or is no file that this process may read. The disk itself is sound. */
+function isOutOfReach(error: unknown): boolean {
+  return isFileSystemError(error) && ["ENOENT", "ESTALE", "EISDIR", "EACCES", "EINVAL"].includes(error.code);
 }
 
 async function readPart(handle: FileHandle, position: number, length: number): Promise<Uint8Array> {

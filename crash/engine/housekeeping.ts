@@ -1,3 +1,4 @@
+import { RESERVE_NAME } from "../../engine/base/space-reserve.ts";
 import { UNFINISHED } from "../../engine/checkpoint.ts";
 import { DEFAULT_OPTIONS, type Database, type EngineOptions } from "../../engine/index.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
@@ -91,6 +92,7 @@ export function leftoverOf(
   const room = new Map([
     ["CURRENT", 1],
     ["LOCK", 1],
+    [RESERVE_NAME, 1],
     ["MANIFEST-", 1],
     [".log", immutableBytes > 0 ? 2 : 1],
   ]);

@@ -45,11 +45,12 @@ function aged(parts: EngineParts): EngineParts {
 /** Returns how to open the database of a workload. */
 export function settingsOf(
   host: Host,
-  { options, slowSyncs, noLinks, aged: isAged }: CrashWorkload,
+  { options, slowSyncs, standalone, noLinks, aged: isAged }: CrashWorkload,
   parts: EngineParts,
 ): DatabaseSettings {
   const fs = host.fs("local");
   if (slowSyncs === true) Object.assign(fs, { syncsSlowly: true });
+  if (standalone === true) Object.assign(host, { standalone });
   if (noLinks === true) Object.assign(fs, { link: refuseLink });
   return { host, fs, directory: DIRECTORY, options, parts: isAged === true ? aged(parts) : parts };
 }

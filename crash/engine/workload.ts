@@ -117,6 +117,8 @@ export interface CrashWorkload {
   readonly options: Partial<EngineOptions>;
   /** Whether the disk says that it syncs slowly, like a real one: see `FileSystem.syncsSlowly`. */
   readonly slowSyncs?: boolean;
+  /** Whether the engine runs as a library: see `LocalHost.standalone`. */
+  readonly standalone?: boolean;
   /** Whether the disk refuses to give a file a second name, so that checkpoints have to copy tables. */
   readonly noLinks?: boolean;
   /** Whether the database has had so many writes and files that their numbers are about to get longer. */

@@ -86,6 +86,22 @@ const WORKLOADS: readonly CrashWorkload[] = [
     ],
   },
   {
+    name: "library",
+    summary: "the engine as a library: it knows its files by their content, reserves space, and its readers sync",
+    options: { ...SMALL, followLog: "synced" },
+    slowSyncs: true,
+    standalone: true,
+    steps: [
+      ...each("ab", (key) => synced(put(key, 30))),
+      FLUSH,
+      later(put("c", 30)),
+      FOLLOW,
+      { do: "compact" },
+      synced(put("a", 30)),
+      { do: "checkpoint" },
+    ],
+  },
+  {
     name: "one-flush",
     summary: "a memtable becomes a table, its log goes",
     options: SMALL,

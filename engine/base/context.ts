@@ -38,7 +38,10 @@ export class EngineContext {
     this.cpu = new CpuMeter(host);
     this.health = new Health(directory);
     this.standalone = host.standalone === true;
-    if (this.standalone && options.reserveSpace) this.reserve = new SpaceReserve(fs, this.path(RESERVE_NAME));
+    if (this.standalone && options.reserveSpace) {
+      const onFull = (error: unknown): void => this.trace({ kind: "disk-full", reason: reasonOf(error) });
+      this.reserve = new SpaceReserve(fs, this.path(RESERVE_NAME), onFull);
+    }
   }
 
   /** Creates a file of this database and opens it for writing. It never replaces another. */

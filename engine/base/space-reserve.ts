@@ -22,6 +22,7 @@ export class SpaceReserve {
   isLoggingTooMuch = false;
   private readonly fs: FileSystem;
   private readonly path: string;
+  private readonly onFull: (error: FileSystemError) => void;
   private readonly mutex = new Mutex();
   private handle: FileHandle | undefined;
   private isOpen = false;
@@ -29,7 +30,9 @@ export class SpaceReserve {
   private forTables = 0;
   private forValues = 0;
 
-  constructor(fs: FileSystem, path: string) {
+  /** @param onFull called when the disk is full, also if no caller notices */
+  constructor(fs: FileSystem, path: string, onFull: (error: FileSystemError) => void) {
+    this.onFull = onFull;
     this.fs = fs;
     this.path = path;
   }
@@ -66,6 +69,7 @@ export class SpaceReserve {
         if (this.size < wanted) await this.growTo(wanted + Math.min(Math.ceil(wanted / 8), 8 * CHUNK_BYTES));
       } catch (error) {
         if (!isFileSystemError(error, "ENOSPC")) throw error;
+        this.onFull(error);
         if (this.size >= wanted) return;
         const full = new FileSystemError("ENOSPC", error.syscall, this.path);
         full.message += ": the disk is full; free some space, or delete keys and call compactRange()";
@@ -74,15 +78,15 @@ export class SpaceReserve {
     });
   }
 
-  /** Comes as close to what is wanted as the disk allows. The next {@link fill} reports what went wrong. */
+  /** Comes as close to what is wanted as the disk allows. */
   async adjust(): Promise<void> {
+    await this.mutex.run(async () => {
+      if (this.size > 2 * this.wanted) await this.shrinkTo(this.wanted);
+    });
     try {
-      await this.mutex.run(async () => {
-        if (this.size > 2 * this.wanted) await this.shrinkTo(this.wanted);
-      });
       await this.fill();
     } catch (error) {
-      if (!isFileSystemError(error)) throw error;
+      if (!isFileSystemError(error, "ENOSPC")) throw error;
     }
   }
 
@@ -123,6 +127,7 @@ export class SpaceReserve {
   private withRoom<T>(call: () => Promise<T>, bytes: number, use: SpaceUse): Promise<T> {
     return call().catch((first: unknown) => {
       if (!isFileSystemError(first, "ENOSPC")) throw first;
+      this.onFull(first);
       // Under the mutex, so that the reserve does not grow back before the call gets the space.
       return this.mutex.run(async () => {
         const isTooMuch = use === "log" && this.isLoggingTooMuch;
