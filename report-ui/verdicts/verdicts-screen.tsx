@@ -1,5 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { designOf } from "../../report/comparison/grades.ts";
+import { testedText } from "../../report/describe-tested.ts";
 import { scenarioSummary } from "../../report/messages/catalogue.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
@@ -233,6 +234,7 @@ function Cell({
     <button
       type="button"
       class={`matrix-cell verdict-${verdict}`}
+      title={testedText(entry.counts, page.language.value).join("\n")}
       disabled={opened === undefined || verdict === "not-run"}
       onClick={() => {
         if (opened !== undefined) page.show(opened);

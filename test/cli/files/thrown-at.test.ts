@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { thrownAt } from "../../../cli/files/thrown-at.ts";
 
-/** The folder that contains the command line, and so the bundle when one runs. */
-const HERE = new URL("../../../cli/", import.meta.url).href;
+/** The folder of the module under test, which is that of the bundle when one runs. */
+const HERE = new URL("../../../cli/files/", import.meta.url).href;
 
 function thrownFrom(...places: readonly string[]): Error {
   const error = new TypeError("no luck");
