@@ -71,10 +71,8 @@ export async function carryOut(
   host.trace({ kind: "client-invoked", process, op, key, value: traceable(input) });
   try {
     const { value, node, position } = await client.execute(toClientOperation(operation), target, sync);
-    const lack = lackOf(operation, value);
-    if (lack !== undefined) throw new Error(`the answer of ${node} to ${op} lacks ${lack}`);
     const found = outputOf(operation, value);
-    log.end(record, { outcome: "ok", value: found, node, position });
+    log.end(record, { outcome: "ok", value: found, node, position, lacks: lackOf(operation, value) });
     host.trace({ kind: "client-answered", process, op, key, value: traceable(found), node });
     return undefined;
   } catch (error) {

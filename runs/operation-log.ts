@@ -23,6 +23,8 @@ export interface RecordedOperation extends Operation {
   readonly fresh: ReadTarget["fresh"];
   /** The size with which a register's value is written or compared: two values with the same label may differ in it. */
   readonly bytes?: number | undefined;
+  /** An account or a step that was asked for, and is missing in the answer. */
+  readonly lacks?: string | undefined;
   /** Whose acknowledgement a change waits for, where its client chose. */
   readonly sync: SyncMode | undefined;
   /**
@@ -47,7 +49,7 @@ export type Caller = Pick<RecordedOperation, "process" | "by" | "workload" | "re
 
 /** How an operation ended, as far as its client knows. */
 export type Ending = Pick<RecordedOperation, "outcome"> &
-  Partial<Pick<RecordedOperation, "value" | "error" | "node" | "position">>;
+  Partial<Pick<RecordedOperation, "value" | "error" | "node" | "position" | "lacks">>;
 
 /** Records the operations of a run as they begin and end. */
 export class OperationLog {
@@ -113,7 +115,7 @@ export class OperationLog {
     record.returned = { time: 0, entry: record.end };
   }
 
-  end({ index }: RecordedOperation, { outcome, value, error, node, position }: Ending): void {
+  end({ index }: RecordedOperation, { outcome, value, error, node, position, lacks }: Ending): void {
     const record = this.records[index] as Writable<RecordedOperation>;
     const [time, entry] = [this.now(), this.entries++];
     record.returned = { time, entry };
@@ -121,6 +123,7 @@ export class OperationLog {
     record.error = error;
     record.node = node;
     record.position = position;
+    if (lacks !== undefined) record.lacks = lacks;
     if (outcome === "ok") {
       const latest = this.latest.get(record.key ?? "");
       record.value = value === latest ? latest : value;

@@ -45,6 +45,7 @@ export const testedEnglish = {
   "gap-fault-no-target":
     "no {class:fault} fault struck, of {planned} planned: the design has nothing that it could strike",
 
+  "finding-incomplete-answer": "{host} answered {op} without {lacks}, which the client had asked for",
   "finding-disordered-scan": "a scan of at most {limit} keys from {from}, in order and each once, returned {keys}",
 
   "consistency-values-only": "only foreign values judged",
@@ -109,6 +110,7 @@ export const testedChinese: Readonly<Record<keyof typeof testedEnglish, string>>
   "gap-fault-no-action": "计划的 {planned} 次运维操作均未执行：该设计没有运维操作 '{lacks}'",
   "gap-fault-no-target": "计划的 {planned} 次“{class:fault}”故障均未触发：该设计中没有可注入的对象",
 
+  "finding-incomplete-answer": "{host} 对 {op} 的响应缺少客户端请求的 {lacks}",
   "finding-disordered-scan": "从 {from} 开始的扫描应按顺序返回至多 {limit} 个不重复的键，实际返回 {keys}",
 
   "consistency-values-only": "仅检查了是否读到从未写入的值",

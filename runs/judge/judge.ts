@@ -71,12 +71,22 @@ export function judge(evidence: Evidence): Judgement {
     for (const { name, time, event } of evidence.broken) {
       findings.push({ ...findingAt("invariant-broken", "", time, {}), message: messageOf(event, { invariant: name }) });
     }
-    findings.push(...refusedSteps(evidence), ...incompleteSteps(evidence));
+    findings.push(...refusedSteps(evidence), ...incompleteSteps(evidence), ...incompleteAnswers(evidence));
     const unrecovered = healing !== undefined && healing.recovered === undefined;
     if (!evidence.clientsFinished && !unrecovered) findings.push(unfinished(evidence));
   }
   findings.sort((a, b) => a.time - b.time || (a.operation ?? 0) - (b.operation ?? 0));
   return { findings, undecided, promises: promiseStatuses(evidence) };
+}
+
+/** Finds answers that leave out a part of their request. No promise allows that. */
+function incompleteAnswers({ operations }: Evidence): Finding[] {
+  return operations.flatMap(({ lacks, op, node = "", index }) => {
+    if (lacks === undefined) return [];
+    const kind = op === "txn" ? "transaction-anomaly" : "wrong-total";
+    const message = { id: "finding-incomplete-answer", params: { host: node, op, lacks } };
+    return [findingFrom(kind, { kind, operations: [index], message }, operations)];
+  });
 }
 
 function unfinished({ operations, time, limit }: Evidence): Finding {

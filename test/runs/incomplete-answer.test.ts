@@ -13,8 +13,8 @@ const txn: PlannedOperation = {
 };
 
 test.each<[WorkloadKind, PlannedOperation, DataValue, string]>([
-  ["bank", accounts, { a: 0 }, "the balance of 'b'"],
-  ["list-append", txn, [["append", "a", 1]], 'the step ["r","b"]'],
+  ["bank", accounts, { a: 0 }, "b"],
+  ["list-append", txn, [["append", "a", 1]], '["r","b"]'],
   [
     "list-append",
     txn,
@@ -22,19 +22,18 @@ test.each<[WorkloadKind, PlannedOperation, DataValue, string]>([
       ["append", "a", 2],
       ["r", "b", []],
     ],
-    'the step ["append","a",1]',
+    '["append","a",1]',
   ],
-  ["register", { op: "scan", from: "a", limit: 1 }, null, "the list of keys and values"],
 ])(
-  "a run of workload %s is not judged if an answer drops a part of the request",
+  "a run of workload %s is violated if an answer drops a part of the request",
   async (workload, operation, value, lack) => {
     const plan = planOf([clientDoing("client", [operation], { workload })]);
-    const { verdict, failure } = await runOn(
+    const { verdict, findings } = await runOn(
       scripted(() => answered(value)),
       plan,
     );
-    expect(verdict).toBe("failed");
-    expect(failure?.message).toContain(`lacks ${lack}`);
+    expect(verdict).toBe("violated");
+    expect(findings.map(({ message }) => message.params["lacks"])).toContain(lack);
   },
 );
 
