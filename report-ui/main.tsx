@@ -1,4 +1,5 @@
 import { render } from "preact";
+import { designOf } from "../report/comparison/grades.ts";
 import { render as renderMessage } from "../report/messages/render.ts";
 import { readSuiteReport, ReportFormatError, type SuiteReport } from "../report/suite-report.ts";
 import type { Plan } from "../runs/plan.ts";
@@ -33,6 +34,9 @@ async function readPlans(): Promise<readonly Plan[]> {
 }
 
 function show([report, plans]: readonly [SuiteReport | undefined, readonly Plan[]]): void {
+  const designs = new Set(report?.entries.map(({ topology }) => designOf(topology)));
+  // Whoever has tested a single design is not choosing one.
+  if (designs.size === 1 && location.hash === "") location.replace("#verdicts");
   const preferences = loadPreferences(document.documentElement);
   const page = new Page({ preferences, makeEngine: () => new EngineRoom(startWorker), report, plans, build });
   render(<App page={page} />, document.getElementById("page") as HTMLElement);

@@ -8,6 +8,7 @@ import type { MessageId } from "../../report/messages/english.ts";
 import { seedReplay } from "../../report/replay-command.ts";
 import { oneOf } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
+import { printCaution } from "../reporters/print-comparison.ts";
 import { counted, findingTitle, problemText } from "../reporters/wording.ts";
 import { topologyFound } from "../files/found-again.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
@@ -88,13 +89,15 @@ function print(
   lines.push(["why-rests-on", out.say("why-seeds", { runs, first, last: first + counts.seeds - 1 })]);
   lines.push(["why-definition", out.say(`define-${metric}`)]);
   if (cell !== undefined) lines.push(["why-worked-out", out.render(describeFormula(cell.column.formula))]);
-  const grade = cell === undefined ? mode.consistency.grade : cell.grade;
-  if (grade !== undefined) lines.push(["why-document", `${grade.mark} ${out.say(grade.word)}`]);
   const { smallestSeed } = mode;
   const violating =
     smallestSeed === undefined ? out.say("why-no-violation") : out.say("why-smallest-seed", { seed: smallestSeed });
   lines.push(["why-violations", violating]);
   printLines(out, lines);
+  if (cell !== undefined) {
+    out.write("\n");
+    printCaution(out);
+  }
   const shown = seed ?? smallestSeed ?? first;
   out.write(`\n${out.say("console-replay")}\n  ${out.cyan(replay(shown))}\n`);
 }

@@ -1,6 +1,6 @@
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { bestIn, FIGURE_GROUPS, figureIn, type DesignRow } from "../../report/designs/design-rows.ts";
+import { bestIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/format-figure.ts";
 import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
@@ -19,9 +19,7 @@ interface Column {
 /** Prints all figures of designs, each with its interval, and says what they rest on. */
 export function printDesigns(out: Terminal, rows: readonly DesignRow[], measurements: Measurements): void {
   out.write(`${wrap(systemText(measurements.system, out.language), out.width, "  ").join("\n")}\n`);
-  for (const group of Object.keys(FIGURE_GROUPS) as (keyof typeof FIGURE_GROUPS)[]) {
-    const ids = FIGURE_GROUPS[group].filter((id: FigureId) => rows.some((row) => figureIn(row, id) !== undefined));
-    if (ids.length === 0) continue;
+  for (const { group, ids } of tablesOf(rows)) {
     out.write(`\n${out.bold(out.say(`figures-${group}`))}\n`);
     printTable(
       out,

@@ -42,6 +42,7 @@ export function printComparison(out: Terminal, { modes }: Comparison): void {
   const columns = COLUMNS.filter(({ ids }) =>
     modes.some(({ cells }) => cells.some(({ column, value }) => value !== undefined && ids.includes(column.id))),
   );
+  if (columns.length > 0) printCaution(out);
   for (const [at, block] of blocksOf(columns, out.width).entries()) {
     if (at > 0) out.write("\n");
     printBlock(out, modes, block, at === 0);
@@ -50,6 +51,12 @@ export function printComparison(out: Terminal, { modes }: Comparison): void {
   const below = out.say(sure ? "compare-below-interval" : "compare-below-range");
   out.write(`\n${wrap(below, out.width, "  ").map(out.dim).join("\n")}\n`);
   printRemainingDoubt(out, modes);
+}
+
+/** Says that figures of runs with faults do not compare designs, and what does. */
+export function printCaution(out: Terminal): void {
+  const text = `${out.say("hunt-figures")} ${out.say("hunt-figures-instead")}`;
+  out.write(`${wrap(text, out.width, "").map(out.dim).join("\n")}\n`);
 }
 
 /** Says how many runs may still break a promise that none of these broke. */

@@ -6,12 +6,13 @@ import { VerdictWord } from "../shell/verdict-word.tsx";
 import { figuresOf, figureText } from "./figures.ts";
 import { subjectOf, type Hunted } from "./hunt.ts";
 import type { Lesson } from "./lesson.ts";
+import { Measured } from "./measured.tsx";
 import { tellIn } from "./story.ts";
 
-/** Runs the plan of a lesson on other designs, and shows the figures of each next to its description. */
+/** Runs the plan of a lesson on other designs, and shows what happened in each next to its description. */
 export function Compared({
   lesson,
-  comparison: { title, figures, designs },
+  comparison: { title, figures, measured, designs },
   found,
 }: {
   readonly lesson: Lesson;
@@ -66,6 +67,7 @@ export function Compared({
           );
         })}
       </ul>
+      {measured !== undefined && <Measured designs={designs.map(({ topology }) => topology)} ids={measured} />}
     </>
   );
 }

@@ -20,9 +20,10 @@ export const FIGURES = [
 export type Figure = (typeof FIGURES)[number];
 export type Figures = Readonly<Record<Figure, number>>;
 
-const TIMES: readonly Figure[] = ["write-latency", "slowest-read", "outage"];
+/** The figures that count operations. The others are times. */
+export const COUNTS = ["lost-writes", "failed-reads", "stale-reads"] as const satisfies readonly Figure[];
 
-/** Returns what a lesson compares: metrics of its run. */
+/** Returns the figures of a lesson's run. */
 export function figuresOf({ operations, metrics }: Recording): Figures {
   const measured = new Map(metrics.map(({ name, values }) => [name, Distribution.of(values)]));
   const valuesOf = (name: string): Distribution => measured.get(name) ?? new Distribution();
@@ -44,5 +45,6 @@ export function figuresOf({ operations, metrics }: Recording): Figures {
 /** Returns undefined if there is no such figure. */
 export function figureText(figure: Figure, figures: Figures): string | undefined {
   const value = figures[figure] as number | undefined;
-  return value === undefined ? undefined : TIMES.includes(figure) ? formatRoughly(value) : String(value);
+  if (value === undefined) return undefined;
+  return COUNTS.some((count) => count === figure) ? String(value) : formatRoughly(value);
 }

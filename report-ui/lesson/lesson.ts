@@ -1,6 +1,7 @@
 import * as v from "valibot";
+import { FIGURE_IDS } from "../../evaluation/figures/definitions.ts";
 import type { PlanDraft } from "../../scenarios/complete-scenario.ts";
-import { FIGURES } from "./figures.ts";
+import { COUNTS, FIGURES } from "./figures.ts";
 
 /**
  * A lesson about a run that is executed while the reader learns: predict, run, reveal, explain. It is plain data, so a new
@@ -30,7 +31,10 @@ const moment = v.strictObject({
 
 const comparison = v.strictObject({
   title: text,
-  figures: v.array(v.picklist(FIGURES)),
+  /** What to count in the run of each design. Times of single runs would be mistaken for those of the designs. */
+  figures: v.array(v.picklist(COUNTS)),
+  /** The figures that compare the designs. They come from the shipped measurements of one rack. */
+  measured: v.exactOptional(v.array(v.picklist(FIGURE_IDS))),
   designs: v.array(
     v.strictObject({
       topology: v.string(),

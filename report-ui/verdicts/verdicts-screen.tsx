@@ -18,6 +18,7 @@ import { keptCases } from "../../scenarios/kept-cases.ts";
 import type { OpenedRun } from "../run/run-session.ts";
 import { knownRunOf } from "../shell/known-runs.ts";
 import { usePage, type Page } from "../shell/page.ts";
+import { formatRoute } from "../shell/route.ts";
 import { ModeName, TopologyName } from "../shell/topology-name.tsx";
 import "./verdicts.css";
 
@@ -197,17 +198,24 @@ function Key({ rows }: { readonly rows: readonly MatrixRow[] }) {
   const page = usePage();
   const language = page.language.value;
   const described = [...new Set(rows.map(({ scenario }) => scenario))].flatMap((name) => {
-    const scenario = scenarios.get(name);
-    return scenario === undefined ? [] : [{ name, summary: scenarioSummary(name, scenario.summary, language) }];
+    const summary = scenarios.get(name)?.summary;
+    const hasSeeds = rows.some(({ scenario, isCase }) => scenario === name && !isCase);
+    if (summary === undefined && !hasSeeds) return [];
+    return [{ name, hasSeeds, summary: summary === undefined ? "" : scenarioSummary(name, summary, language) }];
   });
   return (
     <div class="matrix-key hint">
       <p>{page.say("matrix-key")}</p>
       <dl>
-        {described.map(({ name, summary }) => (
+        {described.map(({ name, hasSeeds, summary }) => (
           <div key={name}>
             <dt>{name}</dt>
-            <dd>{summary}</dd>
+            <dd>
+              {summary}{" "}
+              {hasSeeds && (
+                <a href={formatRoute({ at: "scenario", settings: { scenario: name } })}>{page.say("matrix-details")}</a>
+              )}
+            </dd>
           </div>
         ))}
       </dl>

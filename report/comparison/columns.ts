@@ -3,7 +3,7 @@ import type { FigureUnit } from "../../runs/metrics/measure.ts";
 
 export const KIBIBYTE = 1024;
 
-/** The columns by which a report compares designs. */
+/** The figures by which a report describes the runs of a scenario. */
 export const COLUMN_IDS = [
   "lost-writes",
   "answered-in-faults",

@@ -4,7 +4,6 @@ import { judgedConsistency } from "../judged-consistency.ts";
 import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";
 import { COLUMNS, evaluate, type Column, type ColumnId, type MetricSource } from "./columns.ts";
 import { exposuresOf, type Exposure } from "./exposure.ts";
-import { gradeOf, type Grade } from "./grades.ts";
 import { spreadOf, type Spread } from "./spread.ts";
 
 /** The value of a seed in a column. */
@@ -20,7 +19,6 @@ export interface Cell {
   /** The value of each seed that the report lists. */
   readonly seeds: readonly SeedValue[];
   readonly spread: Spread | undefined;
-  readonly grade: Grade | undefined;
 }
 
 /** The consistency for which a mode was judged, and whether all runs kept it. */
@@ -33,7 +31,6 @@ export interface Consistency {
    * or is undecided.
    */
   readonly broken: { readonly title: Message; readonly share: number; readonly seed: number } | undefined;
-  readonly grade: Grade | undefined;
 }
 
 /** A mode in one scenario. */
@@ -44,8 +41,6 @@ export interface ComparedMode {
   readonly exposure: Exposure;
   /** The smallest seed with a violation, if any. */
   readonly smallestSeed: number | undefined;
-  /** The number of acknowledged writes in all runs, for comparison with the lost ones. */
-  readonly acknowledged: number;
   readonly cells: readonly Cell[];
 }
 
@@ -54,7 +49,10 @@ export interface Comparison {
   readonly modes: readonly ComparedMode[];
 }
 
-/** Compares the modes of each scenario in the report. The scenarios with the most modes come first. */
+/**
+ * Lists the modes of each scenario in the report, the scenarios with the most modes first. The figures describe runs with faults,
+ * which differ from mode to mode: only those of `evaluation/` compare designs.
+ */
 export function comparisonsOf({ entries }: Pick<SuiteReport, "entries">): Comparison[] {
   const scenarios = new Map<string, SuiteReportEntry[]>();
   for (const entry of entries) {
@@ -95,7 +93,6 @@ function compareMode(entry: SuiteReportEntry, exposure: Exposure): ComparedMode 
     consistency: consistencyOf(entry),
     exposure,
     smallestSeed: violating.length === 0 ? undefined : Math.min(...violating),
-    acknowledged: evaluate({ kind: "sum", of: "writes-ok" }, source) ?? 0,
     cells: COLUMNS.map((column) => {
       const seeds = runs.flatMap(({ seed, values }) => {
         const value = values[column.id];
@@ -106,13 +103,12 @@ function compareMode(entry: SuiteReportEntry, exposure: Exposure): ComparedMode 
         value: evaluate(column.formula, source),
         seeds,
         spread: spreadOf(seeds.map(({ value }) => value)),
-        grade: gradeOf(topology, column.id),
       };
     }),
   };
 }
 
-function consistencyOf({ topology, counts, expectation, agreement }: SuiteReportEntry): Consistency {
+export function consistencyOf({ topology, counts, expectation, agreement }: SuiteReportEntry): Consistency {
   const { holds, excused, violated } = counts.verdicts;
   const worst = worstFinding(counts, expectation);
   return {
@@ -126,6 +122,5 @@ function consistencyOf({ topology, counts, expectation, agreement }: SuiteReport
             share: worst.seeds / counts.seeds,
             seed: worst.smallestSeed,
           },
-    grade: gradeOf(topology, "consistency"),
   };
 }

@@ -1,5 +1,4 @@
 import type { MessageId } from "../messages/english.ts";
-import type { ColumnId } from "./columns.ts";
 
 /** The criteria by which the document rates designs in its comparison (section "方案对比"). */
 export const GRADED_BY = ["consistency", "availability", "performance", "complexity", "use"] as const;
@@ -58,17 +57,6 @@ const GRADES: ReadonlyMap<string, Readonly<Record<GradedBy, Grade>>> = new Map([
   ],
 ]);
 
-/** The criterion that each column provides evidence for. */
-const GRADED_COLUMNS: ReadonlyMap<ColumnId | "consistency", GradedBy> = new Map([
-  ["consistency", "consistency"],
-  ["lost-writes", "consistency"],
-  ["answered-in-faults", "availability"],
-  ["recovery", "availability"],
-  ["write-p50", "performance"],
-  ["read-p50", "performance"],
-  ["parts", "complexity"],
-]);
-
 /** The designs that the document rates, in its order. */
 export const GRADED_DESIGNS: readonly string[] = [...GRADES.keys()];
 
@@ -80,10 +68,4 @@ export function designOf(topology: string): string {
 /** Returns the document's ratings of a design, or undefined if it has none. */
 export function gradesOf(topology: string): Readonly<Record<GradedBy, Grade>> | undefined {
   return GRADES.get(designOf(topology));
-}
-
-/** Returns the document's rating for a cell, or undefined if it gives none. */
-export function gradeOf(topology: string, column: ColumnId | "consistency"): Grade | undefined {
-  const by = GRADED_COLUMNS.get(column);
-  return by === undefined ? undefined : gradesOf(topology)?.[by];
 }

@@ -20,6 +20,8 @@ export const FIGURE_GROUPS = {
   totals: ["lost-time", "lost-writes", "minutes-a-year", "monthly-cost"],
 } as const satisfies Readonly<Record<string, readonly FigureId[]>>;
 
+type FigureGroup = keyof typeof FIGURE_GROUPS;
+
 /** Why a design has no figure: it has no such part, it cannot carry the load, or no run has measured it. */
 export type Gap = "inapplicable" | "overloaded" | "untested";
 
@@ -72,6 +74,14 @@ function known(design: string): Topology | undefined {
 export function figureIn({ cells }: DesignRow, id: FigureId): Figure | undefined {
   const cell = cells.get(id);
   return typeof cell === "object" ? cell : undefined;
+}
+
+/** Returns the tables to show: each group with those of its figures that some design has. */
+export function tablesOf(rows: readonly DesignRow[]): { readonly group: FigureGroup; readonly ids: FigureId[] }[] {
+  return (Object.keys(FIGURE_GROUPS) as FigureGroup[]).flatMap((group) => {
+    const ids = FIGURE_GROUPS[group].filter((id: FigureId) => rows.some((row) => figureIn(row, id) !== undefined));
+    return ids.length === 0 ? [] : [{ group, ids }];
+  });
 }
 
 /** Returns the designs that are best in a figure: the best one, and those that cannot be told apart from it. */

@@ -1,4 +1,4 @@
-/** The comparison of designs in English: short column titles, and the exact definition of each column. */
+/** The figures of a scenario in English: short column titles, and the exact definition of each column. */
 export const comparisonEnglish = {
   "column-mode": "design and mode",
   "column-consistency": "consistency kept",
@@ -11,13 +11,15 @@ export const comparisonEnglish = {
   "column-read-p99": "read p99",
   "column-bytes-per-operation": "bytes per operation",
   "column-operator-steps": "manual steps",
-  "column-parts": "complexity (parts)",
-  "column-exposure": "kinds of faults faced",
+  "column-parts": "declared parts",
+  "column-exposure": "kinds of faults that struck",
+  "hunt-figures": "These are figures of runs with faults, made to find bugs. They do not compare designs.",
+  "hunt-figures-instead": "For that, run faultline compare.",
 
   "define-consistency":
     "the consistency the design promises, if every run kept all its promises; otherwise what it violated, and in what share of the runs",
   "define-exposure":
-    "kinds of faults that the runs contained; faults that a mode does not claim to tolerate are withheld",
+    "kinds of faults that struck in the runs; faults that a mode does not claim to tolerate are withheld",
   "define-lost-writes": "writes that were acknowledged, not overwritten, and missing at the end; total of all runs",
   "define-answered-in-faults":
     "share of the operations sent during faults that were answered; those declined because of what is stored, such as a failed compare-and-set, count as answered",
@@ -31,7 +33,7 @@ export const comparisonEnglish = {
     "bytes sent over the network plus bytes written to disks, by all machines, for each completed operation",
   "define-operator-steps": "steps a person had to take in a run; mean of all runs",
   "define-parts":
-    "number of message types, node states, settings and types of manual steps to implement and understand",
+    "number of message types, node states, settings and types of manual steps that this implementation declares; no measure of complexity",
 
   "formula-sum": "sum of {of:metrics}",
   "formula-per-run": "sum of {of:metrics} / runs",
@@ -53,7 +55,6 @@ export const comparisonEnglish = {
   "grade-recommended": "recommended",
   "grade-not-recommended": "not recommended",
   "grade-large-scale": "large scale",
-  "grade-of-document": "document: {mark} {word}",
 } as const;
 
 /** The same in Simplified Chinese. */
@@ -69,11 +70,13 @@ export const comparisonChinese: Readonly<Record<keyof typeof comparisonEnglish, 
   "column-read-p99": "读 p99",
   "column-bytes-per-operation": "每次操作的字节数",
   "column-operator-steps": "人工操作步骤",
-  "column-parts": "复杂度（部件数）",
-  "column-exposure": "经历的故障种类",
+  "column-parts": "声明的部件数",
+  "column-exposure": "实际触发的故障种类",
+  "hunt-figures": "这些数值来自为查找缺陷而注入故障的运行，不能用于比较各设计。",
+  "hunt-figures-instead": "比较设计请用 faultline compare。",
 
   "define-consistency": "若每次运行都守住了全部承诺，则为该模式承诺的一致性；否则为违反的内容及其占运行的比例",
-  "define-exposure": "各次运行中注入的故障种类数；不注入该模式未承诺能容忍的故障",
+  "define-exposure": "各次运行中实际触发的故障种类数；不注入该模式未承诺能容忍的故障",
   "define-lost-writes": "已确认、未被覆盖、最终却不存在的写入；所有运行合计",
   "define-answered-in-faults":
     "故障期间发起的操作中得到响应的比例；因当前数据不满足条件而被拒绝的操作（如 CAS 不匹配）也算得到响应",
@@ -84,7 +87,7 @@ export const comparisonChinese: Readonly<Record<keyof typeof comparisonEnglish, 
   "define-read-p99": "读取从发起到返回的时间；每 100 次有 99 次更快",
   "define-bytes-per-operation": "所有机器的网络流量与磁盘写入量之和，除以完成的操作数",
   "define-operator-steps": "一次运行中所需的人工操作；所有运行的平均",
-  "define-parts": "需要实现和理解的消息种类、节点状态、设置项与人工操作种类之和",
+  "define-parts": "本实现声明的消息种类、节点状态、设置项与人工操作种类之和；不代表复杂度",
 
   "formula-sum": "{of:metrics} 之和",
   "formula-per-run": "{of:metrics} 之和 / 运行次数",
@@ -106,5 +109,4 @@ export const comparisonChinese: Readonly<Record<keyof typeof comparisonEnglish, 
   "grade-recommended": "推荐",
   "grade-not-recommended": "不推荐",
   "grade-large-scale": "大规模",
-  "grade-of-document": "文档评级：{mark} {word}",
 };

@@ -12,7 +12,7 @@ export const helpEnglish = {
   "help-start-seeds": "run N seeds of each mode",
   "help-start-out": "folder for {json} and {html}; default: {folder}",
 
-  "command-why": "explain a figure of the comparison: its runs, definition and spread, and a seed to replay",
+  "command-why": "explain a figure of a scenario's runs: its definition and spread, and a seed to replay",
   "help-why": "a figure of the last faultline start",
   "help-why-metric": "{metrics}",
   "help-why-scenario": "the figure in that scenario; default: the first one of the report",
@@ -160,8 +160,8 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
   "help-start-seeds": "每种模式运行 N 个种子",
   "help-start-out": "{json} 和 {html} 所在的目录；默认为 {folder}",
 
-  "command-why": "解释对比表中某一格的数值：来自哪些运行、如何定义、各种子相差多少，以及可重放的种子",
-  "help-why": "最近一次 faultline start 的对比表中的一格",
+  "command-why": "解释某个场景的一项数值：来自哪些运行、如何定义、各种子相差多少，以及可重放的种子",
+  "help-why": "最近一次 faultline start 的一项数值",
   "help-why-metric": "{metrics}",
   "help-why-scenario": "该场景中的数值；默认为报告中的第一个场景",
   "help-report-file": "默认为 {path}",

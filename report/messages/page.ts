@@ -125,10 +125,10 @@ export const pageEnglish = {
   "refused-no-topology": "This build does not know its design.",
   "refused-no-plan": "Its plan cannot be run.",
 
-  "compare-title": "What each design keeps, and what it costs",
+  "scenario-title": "The runs of {scenario}",
+  "scenario-to-comparison": "See the comparison for that.",
   "compare-caption":
     "Clients do the same in every mode, and the planned faults are the same, but a mode is spared those that it does not claim to tolerate. Below a figure: the 95 % confidence interval of the median seed. Click a figure to see how it was measured, or a heading to sort.",
-  "compare-about": "{scenario}: {summary}.",
   "compare-scenario": "Scenario",
   "compare-scenario-of": "{scenario}, {modes} modes",
   "compare-nothing": "The report contains no runs.",
@@ -167,7 +167,6 @@ export const pageEnglish = {
   "why-worked-out": "formula",
   "why-median-seed": "median seed",
   "why-interval": "(95 %: {from} to {to})",
-  "why-document": "document",
   "why-worst": "worst seeds",
 
   "matrix-title": "Which design survives which scenario",
@@ -185,6 +184,7 @@ export const pageEnglish = {
   "matrix-not-run": "not run",
   "matrix-key":
     "Numbers count seeds; # is the smallest seed with that result. “As expected” means that the scenario predicted the result for this design, good or bad; only unexpected results need a closer look.",
+  "matrix-details": "details of its runs",
   "matrix-all": "all {seeds:count}",
   "matrix-count": "{count:count} of {seeds:count}",
   "matrix-met": "as expected",
@@ -313,10 +313,10 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "refused-no-topology": "本构建没有其中的设计。",
   "refused-no-plan": "其中的计划无法运行。",
 
-  "compare-title": "各设计能保证什么，代价是什么",
+  "scenario-title": "场景 {scenario} 的运行详情",
+  "scenario-to-comparison": "查看设计对比",
   "compare-caption":
     "所有模式的客户端操作和计划的故障都相同，但不会对某个模式注入它未承诺能容忍的故障。数字下方是种子中位数的 95 % 置信区间。点击数字可查看测量方法，点击表头可排序。",
-  "compare-about": "{scenario}：{summary}。",
   "compare-scenario": "场景",
   "compare-scenario-of": "{scenario}，{modes} 种模式",
   "compare-nothing": "报告中没有任何运行。",
@@ -354,7 +354,6 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "why-worked-out": "计算方法",
   "why-median-seed": "跨种子中位数",
   "why-interval": "（95 %：{from} 到 {to}）",
-  "why-document": "文档",
   "why-worst": "最差的种子",
 
   "matrix-title": "各设计在各场景下的表现",
@@ -372,6 +371,7 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "matrix-not-run": "未运行",
   "matrix-key":
     "数字是种子的个数，# 是出现该结果的最小种子。“符合预期”指结果（无论好坏）正是场景对该设计所预期的；不符合预期的结果才需要细看。",
+  "matrix-details": "运行详情",
   "matrix-all": "全部 {seeds:count}",
   "matrix-count": "{count:count}/{seeds:count}",
   "matrix-met": "符合预期",

@@ -60,17 +60,19 @@ export async function doReaderTasks(language, { check, say, open, address }) {
 
   // Why was the shared disk rejected, and what would its careful mode cost?
   let reader = await start();
-  const row = page.locator(".decision-designs tr", { hasText: "shared-disk:" });
-  const cost = await row.locator("td").first().textContent();
+  const cost = await page
+    .locator(".decision-designs tr", { hasText: "shared-disk:" })
+    .locator(".reasons")
+    .textContent();
   check(`${language}: the first screen says what the careful shared disk costs`, /\d/.test(cost ?? ""), cost);
-  await reader.click(row.locator("a.bad"));
+  await reader.click(page.locator(".broken-modes dl > div", { hasText: "shared-disk:" }).locator("a").first());
   await page.locator(".violation-sentence").waitFor();
   check(`${language}: its proof opens at the finding`, await page.locator(".selection-said").isVisible());
   within("finds the proof against the shared disk", reader, 1);
 
   // Find the cause of a violating seed, step back, and send the moment to a colleague.
   reader = await start();
-  await reader.click(page.locator(".decision-designs a.bad").first());
+  await reader.click(page.locator(".broken-modes a.bad").first());
   await reader.click(page.locator(".violation-context .chip").last());
   const seen = await page.locator(".selection-said").textContent();
   await reader.click(page.getByRole("button", { name: say("run-copy-code") }));
@@ -85,11 +87,16 @@ export async function doReaderTasks(language, { check, say, open, address }) {
 
   // Which design is better for writes after the primary is lost?
   reader = await start();
-  await reader.click(page.getByText(say("needs-fast-recovery"), { exact: true }));
-  const answer = `${await page.locator(".decision-answer h1").textContent()} ${await page.locator(".decision-proofs li").first().textContent()}`;
+  const rtoOf = (/** @type {string} */ design) =>
+    page
+      .getByRole("region", { name: say("figures-rto") })
+      .locator("tr", { hasText: design })
+      .first()
+      .textContent();
+  const answer = [await rtoOf("raft:read-index"), await rtoOf("wal-stream:semi")];
   check(
-    `${language}: one sentence says which design resumes writes first`,
-    /Raft|WAL/.test(answer) && /\d/.test(answer),
+    `${language}: the first screen says how soon each design resumes writes`,
+    answer.every((row) => /\d (ms|s|min)/.test(row ?? "")),
     answer,
   );
   within("decides between Raft and WAL streaming", reader, 1);

@@ -191,7 +191,11 @@ async function walk(page, address, { topology, seed, fingerprint }) {
     await page.waitForSelector(".lesson-list");
   }
   await page.getByText("English", { exact: true }).click();
-  await page.click('a[href="#comparison"]');
+  await page.click('a[href="#verdicts"]');
+  await page.click('a[href="#scenario?scenario=failover"]');
+  const caution = await page.locator(".scenario-caution").textContent();
+  check("a scenario says that its figures do not compare designs", caution?.includes(textOf("hunt-figures")) === true);
+  await checkAccess(page, "the details of a scenario");
   await page.locator(`.compare-table a[title="Run seed ${seed} of ${topology}"]`).click();
   await waitForRun(page);
   const shown = await page.locator(".run-facts .mono").textContent();
@@ -212,7 +216,7 @@ async function walk(page, address, { topology, seed, fingerprint }) {
   await page.getByRole("button", { name: textOf("compare-copy-markdown") }).click();
   await page.waitForSelector(".copied:not(:empty)");
   const copied = String(await page.evaluate("navigator.clipboard.readText()"));
-  check("the comparison can be copied as Markdown", copied.includes(`| ${topology} |`), copied.slice(0, 200));
+  check("the comparison can be copied as Markdown", copied.includes("| raft:read-index |"), copied.slice(0, 200));
 }
 
 /**
@@ -225,18 +229,29 @@ async function decide(context, address) {
   const { page, problems } = await openPage(context);
   await page.goto(address);
   const answer = () => page.locator(".decision-answer h1").textContent();
-  const strict = await answer();
-  // With so few runs, the page does not tell readers to choose yet.
-  const leading = (/** @type {string} */ design) => render({ id: "decide-early", params: { design } }, "en");
-  check("the first screen names a design", strict?.startsWith(leading("")) === true, strict);
-  check("its statements link to seeds", (await page.locator(".decision-proofs a").count()) >= 3);
-  await page.getByText(textOf("needs-writes-disk"), { exact: true }).click();
-  await page.getByText(textOf("needs-machines-1"), { exact: true }).click();
-  const single = leading(textOf("design-single"));
-  await page.getByRole("heading", { name: single, exact: true }).waitFor();
-  check("other needs lead to another design", strict !== single, strict);
+  const terminal = await faultline(["compare", "--system", "three-regions"], [0]);
+  await page.selectOption('select[name="system"]', "three-regions");
+  await page.locator(".decision-system", { hasText: "70 ms" }).waitFor();
+  const strict = (await answer()) ?? "";
+  check("the first screen answers like the terminal", terminal.replaceAll(/\s+/g, " ").includes(strict), strict);
+  for (const [name, limit] of Object.entries({ rpo: "1min", rto: "8h", downtime: "5300", write: "10ms" })) {
+    await page.selectOption(`select[name="${name}"]`, limit);
+  }
+  await page.getByRole("heading", { name: "Choose wal-stream:async" }).waitFor();
+  const relaxed = await answer();
+  check("other needs lead to another design", strict !== relaxed, strict);
   await page.reload();
-  check("a reload keeps the needs", (await answer()) === single, await answer());
+  check("a reload keeps the system and the needs", (await answer()) === relaxed, await answer());
+  await page.getByLabel(textOf("needs-budget")).fill("1");
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: textOf("choice-none") }).waitFor();
+  await page.goto(`${address}#comparison?writes=tail&fast=reads`);
+  await page.locator(".decision-system", { hasText: "one rack" }).waitFor();
+  check("an older address keeps its needs", (await page.inputValue('select[name="rpo"]')) === "1s");
+  await page.selectOption('select[name="rpo"]', "");
+  await page.locator(".decision-designs tr", { hasText: "wal-stream:async" }).locator(".reasons a").first().click();
+  await page.waitForSelector(".plot-canvas");
+  check("a missed need opens the run that shows it", page.url().includes("#run/timeline?plan="), page.url());
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
 }
@@ -409,7 +424,7 @@ async function visitSmall(browser, address) {
     viewport: { width: 390, height: 844 },
   });
   const { page } = await openPage(dark);
-  for (const screen of ["comparison", "document", "verdicts", "playground", "lesson"]) {
+  for (const screen of ["comparison", "document", "verdicts", "scenario", "playground", "lesson"]) {
     await page.goto(`${address}#${screen}`);
     await page.waitForSelector("h1");
     await checkSmall(page, screen);

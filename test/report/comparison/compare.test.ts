@@ -3,7 +3,6 @@ import { COLUMNS, evaluate } from "../../../report/comparison/columns.ts";
 import { comparisonsOf } from "../../../report/comparison/compare.ts";
 import { describeFormula } from "../../../report/comparison/describe-formula.ts";
 import { formatCell } from "../../../report/comparison/format-cell.ts";
-import { gradeOf } from "../../../report/comparison/grades.ts";
 import { render } from "../../../report/messages/render.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { metricOf } from "../../../runs/metrics/catalogue.ts";
@@ -70,7 +69,6 @@ describe("a comparison", () => {
       { seed: 2, value: 0.1 },
     ]);
     expect(cellOf(0, "write-p50")?.seeds.map(({ seed }) => seed)).toEqual([1, 2]);
-    expect(first?.modes[0]?.acknowledged).toBe(6);
   });
 
   test("has no figure if no run has a value", () => {
@@ -89,13 +87,6 @@ describe("a comparison", () => {
     const named = { title: { id: "title-table-stale" }, share: 1 / 3, seed: 5 };
     expect(broken?.consistency).toMatchObject({ held: false, broken: named });
     expect(broken?.smallestSeed).toBe(3);
-  });
-
-  test("shows the document's grades only for the document's designs", () => {
-    expect(gradeOf("raft:lease", "consistency")).toEqual({ mark: "✅", word: "grade-strong" });
-    expect(gradeOf("shared-disk:as-written", "answered-in-faults")).toEqual({ mark: "❌", word: "grade-low" });
-    expect(gradeOf("single", "consistency")).toBeUndefined();
-    expect(gradeOf("raft:lease", "bytes-per-operation")).toBeUndefined();
   });
 });
 

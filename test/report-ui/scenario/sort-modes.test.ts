@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatSorting, readSorting } from "../../report-ui/comparison/sort-modes.ts";
+import { formatSorting, readSorting } from "../../../report-ui/scenario/sort-modes.ts";
 
 test("an address keeps the sort order of the comparison, and ignores an unknown one", () => {
   for (const sorting of [

@@ -1,7 +1,7 @@
 import type { Signal } from "@preact/signals";
 import { COLUMNS, type ColumnId } from "../../report/comparison/columns.ts";
 import type { Cell, ComparedMode, Comparison } from "../../report/comparison/compare.ts";
-import { brokenText } from "../../report/comparison/comparison-text.ts";
+import { brokenText } from "../../report/comparison/hunts.ts";
 import { formatCell, unitOfColumn } from "../../report/comparison/format-cell.ts";
 import { designOf } from "../../report/comparison/grades.ts";
 import type { MessageId } from "../../report/messages/english.ts";
@@ -21,8 +21,8 @@ export interface ChosenCell {
 /** The number of columns with other contents than a figure. */
 const OTHER_COLUMNS = 3;
 
-/** The comparison table, with a row for each mode. A click on a column's head sorts by it. */
-export function ComparisonTable({
+/** The runs of a scenario, with a row for each mode. A click on a column's head sorts by it. */
+export function ScenarioTable({
   comparison: { scenario, modes },
   chosen,
 }: {
@@ -34,7 +34,12 @@ export function ComparisonTable({
   const sorted = sortModes(modes, sorting);
   const grouped = sorting.by === "mode";
   return (
-    <div class="table-frame compare-frame" tabIndex={0} role="region" aria-label={page.say("compare-title")}>
+    <div
+      class="table-frame compare-frame"
+      tabIndex={0}
+      role="region"
+      aria-label={page.say("scenario-title", { scenario })}
+    >
       <table class="compare-table">
         <thead>
           <tr>

@@ -6,7 +6,7 @@ import { formatCell, unitOfColumn } from "../../report/comparison/format-cell.ts
 import { knownRunOf } from "../shell/known-runs.ts";
 import { usePage } from "../shell/page.ts";
 import { useSize } from "../shell/use-size.ts";
-import type { ChosenCell } from "./comparison-table.tsx";
+import type { ChosenCell } from "./scenario-table.tsx";
 import { DOT, layOutChart, type ChartRow } from "./chart-layout.ts";
 
 const HEAD = 22;

@@ -1,0 +1,103 @@
+import type { Choice } from "../../evaluation/choice/choose.ts";
+import { missedBy, type Candidate, type Judgement } from "../../evaluation/choice/judge-needs.ts";
+import { EXPERIMENTS } from "../../evaluation/experiments.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { FAILURE_KINDS } from "../../evaluation/system.ts";
+import { factsOf, reasonText } from "../../report/choice/reason.ts";
+import type { Hunt } from "../../report/comparison/hunts.ts";
+import { usePage } from "../shell/page.ts";
+import { formatRoute } from "../shell/route.ts";
+import { HuntVerdict } from "./hunt-results.tsx";
+
+/** Lists every design with what it achieves, or with the needs that it misses. */
+export function Candidates({
+  choice: { fitting, others, unmeasured },
+  measurements,
+  hunts,
+}: {
+  readonly choice: Choice;
+  readonly measurements: Measurements;
+  readonly hunts: ReadonlyMap<string, Hunt>;
+}) {
+  const page = usePage();
+  const row = (design: string, candidate: Candidate | undefined) => (
+    <tr key={design} class={design === fitting[0]?.topology.id ? "chosen" : ""}>
+      <th scope="row">{design}</th>
+      <td>
+        {candidate === undefined ? (
+          <span class="faint">{page.say("measured-untested")}</span>
+        ) : (
+          <Reasons candidate={candidate} measurements={measurements} />
+        )}
+      </td>
+      <td>
+        <span class="card-label">{page.say("decide-hunts")}</span>
+        <HuntVerdict hunt={hunts.get(design)} />
+      </td>
+    </tr>
+  );
+  return (
+    <>
+      <h2>{page.say("decide-all")}</h2>
+      <table class="decision-designs">
+        <thead>
+          <tr>
+            <th scope="col">{page.say("column-mode")}</th>
+            <th scope="col">{page.say("decide-needs")}</th>
+            <th scope="col">{page.say("decide-hunts")}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {[...fitting, ...others].map((candidate) => row(candidate.topology.id, candidate))}
+          {unmeasured.map(({ id }) => row(id, undefined))}
+        </tbody>
+      </table>
+    </>
+  );
+}
+
+function Reasons({ candidate, measurements }: { readonly candidate: Candidate; readonly measurements: Measurements }) {
+  const page = usePage();
+  const language = page.language.value;
+  const missed = missedBy(candidate);
+  const listed = missed.length > 0 ? missed : candidate.judgements.filter(({ is }) => is === "unsure");
+  return (
+    <ul class="reasons">
+      {missed.length === 0 && (
+        <li>
+          <b class="ok">✔ {page.say("decide-fits")}</b> {factsOf(candidate, language).join(page.say("list-semicolon"))}
+        </li>
+      )}
+      {listed.map((judgement) => {
+        const reason = reasonText(judgement, language);
+        const need = page.say("decide-need", { need: page.say(`choice-need-${judgement.need}`) });
+        const run = runAddress(candidate, judgement, measurements);
+        return (
+          <li key={judgement.need}>
+            {judgement.is === "missed" ? <b class="bad">✘ {need}</b> : <b class="warn">? {need}</b>}{" "}
+            {judgement.is === "missed" ? reason : page.say("choice-unsure", { reason })}{" "}
+            {run !== undefined && <a href={run}>{page.say("decide-run")}</a>}
+          </li>
+        );
+      })}
+      {missed.length > 0 && candidate.readsFrom === "replica" && (
+        <li class="faint">{page.say("choice-fact-replicas")}</li>
+      )}
+    </ul>
+  );
+}
+
+/**
+ * Returns the address of the failure that shows a judgement. Runs under load have too many events for a timeline, and this
+ * build cannot repeat the runs of older measurements.
+ */
+function runAddress(
+  { topology }: Candidate,
+  { witness }: Judgement,
+  { system, size }: Measurements,
+): string | undefined {
+  const failure = FAILURE_KINDS.find((kind) => kind === witness?.experiment);
+  if (witness === undefined || failure === undefined || size === "burst") return undefined;
+  const plan = EXPERIMENTS[failure].plan({ system, topology, size, seed: witness.seed });
+  return formatRoute({ at: "open-run", screen: "timeline", run: { plan } });
+}

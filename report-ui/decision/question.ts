@@ -1,0 +1,82 @@
+/** What the reader asks: a system, and needs that take no new runs. The address of the page holds it. */
+
+import { parseValue, SYSTEM_FIELDS, withValue, type Field } from "../../evaluation/choice/system-fields.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { comparedBy, SHIPPED } from "../../evaluation/saved/shipped.ts";
+import { STANDARD_NAMES, type StandardSystem } from "../../evaluation/standard-systems.ts";
+import type { System } from "../../evaluation/system.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
+import type { Settings } from "../shell/route.ts";
+
+export type SystemName = StandardSystem | "report";
+
+/** The measurements that a reader can choose from. */
+export interface Systems {
+  readonly all: ReadonlyMap<SystemName, Measurements>;
+  /** The system by which `faultline start` has compared the designs. */
+  readonly usual: SystemName;
+}
+
+export function systemsOf(report: Pick<SuiteReport, "measurements">): Systems {
+  const all = new Map<SystemName, Measurements>(STANDARD_NAMES.map((name) => [name, SHIPPED[name]]));
+  const nameOf = (measurements: Measurements): SystemName => {
+    const content = JSON.stringify(measurements);
+    return STANDARD_NAMES.find((name) => JSON.stringify(SHIPPED[name]) === content) ?? "report";
+  };
+  const { measurements: own } = report;
+  if (own !== undefined && own.batches.length > 0 && nameOf(own) === "report") all.set("report", own);
+  return { all, usual: nameOf(comparedBy(report)) };
+}
+
+/** An unknown name, as in a link to another report, stands for the usual system. */
+export function chosenSystem({ all, usual }: Systems, settings: Settings): SystemName {
+  return [...all.keys()].find((name) => name === settings["system"]) ?? usual;
+}
+
+const field = (name: keyof System["needs"]): Field =>
+  SYSTEM_FIELDS.find(({ path }) => path === `needs.${name}`) as Field;
+
+/** The needs by their names in an address, where they have values like in a system file. */
+export const NEED_FIELDS = {
+  rpo: field("lostTime"),
+  rto: field("writesBackWithin"),
+  downtime: field("minutesAYear"),
+  write: field("writeP99"),
+  read: field("readP99"),
+  budget: field("budget"),
+} as const;
+
+export type NeedName = keyof typeof NEED_FIELDS;
+
+export const NEED_NAMES = Object.keys(NEED_FIELDS) as readonly NeedName[];
+
+/** Older addresses have words instead of limits. Those that are missing here have no counterpart. */
+const OLD_NEEDS: ReadonlyMap<string, Settings> = new Map([
+  ["writes=tail", { rpo: "1s" }],
+  ["writes=disk", { rpo: "1min" }],
+  ["person=on-call", { rto: "1h", downtime: "530" }],
+]);
+
+/** Returns the settings with today's names only. */
+export function currentSettings(settings: Settings): Settings {
+  const given = Object.entries(settings);
+  const translated = given.flatMap(([name, value]) => Object.entries(OLD_NEEDS.get(`${name}=${value}`) ?? {}));
+  const known = given.filter(([name]) => name === "system" || Object.hasOwn(NEED_FIELDS, name));
+  return Object.fromEntries([...translated, ...known]);
+}
+
+/** Returns undefined if the text is no valid limit. */
+export function parseNeed(name: NeedName, text: string | undefined): number | undefined {
+  if (text === undefined || text.trim() === "") return undefined;
+  return parseValue(NEED_FIELDS[name], NEED_FIELDS[name].kind === "duration" ? text : Number(text));
+}
+
+/** Returns the system with the reader's needs. It keeps its own where the settings have none. */
+export function withNeeds(system: System, settings: Settings): System {
+  return NEED_NAMES.reduce((changed, name) => {
+    const limit = parseNeed(name, settings[name]);
+    if (limit === undefined) return changed;
+    // The reader's RPO also replaces one that the system gives as a number of writes.
+    return withValue(name === "rpo" ? withValue(changed, field("lost"), 0) : changed, NEED_FIELDS[name], limit);
+  }, system);
+}

@@ -1,0 +1,67 @@
+import type { FigureId, Unit } from "../../evaluation/figures/definitions.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { MILLISECOND } from "../../host/time.ts";
+import { render, type Language } from "../messages/render.ts";
+import { figureIn, tablesOf, type DesignRow } from "./design-rows.ts";
+import { cellText } from "./format-figure.ts";
+import { methodOf, systemText } from "./notes.ts";
+
+const CSV_UNITS: Readonly<Record<Unit, string>> = {
+  ns: "ms",
+  "per-second": "ops/s",
+  minutes: "min/year",
+  count: "writes",
+  money: "per month",
+};
+
+/** Returns the figures as Markdown tables, with the system and the method: without these they would mislead. */
+export function figuresMarkdown(rows: readonly DesignRow[], measurements: Measurements, language: Language): string {
+  const say = (id: string): string => render({ id, params: {} }, language);
+  const line = (cells: readonly string[]): string => `| ${cells.map(inMarkdown).join(" | ")} |`;
+  const cell = (row: DesignRow, id: FigureId): string => {
+    const { value, below } = cellText(row, id, language);
+    return below === "" ? value : `${value}; ${below}`;
+  };
+  const tables = tablesOf(rows).flatMap(({ group, ids }) => [
+    `**${say(`figures-${group}`)}**`,
+    [
+      line([say("column-mode"), ...ids.map((id) => say(`head-measured-${id}`).replace("|", " "))]),
+      `| --- |${" ---: |".repeat(ids.length)}`,
+      ...rows.map((row) => line([row.design, ...ids.map((id) => cell(row, id))])),
+    ].join("\n"),
+  ]);
+  const notes = [say("designs-copied"), say("designs-assumed"), ...methodOf(measurements, language)];
+  return `${[systemText(measurements.system, language), ...tables, notes.join(" ")].join("\n\n")}\n`;
+}
+
+/** Returns a line of CSV for each figure of each design, in English and with plain numbers, for spreadsheets and scripts. */
+export function figuresCsv(rows: readonly DesignRow[]): string {
+  const ids = tablesOf(rows).flatMap((table) => table.ids);
+  const lines = rows.flatMap((row) => ids.map((id) => [row.design, id, ...csvCells(row, id)]));
+  return [["design", "figure", "value", "low", "high", "unit", "note"], ...lines]
+    .map((cells) => `${cells.map(inCsv).join(",")}\r\n`)
+    .join("");
+}
+
+function csvCells(row: DesignRow, id: FigureId): string[] {
+  const [figure, text] = [figureIn(row, id), cellText(row, id, "en")];
+  if (figure === undefined || figure.value === Infinity) return ["", "", "", "", text.value];
+  const { value, unit, runs, assumes } = figure;
+  const plain = (amount: number | undefined): string =>
+    amount === undefined ? "" : String(Number((unit === "ns" ? amount / MILLISECOND : amount).toPrecision(4)));
+  // The interval of a loss is that of a share of runs, and an assumed time has none.
+  const isEstimate = runs === undefined && assumes === undefined;
+  const interval = isEstimate ? figure.interval : undefined;
+  return [plain(value), plain(interval?.low), plain(interval?.high), CSV_UNITS[unit], isEstimate ? "" : text.below];
+}
+
+/** Escapes everything that Markdown or HTML would interpret. */
+function inMarkdown(text: string): string {
+  return text.replaceAll(/[\\`*_[\]<>|]/g, String.raw`\$&`).replaceAll(/\s+/g, " ");
+}
+
+function inCsv(text: string): string {
+  // A spreadsheet would run a text that begins like a formula.
+  const plain = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
+  return /[",\r\n]/.test(plain) ? `"${plain.replaceAll('"', '""')}"` : plain;
+}

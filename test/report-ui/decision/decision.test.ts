@@ -1,0 +1,97 @@
+import { h } from "preact";
+import { describe, expect, test } from "vitest";
+import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
+import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
+import { MINUTE, SECOND } from "../../../host/time.ts";
+import { ComparisonScreen } from "../../../report-ui/comparison/comparison-screen.tsx";
+import { currentSettings, systemsOf, withNeeds } from "../../../report-ui/decision/question.ts";
+import { parseRoute } from "../../../report-ui/shell/route.ts";
+import type { SuiteReport } from "../../../report/suite-report.ts";
+import { holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
+import { draw, type Drawn } from "../support/drawn.ts";
+
+const EMPTY = reportOf([]);
+const screen = (report: SuiteReport, hash = ""): Drawn => draw(h(ComparisonScreen, { report }), hash);
+const rowOf = (page: Drawn, design: string): Drawn | undefined =>
+  page.all("tr").find((row) => row.all("th")[0]?.text === design);
+const usual = screen(EMPTY);
+const chosen = { ...single, topology: usual.all(".chosen")[0]?.all("th")[0]?.text ?? "" };
+
+describe("the decision", () => {
+  test("follows the needs in the address", () => {
+    const poor = screen(EMPTY, "#comparison?budget=1");
+    expect(usual.all("h1")[0]?.text).toContain(`Choose ${chosen.topology}:`);
+    expect(poor.all("h1")[0]?.text).toBe("No design meets all needs.");
+    expect(rowOf(poor, chosen.topology)?.text).toMatch(/✘ budget: it costs [\d,]+ a month; allowed: 1/);
+  });
+
+  test("links a missed need to the plan of the run that shows it", () => {
+    const loss = rowOf(usual, "single")?.all("li")[0];
+    expect(loss?.text).toContain("all data is lost when the disk is lost");
+    expect(parseRoute(loss?.all("a")[0]?.attributes.get("href") ?? "")).toMatchObject({
+      run: { plan: { topology: "single", scenario: "failure-of-disk" } },
+    });
+  });
+
+  test("warns if the recommended mode broke a promise in any scenario of the report", () => {
+    const broken = [{ ...chosen, scenario: "failover" }, [violating(7, { kind: "lost-write" })]] as const;
+    const page = screen(reportOf([[chosen, [holding(1)]], broken]));
+    const [warning] = page.all(".decision-warning");
+    expect(warning?.text).toContain(`${chosen.topology} broke a promise`);
+    expect(warning?.all("a")[0]?.attributes.get("href")).toContain(`failover/${chosen.topology}/7`);
+    expect(page.text).not.toContain("it kept its promises");
+  });
+
+  test("counts the kinds of faults that struck, and claims nothing about a mode without runs", () => {
+    const faults = [
+      { class: "kill", planned: 1, fired: 1 },
+      { class: "pause", planned: 1, fired: 1 },
+      { class: "wipe", planned: 1, fired: 0 },
+    ];
+    const page = screen(reportOf([[{ ...chosen, planned: 2 }, [holding(1), { ...holding(2), faults }]]]));
+    expect(page.all(".decision-warning")).toEqual([]);
+    expect(page.all(".decision-notes")[0]?.text).toContain("in 2 runs, in which 2 kinds of faults struck");
+    expect(rowOf(page, "single")?.text).toContain("not in the report");
+  });
+
+  test("leads to the seed on which a mode breaks as the document writes it", () => {
+    const page = screen(reportOf([[shared, [holding(1), violating(2, { kind: "table-vanished" })]]]));
+    const link = page.all(".broken-modes")[0]?.all(".bad")[0];
+    expect(link?.text).toBe("✘ read failed: SSTable vanished, 50 % of seeds #2");
+    expect(link?.attributes.get("href")).toContain("compaction-race/shared-disk:as-written/2");
+  });
+});
+
+describe("the systems to choose from", () => {
+  const rack = SHIPPED["one-rack"];
+  const own = { ...rack, system: { ...rack.system, prices: { ...rack.system.prices, machineMonth: 9 } } };
+
+  test("begin with the report's own measurements only if they are complete", () => {
+    expect(systemsOf({ measurements: own }).usual).toBe("report");
+    const partial = systemsOf({ measurements: { ...own, batches: own.batches.slice(0, 1) } });
+    expect([partial.usual, partial.all.has("report")]).toEqual(["one-rack", true]);
+  });
+
+  test("do not list shipped measurements a second time", () => {
+    expect(systemsOf({ measurements: structuredClone(rack) }).all.has("report")).toBe(false);
+  });
+});
+
+describe("an address", () => {
+  test("keeps the system's needs where its own are no valid limits", () => {
+    const { needs } = withNeeds(DEFAULT_SYSTEM, { rto: "soon", budget: "-1", downtime: "", rpo: "2s" });
+    expect(needs).toEqual({ ...DEFAULT_SYSTEM.needs, lostTime: 2 * SECOND });
+  });
+
+  test("of an older page keeps the needs that still exist", () => {
+    const settings = currentSettings({ writes: "tail", person: "on-call", fast: "reads" });
+    expect(withNeeds(DEFAULT_SYSTEM, settings).needs).toMatchObject({
+      lostTime: SECOND,
+      writesBackWithin: 60 * MINUTE,
+    });
+  });
+
+  test("of an older page that names a scenario opens its details", () => {
+    expect(parseRoute("#comparison?scenario=failover")).toEqual({ at: "scenario", settings: { scenario: "failover" } });
+  });
+});
