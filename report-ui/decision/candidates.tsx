@@ -52,6 +52,7 @@ export function Candidates({
           {unmeasured.map(({ id }) => row(id, undefined))}
         </tbody>
       </table>
+      {measurements.size !== "burst" && <p class="compare-note">{page.say("decide-runs-about")}</p>}
     </>
   );
 }
@@ -65,7 +66,8 @@ function Reasons({ candidate, measurements }: { readonly candidate: Candidate; r
     <ul class="reasons">
       {missed.length === 0 && (
         <li>
-          <b class="ok">✔ {page.say("decide-fits")}</b> {factsOf(candidate, language).join(page.say("list-semicolon"))}
+          <b class="ok">✔ {page.say("decide-fits")}</b>
+          {factsOf(candidate, language).join(page.say("list-semicolon"))}
         </li>
       )}
       {listed.map((judgement) => {
@@ -74,7 +76,7 @@ function Reasons({ candidate, measurements }: { readonly candidate: Candidate; r
         const run = runAddress(candidate, judgement, measurements);
         return (
           <li key={judgement.need}>
-            {judgement.is === "missed" ? <b class="bad">✘ {need}</b> : <b class="warn">? {need}</b>}{" "}
+            {judgement.is === "missed" ? <b class="bad">✘ {need}</b> : <b class="warn">? {need}</b>}
             {judgement.is === "missed" ? reason : page.say("choice-unsure", { reason })}{" "}
             {run !== undefined && <a href={run}>{page.say("decide-run")}</a>}
           </li>

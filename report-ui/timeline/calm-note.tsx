@@ -6,6 +6,7 @@ const STEPS: ReadonlySet<string> = new Set(["operator-done", "operator-step"]);
 /** Says what clients noticed of a run without a violation. Each statement leads to the moment that shows it. */
 export function CalmNote({ view }: { readonly view: RunView }) {
   const { outage, stale, oldest } = view.source.summary;
+  const { lostWrites = 0 } = view.source;
   const steps = view.records.filter(({ data }) => STEPS.has(data.kind) && data["step"] !== "waits");
   const outageAt = outage === undefined ? undefined : view.records.findIndex(({ time }) => time >= outage.from);
   return (
@@ -14,6 +15,7 @@ export function CalmNote({ view }: { readonly view: RunView }) {
         <strong>{view.say("calm-title")}</strong>
       </p>
       <ul class="violation-context">
+        {lostWrites > 0 && <li class="bad">{view.say("calm-lost", { count: lostWrites })}</li>}
         <Remark
           view={view}
           text={

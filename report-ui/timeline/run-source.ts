@@ -1,4 +1,5 @@
 import type { Message } from "../../checkers/message.ts";
+import { sumOf } from "../../evaluation/trial.ts";
 import type { StateChange } from "../../report/timeline/moments.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Recording, RunSummary } from "../engine-room/messages.ts";
@@ -11,6 +12,8 @@ export interface RunSource extends Shown {
   /** What the run shows; undefined if there is nothing to point out. */
   readonly story: Story | undefined;
   readonly summary: RunSummary;
+  /** Acknowledged writes that were missing at the end. That is no violation if the design does not promise to keep them. */
+  readonly lostWrites?: number;
 }
 
 /** Summarises what a run shows in one sentence, with the records that it refers to. */
@@ -26,7 +29,8 @@ export interface Story {
 }
 
 /** Converts a worker's recording for the screens. */
-export function runSourceOf({ records, causes, machines, states, explanation, summary }: Recording): RunSource {
+export function runSourceOf(recording: Recording): RunSource {
+  const { records, causes, machines, states, explanation, summary, metrics } = recording;
   const recordAt = (rank: number | undefined): TraceRecord | undefined =>
     rank === undefined ? undefined : records[rank];
   const story =
@@ -50,5 +54,6 @@ export function runSourceOf({ records, causes, machines, states, explanation, su
     violation: story?.title === undefined ? undefined : story.record,
     story,
     summary,
+    lostWrites: sumOf(metrics, "lost-writes"),
   };
 }

@@ -24,9 +24,11 @@ export const decisionEnglish = {
   "decide-all": "Every design against your needs",
   "decide-needs": "what it achieves, or what it misses",
   "decide-hunts": "its promises in this report",
-  "decide-fits": "fits:",
-  "decide-need": "{need}:",
+  "decide-fits": "fits: ",
+  "decide-need": "{need}: ",
   "decide-run": "see the run",
+  "decide-runs-about":
+    "A run shows what happens, not the figure beside it: it shortens the assumed times of repairs and people, and may write less often.",
   "decide-held": "kept in {runs:count} runs, {kinds} kinds of faults",
   "decide-broken": "What broke a promise in this report",
   "decide-broken-about": "“as-written” follows the evaluated design document literally. Each link replays a seed.",
@@ -64,6 +66,8 @@ export const decisionChinese: Readonly<Record<keyof typeof decisionEnglish, stri
   "decide-fits": "满足：",
   "decide-need": "{need}：",
   "decide-run": "查看运行",
+  "decide-runs-about":
+    "运行只展示故障过程：其中假定的修复和人工响应时间已缩短，写入速率也可能更低，因此数值与上表不同。",
   "decide-held": "{runs:count} 次无违例，{kinds} 种故障",
   "decide-broken": "本报告中出现违例的模式",
   "decide-broken-about": "as-written 表示完全按设计文档实现。点击链接可重放对应的随机种子。",

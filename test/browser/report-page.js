@@ -251,7 +251,8 @@ async function decide(context, address) {
   await page.selectOption('select[name="rpo"]', "");
   await page.locator(".decision-designs tr", { hasText: "wal-stream:async" }).locator(".reasons a").first().click();
   await page.waitForSelector(".plot-canvas");
-  check("a missed need opens the run that shows it", page.url().includes("#run/timeline?plan="), page.url());
+  const noticed = await page.locator(".violation-context").textContent();
+  check("a missed need opens the run that shows it", /writes lost: \d/.test(noticed ?? ""), noticed);
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
 }
