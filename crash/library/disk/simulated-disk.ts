@@ -98,8 +98,8 @@ export class SimulatedDisk extends SystemCalls {
       const target = findPlace(this.volume, to, false);
       if (deviceOf(source.path) !== deviceOf(target.path)) throw new Refusal("EXDEV");
       if (isDots(source) || isDots(target)) throw new Refusal("EBUSY");
+      if (source.inode !== undefined) checkName(target.name);
       const inode = inodeAt(source);
-      checkName(target.name);
       if (target.wantsFolder && inode.type === "file") throw new Refusal("ENOTDIR");
       if (inode === target.inode) return;
       this.mayChange(source, target);

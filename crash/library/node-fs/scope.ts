@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import fs from "node:fs";
 import { setImmediate } from "node:timers";
 import { formatMessage, type Translatable } from "../../../checkers/translatable.ts";
 import type { SimulatedDisk } from "../disk/simulated-disk.ts";
@@ -40,9 +41,9 @@ const SCOPE = Symbol.for("faultline.scope");
 
 /**
  * Shared by all copies of this module. A program may load it both as an ES module and as CommonJS, and a library may have kept the
- * functions of either copy.
+ * functions of either copy. It hangs on `node:fs`, because Jest clears global variables while those functions live on.
  */
-const scope: Scope = ((globalThis as { [SCOPE]?: Scope })[SCOPE] ??= {
+const scope: Scope = ((fs as { [SCOPE]?: Scope })[SCOPE] ??= {
   incarnations: new AsyncLocalStorage<SimulatedProcess | undefined>(),
   latest: undefined,
 });

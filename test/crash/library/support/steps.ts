@@ -48,7 +48,14 @@ export const steps: fc.Arbitrary<readonly Step[]> = fc
           fc.record({ flag, mode }),
         ),
         calls(["truncate"], 1, name, fc.constantFrom(0, 2, 6_000)),
-        calls(["rename", "link", "copyFile"], 2, name, name),
+        calls(["link", "copyFile"], 2, name, name),
+        // Renaming a file over its own folder, named with a slash, is wrong in two ways, and either error may come first.
+        calls(
+          ["rename"],
+          2,
+          name,
+          name.filter((each) => each !== "dir/"),
+        ),
         calls(["unlink", "rmdir", "mkdir", "readdir", "access", "stat", "lstat"], 1, name),
         calls(["readlink"], 1, name, fc.constant("utf8")),
         calls(
