@@ -44,7 +44,8 @@ test("a workload may import the package although none is installed near it", asy
 
 test("a pass says what was not tried", async () => {
   const { code, out } = await answer(`crash ${careless} --only 1:kill`);
-  expect(out).toContain('✔\n  - only the case "1:kill" was tried');
+  expect(out).toContain("✔\n  - nothing was written after the first saved()");
+  expect(out).toContain('\n  - only the case "1:kill" was tried');
   expect(code).toBe(0);
 });
 
