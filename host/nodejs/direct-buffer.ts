@@ -1,6 +1,3 @@
-/** Unbuffered transfers must be multiples of this, in bytes. */
-export const SECTOR = 512;
-
 /** The strictest memory alignment that a disk may require, in bytes. */
 const PAGE = 4096;
 
