@@ -39,9 +39,12 @@ export function shardsOf(topology: Topology, system: System): number {
 /** Returns the configuration of a design, without the engine's options. */
 export function clusterOf(topology: Topology, system: System): ClusterConfig {
   const { count, copies } = system.machines;
-  const sharding = isSharded(topology) ? { shards: shardsOf(topology, system), copies } : {};
+  // No replica moves during a measurement, so clients know where to find them.
+  const sharding = isSharded(topology) ? { shards: shardsOf(topology, system), copies, readFromFounders: true } : {};
+  // Each group begins one machine later than the one before. With few shards, further machines would hold nothing.
+  const used = Math.min(count, MAX_SIMULATED_MACHINES, shardsOf(topology, system) + copies);
   return {
-    replicas: (isSharded(topology) ? Math.min(count, MAX_SIMULATED_MACHINES) : copies) - 1,
+    replicas: (isSharded(topology) ? used : copies) - 1,
     engine: {},
     settings: { ...LOG_SIZES, ...NO_DIGEST, ...sharding, ...timeoutsOf(system) },
   };

@@ -2,7 +2,7 @@
  * The experiments with a failure. Each lets one failure strike, and measures how long writes do not work, and which are
  * lost. Values:
  *
- * - `down`: nanoseconds until writes work again.
+ * - `down`: nanoseconds until writes work again, from the beginning of the lag.
  * - `person`: 1 if a person had to act. Then `down` includes the time that the system allows for calling one.
  * - `assumed`: 1 if writes did not work again during the run. Then `down` is the time of the repair.
  * - `lost`: acknowledged writes that are gone, at the system's rate. null if nothing could be read at the end.
@@ -172,9 +172,7 @@ function outageIn(metrics: RunMetrics, trial: Trial, kind: FailureKind): SeedVal
   if (back === undefined) return { down: repair[FAILURES[kind].repair], person: 0, assumed: 1 };
   // A design that needs no person for this failure is back before the person reacts.
   const helped = isAttended(trial, kind) && back >= REACTION;
-  // Timeouts begin to run with the cut, so it counts as part of the outage.
-  const down = back === 0 ? 0 : lagOf(trial, kind) + back;
-  return { down: helped ? down - REACTION + repair.person : down, person: Number(helped), assumed: 0 };
+  return { down: helped ? back - REACTION + repair.person : back, person: Number(helped), assumed: 0 };
 }
 
 function lossesIn(metrics: RunMetrics, trial: Trial, kind: FailureKind): SeedValues {

@@ -15,9 +15,7 @@ export const returnOfWrites: MetricGroup = {
     // did not work again before the load ended.
     { name: "write-return-time", unit: "ns", better: "lower" },
   ],
-  measure({ load, operations, strikes }: MeasuredRun, add) {
-    // A load that waits for a recovery may meet a lesser fault first, which leads up to the failure.
-    const strike = strikes.at(load?.recovery === undefined ? 0 : -1);
+  measure({ load, operations, strikes: [strike] }: MeasuredRun, add) {
     if (load === undefined || strike === undefined) return;
     const writes = operations.filter(({ readOnly, invoked }) => !readOnly && invoked >= strike.from);
     const returned = returnOf(writes, strike.from, load);

@@ -19,8 +19,13 @@ const SMALL: System = {
 };
 const ZONES: System = { ...SMALL, machines: { ...SMALL.machines, zones: 3 } };
 
-async function measure(id: ExperimentId, design: string, system = SMALL, more: Partial<RunPlanOptions> = {}) {
-  const trial = { system, topology: named(design), size: "quick", seed: 1 } as const;
+async function measure(
+  id: ExperimentId,
+  design: string,
+  system = SMALL,
+  { seed = 1, ...more }: Partial<RunPlanOptions> & { seed?: number } = {},
+) {
+  const trial = { system, topology: named(design), size: "quick", seed } as const;
   const options = { drain: new NodeDrain(), databases, answersOnly: true, ...more };
   const { metrics } = await runPlanOn(trial.topology, EXPERIMENTS[id].plan(trial), options);
   return EXPERIMENTS[id].values(metrics, trial);
@@ -62,6 +67,13 @@ describe("a system", () => {
     expect(rate).toBeGreaterThan(0.75 * limit);
   });
 
+  test("with more machines than its shards need lets reads find a replica at once", async () => {
+    const machines = { ...SMALL.machines, count: 9, shards: 3 };
+    const load = { ...SMALL.load, keys: 20, reads: 0.2 };
+    const { readP99 } = await measure("replicaLoad", "sharded:read-index", { ...SMALL, machines, load });
+    expect(readP99).toBeLessThan(5 * MILLISECOND);
+  });
+
   test("gives plans that every command can read, also with a thousand machines and a million operations", () => {
     const machines = { ...ZONES.machines, count: 1_000, shards: 5_000, cores: 64 };
     const huge = { ...ZONES, machines, load: { ...ZONES.load, rate: 1_000_000, keys: 1e10 } };
@@ -96,6 +108,12 @@ describe("a failure", () => {
     expect(down).toBeLessThan(SMALL.repair.person + 10 * SECOND);
     expect(lost).toBeGreaterThan(0);
     expect(lostTime).toBeGreaterThan(10 * MILLISECOND);
+  });
+
+  test("of Raft's leader is an outage even if the lag before it took up much of the election (seed 3)", async () => {
+    expect((await measure("machine", "raft:lease", DEFAULT_SYSTEM, { seed: 3 }))["down"]).toBeGreaterThan(
+      300 * MILLISECOND,
+    );
   });
 
   test("of a full disk counts although the first writes still fit into the last page", async () => {

@@ -59,9 +59,14 @@ export class LeaderCaller {
     this.find = find;
   }
 
-  /** Returns the index of a node other than the supposed leader, if there is one. @param choice which of them */
-  follower(choice: number): number {
-    const { length } = this.nodes;
+  /**
+   * Returns the index of a node other than the supposed leader, if there is one.
+   *
+   * @param choice which of them
+   * @param among how many of the first nodes to choose from
+   */
+  follower(choice: number, among = Infinity): number {
+    const length = Math.min(among, this.nodes.length);
     return (this.index + 1 + (choice % Math.max(1, length - 1))) % length;
   }
 

@@ -69,8 +69,15 @@ export class GroupCaller {
    * Repeats the request until the group answers or time is up.
    *
    * @param replica asks a node other than the leader first: the one with this index, modulo their number
+   * @param among see {@link LeaderCaller.follower}
    */
-  async ask(group: number, ask: ShardRequest["ask"], until: MonotonicTime, replica?: number): Promise<GroupAnswer> {
+  async ask(
+    group: number,
+    ask: ShardRequest["ask"],
+    until: MonotonicTime,
+    replica?: number,
+    among?: number,
+  ): Promise<GroupAnswer> {
     const caller = this.callerOf(group);
     const { reply, node, maybeApplied } = await caller.call<ShardReply>(
       {
@@ -78,7 +85,7 @@ export class GroupCaller {
         retryable: (attempt) => (isFinal(attempt) ? undefined : (attempt as Refusal)),
       },
       until,
-      replica === undefined ? undefined : caller.follower(replica),
+      replica === undefined ? undefined : caller.follower(replica, among),
     );
     return { reply, node, maybeApplied };
   }

@@ -32,6 +32,11 @@ export class Router {
   readonly placement: Placement;
   private readonly host: Host;
   private readonly settings: ShardedSettings;
+  /**
+   * With setting `readFromFounders`, reads of replicas ask the nodes on which a group began. Otherwise they ask any node,
+   * which finds replicas that have moved, but in a large cluster mostly meets nodes that have none.
+   */
+  private readonly readAmong: number | undefined;
   private readonly caller: GroupCaller;
   private routes: RouteTable;
 
@@ -47,11 +52,12 @@ export class Router {
       (routes) => this.learn(routes),
     );
     this.routes = initialRoutes(settings);
+    this.readAmong = config.settings?.["readFromFounders"] === true ? settings.copies : undefined;
   }
 
   /** @param replica asks a node other than the leader first; see {@link GroupCaller.ask} */
   async ask(group: number, ask: ShardRequest["ask"], until: MonotonicTime, replica?: number): Promise<GroupAnswer> {
-    const answer = await this.caller.ask(group, ask, Math.min(until, this.now() + ROUND), replica);
+    const answer = await this.caller.ask(group, ask, Math.min(until, this.now() + ROUND), replica, this.readAmong);
     const { reply } = answer;
     if (!reply.ok && reply.routes !== undefined) this.learn(reply.routes);
     return answer;
