@@ -55,7 +55,7 @@ export async function measureInto(
       measurements = withSeed(measurements, series, { seed, build, date, values });
       saveMeasurements(path, measurements);
     }
-    progress.advance(false, false);
+    progress.advance();
   };
   const jobs = tasks.map((task): OwnedJob => {
     const plan = EXPERIMENTS[task.experiment].plan(task.trial);

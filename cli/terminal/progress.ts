@@ -17,7 +17,8 @@ export class Progress {
   private drawn = -Infinity;
   private visible = false;
   private done = 0;
-  private violated = 0;
+  /** Undefined if the runs are not judged. */
+  private violated: number | undefined;
   private unexpected = 0;
 
   /**
@@ -30,10 +31,10 @@ export class Progress {
     this.limit = limit;
   }
 
-  /** Counts a finished seed. */
-  advance(violated: boolean, unexpected: boolean): void {
+  /** Counts a finished seed. @param violated undefined if it was not judged */
+  advance(violated?: boolean, unexpected = false): void {
     this.done++;
-    if (violated) this.violated++;
+    if (violated !== undefined) this.violated = (this.violated ?? 0) + Number(violated);
     if (unexpected) this.unexpected++;
     const now = performance.now();
     const { interactive } = this.terminal;
@@ -57,8 +58,9 @@ export class Progress {
     const { terminal, done, total, violated, unexpected } = this;
     const rate = done / Math.max(seconds, 0.001);
     const left = Math.min(this.limit - seconds, (total - done) / rate);
-    const params = { done, all: total, violated, rate: formatRate(rate) };
-    const parts = [terminal.say(total === Infinity ? "console-progress-some" : "console-progress", params)];
+    const params = { done, all: total, violated: violated ?? 0, rate: formatRate(rate) };
+    const judged = total === Infinity ? "console-progress-some" : "console-progress";
+    const parts = [terminal.say(violated === undefined ? "console-progress-unjudged" : judged, params)];
     if (unexpected > 0) parts.unshift(terminal.say("console-progress-unexpected", { unexpected }));
     if (left < Infinity && now - this.begun >= WARM_UP) {
       parts.push(terminal.say("console-progress-left", { time: roughly(Math.max(0, left)) }));

@@ -1,3 +1,4 @@
+import { parseDuration } from "../../host/parse-duration.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import { LARGEST_VALUE } from "../../runs/plan.ts";
 import { DEFAULT_SYSTEM, type System } from "../system.ts";
@@ -88,18 +89,10 @@ export function withValue(system: System, { path }: Field, value: number): Syste
 
 /** Reads a field's value as written in a file or on the command line. Returns undefined if it is not valid. */
 export function parseValue({ kind, min, max }: Field, given: unknown): number | undefined {
-  const value = kind === "duration" ? parseDuration(given) : given;
+  // Without a unit, only zero is clear.
+  const value = kind === "duration" && given !== 0 ? parseDuration(String(given)) : given;
   if (typeof value !== "number" || !(value >= min && value <= max)) return undefined;
   return kind === "whole" && !Number.isInteger(value) ? undefined : value;
-}
-
-function parseDuration(given: unknown): number | undefined {
-  // Without a unit, only zero is clear.
-  if (given === 0) return 0;
-  const [, amount, unit] = /^\s*(\d{1,15}(?:\.\d{1,15})?)\s*([a-zµμ]+)\s*$/.exec(String(given)) ?? [];
-  const name = unit?.replace(/^[µμ]/, "u");
-  const size = UNITS.find(([known]) => known === name)?.[1];
-  return size === undefined ? undefined : Math.round(Number(amount) * size);
 }
 
 /** Writes a value as a file has it: "0.5ms", "4h", "100000". */

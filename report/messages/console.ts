@@ -38,6 +38,7 @@ export const consoleEnglish = {
   "console-speed": "({seconds} s, {rate} seeds/s)",
   "console-progress": "{done} of {all} seeds, {violated} violated, {rate} seeds/s",
   "console-progress-some": "{done} runs, {violated} violated, {rate} runs/s",
+  "console-progress-unjudged": "{done} of {all} runs",
   "console-progress-unexpected": "{unexpected} unexpected",
   "console-progress-left": "{time} left",
 
@@ -253,6 +254,7 @@ export const consoleChinese: Readonly<Record<keyof typeof consoleEnglish, string
   "console-speed": "（{seconds} s，每秒 {rate} 个种子）",
   "console-progress": "{done}/{all} 个种子，{violated} 个违反承诺，每秒 {rate} 个",
   "console-progress-some": "{done} 次运行，{violated} 次违反承诺，每秒 {rate} 次",
+  "console-progress-unjudged": "{done}/{all} 次运行",
   "console-progress-unexpected": "{unexpected} 个不符合预期",
   "console-progress-left": "还需 {time}",
 
