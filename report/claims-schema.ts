@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { COMPARISONS, OUTCOMES } from "../scenarios/claims/claim.ts";
+import { COMPARISONS, OUTCOMES, UNJUDGED_KINDS } from "../scenarios/claims/claim.ts";
 import { OPEN_REASONS, type JudgedClaim } from "../scenarios/claims/judge-claim.ts";
 import {
   COMPARED_FIGURES,
@@ -54,6 +54,7 @@ const observation = v.strictObject({
     than: v.union([v.strictObject({ value: figureValue }), v.strictObject({ times: figureValue })]),
     belowTimes: v.optional(figureValue),
   }),
+  aside: v.optional(v.boolean()),
   expected: v.optional(v.picklist(OUTCOMES)),
   unit,
   figure: v.nullable(figure),
@@ -69,6 +70,8 @@ const observation = v.strictObject({
 export const claimSchema = v.strictObject({
   id: v.string(),
   words: v.string(),
+  kind: v.optional(v.picklist(UNJUDGED_KINDS)),
+  repeats: v.optional(v.string()),
   literature: v.optional(verdict),
   expected: v.optional(verdict),
   observations: list(observation),

@@ -1,10 +1,10 @@
 import type { Message } from "../checkers/message.ts";
-import { PLANTED } from "../scenarios/bugs/mechanisms.ts";
-import { baselineOf, type Claim, type Observation } from "../scenarios/claims/claim.ts";
-import type { JudgedClaim, JudgedObservation } from "../scenarios/claims/judge-claim.ts";
+import { baselineOf, isCompared, type Claim, type Observation } from "../scenarios/claims/claim.ts";
+import { standingOf, type JudgedClaim, type JudgedObservation } from "../scenarios/claims/judge-claim.ts";
 import { unitOf, type Measure } from "../runs/metrics/measure.ts";
 import { hasFlipped } from "./judge-suite.ts";
-import { formatFigure } from "./format-figure.ts";
+import { quoting } from "./document/quoted-figures.ts";
+import { roundFigure } from "./document/round-figure.ts";
 import { isMessageId } from "./messages/english.ts";
 import { render, type Language } from "./messages/render.ts";
 
@@ -12,6 +12,9 @@ type Params = Readonly<Record<string, string | number>>;
 
 /** The mark before an observation, by what it says about its claim. */
 export const OUTCOME_MARKS = { supports: "✔", contradicts: "✘", open: "?" } as const;
+
+/** The mark before an observation that is only shown beside the verdict. */
+export const ASIDE_MARK = "·";
 
 /** Returns a claim's statement in the reader's language. */
 export function claimStatement({ id }: Pick<Claim, "id">, language: Language): string {
@@ -41,38 +44,48 @@ export function measureTitle(measure: Measure, language: Language): string {
 
 /** Says what an observation measures, and which result would support the claim. */
 export function describeNeed(observation: Observation, language: Language): string {
-  const { condition, scenario, topology, awaits, seeds, measure, threshold } = observation;
+  const { condition, scenario, topology, awaits, seeds, measure, threshold, aside } = observation;
   const { than } = threshold;
   const baseline = baselineName(observation);
   const bound =
     "value" in than
-      ? formatFigure(than.value, unitOf(measure))
+      ? roundFigure(than.value, unitOf(measure))
       : than.times === 1
         ? say(language, "bound-same-to-come", { baseline })
         : say(language, "bound-times-to-come", { times: than.times, baseline });
-  const need = say(language, measure.of === "comparison" ? "claim-rests-on-comparison" : "claim-rests", {
+  const measured = say(language, isCompared(observation) ? "claim-rests-on-comparison" : "claim-rests", {
     condition: render(condition, language),
     what: measureTitle(measure, language),
     scenario,
     topology,
     seeds,
-    than: thanText(observation, bound, language),
   });
+  const params = { measured, than: thanText(observation, bound, language) };
+  const need = say(language, aside === true ? "claim-not-counted" : "claim-supported-by", params);
   return awaits === undefined ? need : `${need} · ${say(language, "open-awaited", { awaits })}`;
 }
 
-/** Describes a result: "...: runs with “...” 31.7 % (21 % to 44 %); more than the 0 % on single supports it". */
+/** Describes a result: "...: runs with “...” 32 % (21 % to 44 %); more than the 0 % on single supports it". */
 export function describeObservation(observation: JudgedObservation, language: Language): string {
-  const { condition, measure, source, expected } = observation;
-  const text = say(language, "claim-observed", {
+  const { condition, measure, source, expected, aside, baselineFigure, unit } = observation;
+  const measured = say(language, "claim-observed", {
     condition: render(condition, language),
     what: measureTitle(measure, language),
     figure: figureText(observation, language),
-    than: thanText(observation, boundText(observation, language), language),
   });
+  const than = thanText(observation, boundText(observation, language), language);
+  const beside = { bound: measured, figure: baselineFigure === null ? "" : roundFigure(baselineFigure.value, unit) };
+  const text =
+    aside !== true
+      ? say(language, "claim-supported-by", { measured, than })
+      : baselineFigure === null
+        ? measured
+        : say(language, "bound-beside", { ...beside, baseline: baselineName(observation) });
+  // What does not count has no threshold to be near.
+  const isOpen = observation.reason !== null && !(aside === true && observation.reason === "near-threshold");
   const notes = [
     ...(source === undefined ? [] : [say(language, "figure-source", { ...source })]),
-    ...(observation.reason === null ? [] : [openText(observation, language)]),
+    ...(isOpen ? [openText(observation, language)] : []),
     ...(hasFlipped(observation) ? [say(language, `recorded-${expected ?? ""}`)] : []),
   ];
   return [text, ...notes].join(" · ");
@@ -83,27 +96,32 @@ export function describeObservation(observation: JudgedObservation, language: La
  * the reader's.
  */
 export function evidenceCommand(observation: JudgedObservation): string | undefined {
-  const { measure, scenario, topology, baseline, figure } = observation;
+  const { scenario, topology, figure } = observation;
   if (figure === null) return undefined;
-  if (scenario === PLANTED) return scenario;
-  if (measure.of !== "comparison") return `replay ${scenario} --topology ${topology} --seed ${figure.seed}`;
-  return [scenario, topology, ...(baseline === undefined ? [] : [baseline.topology])].join(" ");
+  if (isCompared(observation)) return `compare --system ${scenario}`;
+  // No single run shows that something never happens.
+  if (figure.value === 0) return `run ${scenario} --topology ${topology} --seeds ${observation.seeds}`;
+  return `replay ${scenario} --topology ${topology} --seed ${figure.seed}`;
 }
 
-/** Says with what a figure was compared: "at least 21.6 ms", or "at least ..., and less than ...". */
+/** Says with what a figure was compared: "at least 22 ms", or "at least ..., and less than ...". */
 function thanText({ threshold }: Observation, bound: string, language: Language): string {
   const than = say(language, `than-${threshold.is}`, { bound });
   const { belowTimes: times } = threshold;
   return times === undefined ? than : say(language, "than-in-range", { than, times });
 }
 
-/** Formats a figure with its interval: "31.7 % (21 % to 44 %)". */
-function figureText({ figure, interval, unit }: JudgedObservation, language: Language): string {
+/** Formats a figure with its interval: "32 % (21 % to 44 %)". */
+function figureText(observation: JudgedObservation, language: Language): string {
+  const { figure, interval, unit, seeds } = observation;
   if (figure === null) return "–";
-  const value = formatFigure(figure.value, unit);
+  const value = roundFigure(figure.value, unit);
+  // The interval of the measurements is for `faultline compare` to show: this one would be a second.
+  if (isCompared(observation)) return value;
+  if (figure.value === 0 && unit !== "ns") return say(language, "figure-none", { figure: value, seeds });
   if (interval === undefined) return value;
   // The interval includes the baseline's uncertainty, so its lower end can be negative, which no figure can be.
-  const [low, high] = [interval.low, interval.high].map((end) => formatFigure(Math.max(0, end), unit));
+  const [low, high] = [interval.low, interval.high].map((end) => roundFigure(Math.max(0, end), unit));
   return low === high ? value : say(language, "figure-interval", { figure: value, low: low ?? "", high: high ?? "" });
 }
 
@@ -129,16 +147,16 @@ const TOO_MANY_SEEDS = 10_000;
  * @returns undefined if the figure is so close to the threshold that more than TOO_MANY_SEEDS would be needed
  */
 function seedsToDecide({ measure, figure, bound, interval, seeds }: JudgedObservation): number | undefined {
-  // These intervals include what lies between the values that were tried, which more seeds do not change.
+  // How many seeds the shipped measurements have is not for a claim to choose.
   if (measure.of === "comparison" || figure === null || bound === null || interval === undefined) return undefined;
   const times = (interval.high - interval.low) / 2 / Math.abs(figure.value - bound);
   const needed = Math.ceil((seeds * Math.max(2, times * times)) / 10) * 10;
   return needed > TOO_MANY_SEEDS ? undefined : needed;
 }
 
-/** Returns the verdict as one word: "qualified". */
-export function verdictWord({ verdict }: Pick<JudgedClaim, "verdict">, language: Language): string {
-  return say(language, `verdict-${verdict}`);
+/** Returns the verdict as one word, "qualified", or says why the claim gets none. */
+export function verdictWord(claim: Pick<JudgedClaim, "kind" | "verdict">, language: Language): string {
+  return say(language, `verdict-${standingOf(claim)}`);
 }
 
 /** Describes the expected verdict and whether the runs disagree with it. Returns undefined if nothing was expected. */
@@ -158,15 +176,31 @@ export function literatureText({ literature }: Claim, language: Language): strin
   return say(language, "claim-literature", { verdict: say(language, `verdict-${literature}`) });
 }
 
-/** Says what the document should have said instead. Returns undefined if the claim's recorded verdict is that it is true. */
-export function correctionText({ id }: Pick<Claim, "id">, language: Language): string | undefined {
-  const message = `correction-${id}`;
-  return isMessageId(message) ? say(language, message) : undefined;
+/** The sentences that may follow a claim's verdict, in this order. Each is the message `KIND-ID`. */
+const SENTENCES = ["correction", "facts", "remedy"] as const;
+
+/** A sentence about a claim: what the document should have said, what the measurements say, or what a remedy achieves. */
+export interface ClaimSentence {
+  readonly kind: (typeof SENTENCES)[number];
+  readonly text: string;
+}
+
+/** Returns the sentences about a claim, with the figures of the shipped measurements filled in. */
+export function claimSentences({ id, repeats = id }: Claim, language: Language): ClaimSentence[] {
+  return SENTENCES.flatMap((kind) => {
+    const message = `${kind}-${repeats}`;
+    return isMessageId(message) ? [{ kind, text: quoting(message, language) }] : [];
+  });
+}
+
+/** Returns a sentence with the label that tells its kind. */
+export function labelledSentence({ kind, text }: ClaimSentence, language: Language): string {
+  return say(language, `claim-${kind}`, { text });
 }
 
 function boundText(observation: JudgedObservation, language: Language): string {
   const { threshold, bound, baseline, baselineFigure, unit } = observation;
-  const format = (value: number | undefined): string => (value === undefined ? "–" : formatFigure(value, unit));
+  const format = (value: number | undefined): string => (value === undefined ? "–" : roundFigure(value, unit));
   const params = {
     bound: format(bound ?? undefined),
     figure: format(baselineFigure?.value),

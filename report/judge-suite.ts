@@ -1,4 +1,5 @@
 import type { Agreement } from "../runs/agreement.ts";
+import { isCompared } from "../scenarios/claims/claim.ts";
 import type { JudgedClaim, JudgedObservation } from "../scenarios/claims/judge-claim.ts";
 import type { SuiteReport, SuiteReportEntry } from "./suite-report.ts";
 
@@ -31,8 +32,10 @@ export function hasFlipped({ expected, outcome }: Pick<JudgedObservation, "expec
  * Compares a claim with its recorded outcomes. An observation that flipped is a miss even if the claim's verdict is the same.
  * An observation recorded as open may have any outcome, and a claim without a record always agrees.
  */
-export function claimAgreement({ expected, verdict, observations }: JudgedClaim): Agreement {
-  if (observations.some(hasFlipped)) return "missed";
+export function claimAgreement({ expected, verdict, observations: all }: JudgedClaim): Agreement {
+  if (all.some(hasFlipped)) return "missed";
+  // The shipped measurements are the same for every suite, so there is no record to compare them with.
+  const observations = all.filter((observation) => !isCompared(observation));
   if (observations.every((observation) => observation.expected !== undefined)) {
     const open = observations.some((observation) => observation.outcome === "open" && observation.expected !== "open");
     return open ? "undecided" : "met";

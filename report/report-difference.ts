@@ -135,8 +135,8 @@ function nameOf(sighting: Sighting): string {
 
 function changedClaims(before: SuiteReport | undefined, now: SuiteReport | undefined): ChangedClaim[] {
   const known = new Map(before?.claims.map(({ id, verdict }) => [id, verdict]));
-  return (now?.claims ?? []).flatMap(({ id, verdict }) => {
+  return (now?.claims ?? []).flatMap(({ id, kind, verdict }) => {
     const old = known.get(id);
-    return old === undefined || old === verdict ? [] : [{ id, before: old, now: verdict }];
+    return old === undefined || kind !== undefined || old === verdict ? [] : [{ id, before: old, now: verdict }];
   });
 }

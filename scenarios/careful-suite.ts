@@ -29,7 +29,17 @@ const SHARES: ReadonlyMap<string, number> = new Map([
 
 /** Scenarios with faults that seeds vary. */
 const SHORT = [
-  ...["register", "counter", "set", "bank", "list-append", "broken-disk", "failover", "ranked-failover"],
+  ...[
+    "register",
+    "counter",
+    "set",
+    "bank",
+    "list-append",
+    "broken-disk",
+    "failover",
+    "ranked-failover",
+    "hard-failover",
+  ],
   ...["blackouts", "calm-steps", "torn-manifest", "paused-replica", "disk-partition", "disk-server-down"],
   ...["stale-promotion", "early-reads", "double-failover", "returning-primary", "restarted-primary", "longer-log"],
   ...[

@@ -29,6 +29,7 @@ import { counter } from "./counter.ts";
 import { listAppend } from "./list-append.ts";
 import { longOutages } from "./long-outages.ts";
 import { failover } from "./failover.ts";
+import { hardFailover } from "./hard-failover.ts";
 import { raftScenarios } from "./raft/all.ts";
 import { rankedScenarios } from "./ranked.ts";
 import { register } from "./register.ts";
@@ -57,6 +58,7 @@ export const scenarios: ReadonlyMap<string, Scenario> = new Map(
     steadyLoad,
     brokenDisk,
     failover,
+    hardFailover,
     longOutages,
     blackouts,
     calmRequests,

@@ -7,11 +7,13 @@ import { exitCodeOf, ExitCode } from "../terminal/exit-code.ts";
 import { printClaims, printNeeds, printSaved } from "../reporters/print-claims.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import { MAX_SEEDS, requestSuite } from "../run/run-options.ts";
-import { findingsDocument } from "../../report/findings-document.ts";
-import { changesOf, OUTCOMES_FILE, recordOutcomes, withRecorded } from "../run/review-outcomes.ts";
+import { claimList } from "../../report/document/claim-list.ts";
+import { savedJudgement } from "../../report/judge-claims.ts";
+import { dayOf, renewClaims, writePages } from "../run/renew-claims.ts";
+import { changesOf, OUTCOMES_FILE, readOutcomes, recordOutcomes, withRecorded } from "../run/review-outcomes.ts";
 import { fileError } from "../files/read-text-file.ts";
 import { readSavedReport } from "../files/saved-report.ts";
-import { seedsToRun } from "../run/suite-runner.ts";
+import { seedsToRun, type SuiteRequest } from "../run/suite-runner.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { defineCommand, type CommandContext } from "../terminal/command.ts";
 import { REPORTER_OPTION, WORKERS_OPTION } from "../terminal/syntax.ts";
@@ -39,6 +41,8 @@ export const claims = defineCommand({
         reporter: REPORTER_OPTION,
       },
     },
+    { usage: "[ID...] --renew", help: "help-claims-renew", options: { renew: {} } },
+    { usage: "--pages", help: "help-claims-pages", options: { pages: {} } },
     {
       usage: "--from [ID...]",
       help: "help-claims-from",
@@ -53,33 +57,34 @@ export const claims = defineCommand({
   notes: [{ help: "help-exit-codes-of-run" }],
 
   async run(parsed, context) {
-    const { run, record, method, markdown, seeds, workers, from, because } = parsed.values;
+    const { run, renew, pages, record, method, markdown, seeds, workers, from, because } = parsed.values;
     const chosen = parsed.words.map((id) => oneOf("claim", id, ledger));
     const asked = chosen.length === 0 ? [...ledger.values()] : [...new Set(chosen)];
-    if (from !== undefined) {
-      if (run === true) throw new UsageError(text("error-exclusive", { one: "--from", other: "--run" }));
-      return review(from, chosen, { because, record: record === true }, context);
-    }
+    const [one, other] = ["from", "run", "renew", "pages"].filter((option) => option in parsed.values);
+    if (other !== undefined)
+      throw new UsageError(text("error-exclusive", { one: `--${one ?? ""}`, other: `--${other}` }));
+    if (from !== undefined) return review(from, chosen, { because, record: record === true }, context);
     for (const [option, value] of Object.entries({ record, because })) {
       if (value !== undefined) throw new UsageError(text("error-needs-from", { option }));
+    }
+    if (renew === true) {
+      // With fewer seeds nothing could be recorded, and the report has a place of its own.
+      const given = seeds === undefined ? parsed.lists.reporter.length > 0 && "reporter" : "seeds";
+      if (given !== false) throw new UsageError(text("error-needs-run", { option: given }));
+      return renewClaims(requestClaims(asked, null, workers), context);
     }
     if (run !== true) {
       const given = ["seeds", "workers"].find((option) => option in parsed.values);
       if (given !== undefined) throw new UsageError(text("error-needs-run", { option: given }));
-      if (method === true) printNeeds(context.out, asked);
-      else if (markdown === true) context.out.write(findingsDocument(asked, context.out.language));
+      if (pages === true) writePages(readOutcomes(), context.out);
+      else if (method === true) printNeeds(context.out, asked);
+      else if (markdown === true) context.out.write(claimList(asked, savedJudgement, context.out.language));
       else printSaved(context.out, asked);
       return ExitCode.AS_EXPECTED;
     }
     const reporters = new ReporterSet(parsed.lists.reporter, context.out);
     const count = seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS);
-    const lanes = numberOfWorkers(workers);
-    const request = requestClaims(asked, count);
-    const report = await runSuite(
-      { ...request, workers: Math.max(1, Math.min(lanes, seedsToRun(request))) },
-      reporters,
-      context,
-    );
+    const report = await runSuite(requestClaims(asked, count, workers), reporters, context);
     return conclude(reporters.end(report, await extrasFor(report, reporters, context)), exitCodeOf(report), context);
   },
 });
@@ -116,16 +121,18 @@ function review(
     `\n${[out.say(changes.length === 0 ? "claims-no-difference" : "claims-differences"), ...changes].join("\n  ")}\n`,
   );
   if (record) {
-    recordOutcomes(found, ledger, { build, date: timings.startedAt.slice(0, "2026-12-23".length), because });
+    const records = recordOutcomes(found, ledger, { build, date: dayOf(timings), because });
     out.write(`${out.say("claims-recorded", { path: OUTCOMES_FILE, ids: out.list(found.map(({ id }) => id)) })}\n`);
+    writePages(records, out);
     return ExitCode.AS_EXPECTED;
   }
   return found.some((claim) => claimAgreement(claim) === "missed") ? ExitCode.VIOLATION : ExitCode.AS_EXPECTED;
 }
 
 /** Builds a suite of exactly the runs that the claims depend on. */
-function requestClaims(asked: readonly Claim[], seeds: number | null): ReturnType<typeof requestSuite> {
+function requestClaims(asked: readonly Claim[], seeds: number | null, workers: string | undefined): SuiteRequest {
   const suite = { name: "claims", summary: "", entries: entriesFor(asked), cases: [] };
   const options = { seeds, firstSeed: 1, time: null, bail: false, topology: null };
-  return { ...requestSuite(suite, options, undefined), claims: asked };
+  const request = { ...requestSuite(suite, options, undefined), claims: asked };
+  return { ...request, workers: Math.max(1, Math.min(numberOfWorkers(workers), seedsToRun(request))) };
 }

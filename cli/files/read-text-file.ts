@@ -16,7 +16,17 @@ const REASONS: ReadonlyMap<string, Message> = new Map([
 
 /** The kinds of files that users name, as the catalogues call them. */
 export type FileKind =
-  "trace" | "case" | "report" | "blob" | "outcomes" | "exploration" | "run" | "measurements" | "system" | "tool-output";
+  | "trace"
+  | "case"
+  | "report"
+  | "blob"
+  | "outcomes"
+  | "page"
+  | "exploration"
+  | "run"
+  | "measurements"
+  | "system"
+  | "tool-output";
 
 /** Files that Faultline itself writes, by the beginning of their format. People give them to the wrong command. */
 const OWN_FORMATS = {

@@ -4,7 +4,7 @@ import { testedText } from "../../report/describe-tested.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import { formatMomentCode } from "../../report/timeline/moment-code.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
-import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import { standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import { OutputError } from "../files/output-file.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
@@ -119,7 +119,7 @@ function annotationsOf(report: SuiteReport, entry: SuiteReportEntry, out: Termin
 function annotationsOfClaim({ shard }: SuiteReport, claim: JudgedClaim, out: Terminal): Annotation[] {
   const { language } = out;
   const unexpected = claimAgreement(claim) === "missed";
-  if (shard !== null || (!unexpected && claim.verdict !== "undecided")) return [];
+  if (shard !== null || (!unexpected && standingOf(claim) !== "undecided")) return [];
   const message = [
     claimText(claim, language),
     ...claim.observations.map((observation) => describeObservation(observation, language)),

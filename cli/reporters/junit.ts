@@ -2,7 +2,7 @@ import { claimStatement, describeObservation } from "../../report/describe-claim
 import { testedText } from "../../report/describe-tested.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "../../report/suite-report.ts";
-import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import { standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { junitDocument, type Outcome, type TestCase } from "./junit-document.ts";
 import type { Reporter } from "./reporter.ts";
@@ -109,7 +109,7 @@ function marksCase(report: SuiteReport): TestCase {
 }
 
 function claimCase(claim: JudgedClaim): TestCase {
-  const { id, observations, verdict } = claim;
+  const { id, observations } = claim;
   const text = observations.map((observation) => describeObservation(observation, "en")).join("\n");
   const message = claimText(claim);
   const outcome = (element: Outcome["element"], type: string): Outcome => ({ element, type, message, text });
@@ -120,7 +120,7 @@ function claimCase(claim: JudgedClaim): TestCase {
     outcome:
       claimAgreement(claim) === "missed"
         ? outcome("failure", "unexpected")
-        : verdict === "undecided"
+        : standingOf(claim) === "undecided"
           ? outcome("skipped", "undecided")
           : undefined,
     output: `${message}\n${text}`,

@@ -1,17 +1,20 @@
 import {
+  ASIDE_MARK,
+  claimSentences,
   claimStatement,
-  correctionText,
   describeNeed,
   describeObservation,
   evidenceCommand,
   expectedText,
+  labelledSentence,
   literatureText,
   verdictWord,
 } from "../../report/describe-claim.ts";
+import { savedJudgement } from "../../report/judge-claims.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Claim } from "../../scenarios/claims/claim.ts";
-import { savedJudgement } from "../../scenarios/claims/expected-outcomes.ts";
+import { recordedClaim } from "../../scenarios/claims/expected-outcomes.ts";
 import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import { build } from "../build.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
@@ -22,7 +25,7 @@ const INDENT = 10;
 /** Prints what each claim is judged by: the metric, the runs, and the values that would support it. */
 export function printNeeds(out: Terminal, claims: readonly Claim[], notes: readonly string[] = []): void {
   for (const claim of claims) {
-    printHead(out, claim, notes);
+    printHead(out, claim, claim.kind === undefined ? notes : [out.say(`verdict-${claim.kind}`), ...notes]);
     for (const observation of claim.observations)
       printLine(out, describeNeed(observation, out.language), (text) => text);
   }
@@ -37,8 +40,9 @@ export function printSaved(out: Terminal, claims: readonly Claim[]): void {
       printNeeds(out, [claim], [out.yellow(out.say("claims-not-judged"))]);
       continue;
     }
-    builds.add(out.say("claims-measured", { build: saved.build, date: saved.date }));
-    printClaim(out, saved.claim, literatureText(claim, out.language), correctionText(claim, out.language));
+    const { build: by, date } = recordedClaim(claim) ?? {};
+    if (by !== undefined && date !== undefined) builds.add(out.say("claims-measured", { build: by, date }));
+    printClaim(out, saved, literatureText(claim, out.language));
   }
   const notes = [...builds, out.say("claims-this-build", { build })];
   out.write(`\n${notes.flatMap((note) => wrap(note, out.width, "  ")).join("\n")}\n`);
@@ -49,16 +53,19 @@ export function printClaims(out: Terminal, { claims }: Pick<SuiteReport, "claims
   for (const claim of claims) printClaim(out, claim, expectedText(claim, out.language));
 }
 
-/**
- * @param note what to compare the verdict with
- * @param correction what the document should have said
- */
-function printClaim(out: Terminal, claim: JudgedClaim, note: string | undefined, correction?: string): void {
+/** @param note what to compare the verdict with */
+function printClaim(out: Terminal, claim: JudgedClaim, note: string | undefined): void {
   const verdict = paintOf(out, claim)(verdictWord(claim, out.language));
   printHead(out, claim, note === undefined ? [verdict] : [verdict, out.dim(note)]);
-  if (correction !== undefined) printLine(out, out.say("claim-correction", { correction }), (text) => text);
+  // The sentences were written for the recorded outcomes.
+  const isRecorded = claimAgreement(claim) === "met";
+  for (const sentence of claimSentences(claim, out.language)) {
+    if (isRecorded || sentence.kind === "facts")
+      printLine(out, labelledSentence(sentence, out.language), (text) => text);
+  }
+  const marks = { supports: out.green("✔"), contradicts: out.red("✘"), open: out.yellow("?") };
   for (const observation of claim.observations) {
-    const mark = { supports: out.green("✔"), contradicts: out.red("✘"), open: out.yellow("?") }[observation.outcome];
+    const mark = observation.aside === true ? ASIDE_MARK : marks[observation.outcome];
     printLine(out, describeObservation(observation, out.language), (text) => text, mark);
     const command = evidenceCommand(observation);
     if (command !== undefined) printLine(out, command, out.cyan, " ");
@@ -94,5 +101,6 @@ function printLine(out: Terminal, text: string, paint: (text: string) => string,
 
 function paintOf(out: Terminal, claim: JudgedClaim): (text: string) => string {
   if (claimAgreement(claim) === "missed") return out.red;
+  if (claim.kind !== undefined) return (text) => text;
   return claim.verdict === "undecided" ? out.yellow : out.green;
 }

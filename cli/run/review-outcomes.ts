@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { openMessage } from "../../report/describe-claim.ts";
+import { hasSameTests } from "../../report/document/document-claims.ts";
 import { render, type Language } from "../../report/messages/render.ts";
-import type { Claim } from "../../scenarios/claims/claim.ts";
+import { isCompared, type Claim } from "../../scenarios/claims/claim.ts";
 import {
   observationName,
   type RecordedClaims,
@@ -29,12 +30,17 @@ export function withRecorded(judged: readonly JudgedClaim[], ledger: ReadonlyMap
   });
 }
 
+/** Returns whether a claim has runs of its own to record. */
+export function hasRecord({ repeats, observations }: Claim): boolean {
+  return repeats === undefined && !observations.every(isCompared);
+}
+
 /** Lists what differs from the records, one line per observation: "SD-2 mounts-seldom-stale: supports, was contradicts". */
 export function changesOf(claims: readonly JudgedClaim[], language: Language = "en"): string[] {
   const word = (outcome: string): string => render({ id: `outcome-${outcome}`, params: {} }, language);
-  return claims.flatMap(({ id, observations }) =>
+  return claims.filter(hasRecord).flatMap(({ id, observations }) =>
     observations
-      .filter(({ expected, outcome }) => expected !== outcome)
+      .filter((observation) => !isCompared(observation) && observation.expected !== observation.outcome)
       .map((observation) => {
         const { expected = "not-recorded", outcome } = observation;
         const params = {
@@ -62,29 +68,39 @@ export interface RecordOptions {
 /**
  * Records the results of observations.
  *
- * @throws UsageError outside the project's folder, if no observation was decided, or if an open one lacks a reason
+ * @returns the records of all claims
+ * @throws UsageError outside the project's folder, if a claim is tested differently by now, or if an observation is open without a reason
  */
 export function recordOutcomes(
   claims: readonly JudgedClaim[],
   ledger: ReadonlyMap<string, Claim>,
   { build, date, because, path = OUTCOMES_FILE }: RecordOptions,
-): void {
-  if (!existsSync(path)) {
-    throw new UsageError(text("error-record-folder", { path }), text("error-record-where"));
-  }
-  const recorded = JSON.parse(readTextFile("outcomes", path)) as RecordedClaims;
+): RecordedClaims {
+  const recorded = readOutcomes(path);
   const fresh = new Map(
     claims.map((claim) => {
+      const known = ledger.get(claim.id);
+      if (known === undefined || !hasSameTests(claim, known)) {
+        throw new UsageError(text("error-record-other-tests", { id: claim.id }));
+      }
       const observations = resultsOf(claim, recorded[claim.id]?.observations ?? {}, because);
-      return [claim.id, { build, date, observations }];
+      return [claim.repeats ?? claim.id, { build, date, observations }];
     }),
   );
   // Keep the order of the ledger, so that a new result changes only its own lines.
-  const all = [...ledger.keys()].flatMap((id) => {
+  const all = [...ledger.values()].filter(hasRecord).flatMap(({ id }) => {
     const results = fresh.get(id) ?? recorded[id];
     return results === undefined ? [] : [[id, results] as const];
   });
-  writeOutput(path, `${JSON.stringify(Object.fromEntries(all), null, 2)}\n`);
+  const records = Object.fromEntries(all);
+  writeOutput(path, `${JSON.stringify(records, null, 2)}\n`);
+  return records;
+}
+
+/** @throws UsageError outside the project's folder */
+export function readOutcomes(path = OUTCOMES_FILE): RecordedClaims {
+  if (!existsSync(path)) throw new UsageError(text("error-record-folder", { path }), text("error-record-where"));
+  return JSON.parse(readTextFile("outcomes", path)) as RecordedClaims;
 }
 
 function resultsOf(
@@ -92,15 +108,15 @@ function resultsOf(
   before: Readonly<Record<string, RecordedObservation>>,
   because: string | undefined,
 ): Record<string, RecordedObservation> {
-  const results = observations.map((observation): [string, RecordedObservation] => {
+  const ofRuns = observations.filter((observation) => !isCompared(observation));
+  const results = ofRuns.map((observation): [string, RecordedObservation] => {
     const name = observationName(observation);
-    const { outcome, reason, figure, baselineFigure, bound, interval, source } = observation;
+    const { outcome, reason, figure, baselineFigure, bound, interval } = observation;
     const measured = {
       figure,
       baselineFigure,
       bound,
       ...(interval === undefined ? {} : { interval }),
-      ...(source === undefined ? {} : { source }),
     };
     if (outcome !== "open") return [name, { outcome, ...measured }];
     const undecided = text("error-record-open", { observation: `${id} ${name}` }, { reason: openMessage(observation) });

@@ -1,4 +1,12 @@
-import { claimStatement, describeNeed, describeObservation, OUTCOME_MARKS } from "../../report/describe-claim.ts";
+import {
+  ASIDE_MARK,
+  claimSentences,
+  claimStatement,
+  describeNeed,
+  describeObservation,
+  labelledSentence,
+  OUTCOME_MARKS,
+} from "../../report/describe-claim.ts";
 import { outcomeOf, type DocumentClaim } from "../../report/document/document-claims.ts";
 import type { JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
 import { usePage } from "../shell/page.ts";
@@ -18,12 +26,12 @@ export function ClaimItem({
   const statement = claimStatement(claim, language);
   // In Chinese, the statement often repeats the document's words.
   const repeated = statement.replaceAll(" ", "") === claim.words.replaceAll(" ", "");
-  const source = judged ? "claim-judged-here" : verdict === "undecided" ? "claim-not-judged" : "claim-recorded";
+  const source = judged ? "claim-judged-here" : "claim-recorded";
   return (
     <li class="claim">
       <p class="claim-verdict">
         <b class={`claim-${verdict}`}>{page.say(`verdict-${verdict}`)}</b>
-        {(sourced || verdict === "undecided") && <span class="hint">{page.say(source)}</span>}
+        {sourced && claim.kind === undefined && <span class="hint">{page.say(source)}</span>}
       </p>
       <div>
         <h3>
@@ -34,7 +42,12 @@ export function ClaimItem({
             “{claim.words}”
           </blockquote>
         )}
-        <details open={judged}>
+        {claimSentences(claim, language).map((sentence) => (
+          <p key={sentence.kind} class="claim-sentence">
+            {labelledSentence(sentence, language)}
+          </p>
+        ))}
+        <details open={judged} hidden={claim.observations.length === 0}>
           <summary>{page.say("claim-tests", { count: claim.observations.length })}</summary>
           <ul class="claim-tests">
             {claim.observations.map((observation, place) => (
@@ -51,12 +64,12 @@ function Test({ observation }: { readonly observation: JudgedObservation }) {
   const page = usePage();
   const language = page.language.value;
   const { figure, measure, scenario, topology, awaits } = observation;
-  const outcome = outcomeOf(observation);
+  const outcome = observation.aside === true ? "aside" : outcomeOf(observation);
   const seed = figure?.seed ?? 1;
   return (
     <li>
       <span class={`outcome-${outcome}`}>
-        <span aria-hidden="true">{OUTCOME_MARKS[outcome]}</span>
+        <span aria-hidden="true">{outcome === "aside" ? ASIDE_MARK : OUTCOME_MARKS[outcome]}</span>
         <span class="hidden-text">{page.say(`claim-outcome-${outcome}`)}</span>
       </span>
       <p>

@@ -2,13 +2,12 @@ import { useEffect, useMemo } from "preact/hooks";
 import { documentClaims, type DocumentClaim, type JudgedSection } from "../../report/document/document-claims.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
+import { STANDINGS } from "../../scenarios/claims/judge-claim.ts";
 import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { ClaimItem } from "./claim-item.tsx";
 import { GradesTable } from "./grades-table.tsx";
 import "./document-screen.css";
-
-const VERDICTS = ["confirmed", "qualified", "refuted", "undecided"] as const;
 
 /** Shows what the runs say about each claim of the evaluated document, in the order of its sections. */
 export function DocumentScreen({ report }: { readonly report: SuiteReport }) {
@@ -20,23 +19,25 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport }) {
   }, [asked]);
   const all = sections.flatMap(({ items }) => items);
   const count = (verdict: string): number => all.filter((item) => item.verdict === verdict).length;
+  const unjudged = count("assumptions") + count("judgement");
   const judged = all.filter((item) => item.judged).length;
   const shown = sections
     .map((section) => ({ ...section, items: section.items.filter(({ verdict }) => (only ?? verdict) === verdict) }))
     .filter(({ items }) => items.length > 0);
   return (
     <article class="document">
-      <h1>{page.say("document-title", { confirmed: count("confirmed"), all: all.length })}</h1>
+      <h1>{page.say("document-title", { confirmed: count("confirmed"), all: all.length - unjudged })}</h1>
       <p class="lead">
         {page.say("document-lead", { qualified: count("qualified"), refuted: count("refuted") })}{" "}
         {count("undecided") > 0 && page.say("document-undecided", { undecided: count("undecided") })}{" "}
+        {page.say("document-unjudged", { unjudged })}{" "}
         {page.say(judged === 0 ? "document-not-judged" : "document-judged", { judged })}
       </p>
       <div class="document-body">
         <nav class="document-nav" aria-label={page.say("document-sections")}>
           <fieldset class="choice">
             <legend class="hidden-text">{page.say("matrix-show")}</legend>
-            {[undefined, ...VERDICTS.filter((verdict) => count(verdict) > 0)].map((verdict) => (
+            {[undefined, ...STANDINGS.filter((verdict) => count(verdict) > 0)].map((verdict) => (
               <label key={verdict} class={only === verdict ? "chosen" : ""}>
                 <input
                   type="radio"

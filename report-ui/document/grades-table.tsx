@@ -1,7 +1,7 @@
 import { GRADED_BY, GRADED_DESIGNS, gradesOf, type Grade } from "../../report/comparison/grades.ts";
 import { measureTitle } from "../../report/describe-claim.ts";
 import type { DocumentClaim } from "../../report/document/document-claims.ts";
-import { formatFigure } from "../../report/format-figure.ts";
+import { roundFigure } from "../../report/document/round-figure.ts";
 import { usePage } from "../shell/page.ts";
 import "./grades-table.css";
 
@@ -12,7 +12,7 @@ const MARKS: Readonly<Record<Grade["mark"], string>> = { "✅": "✔", "⚠️":
 export function GradesTable({ items }: { readonly items: readonly DocumentClaim[] }) {
   const page = usePage();
   const claims = new Map(items.map((item) => [item.claim.id, item]));
-  const graded = items.filter(({ claim }) => claim.id.startsWith("T-"));
+  const graded = items.filter(({ claim }) => claim.id.startsWith("T-") && claim.kind === undefined);
   const agreed = graded.filter(({ verdict }) => verdict === "confirmed").length;
   const title = page.say("grades-title", { agreed, checked: graded.length });
   return (
@@ -64,13 +64,13 @@ function Verdict({ item }: { readonly item: DocumentClaim | undefined }) {
   const page = usePage();
   if (item === undefined) return null;
   const { claim, verdict } = item;
-  const [main] = claim.observations;
+  const main = claim.observations.find(({ aside }) => aside !== true);
   return (
     <>
       <b class={`claim-${verdict}`}>{page.say(`verdict-${verdict}`)}</b>
       {main !== undefined && main.figure !== null && (
         <span class="figures">
-          {measureTitle(main.measure, page.language.value)}: {formatFigure(main.figure.value, main.unit)}
+          {measureTitle(main.measure, page.language.value)}: {roundFigure(main.figure.value, main.unit)}
         </span>
       )}
     </>

@@ -1,15 +1,22 @@
-import { judgeClaim, type JudgedClaim, type JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
-import type { Outcome } from "../../scenarios/claims/claim.ts";
-import { savedJudgement } from "../../scenarios/claims/expected-outcomes.ts";
+import { isCompared, type Claim, type Outcome } from "../../scenarios/claims/claim.ts";
+import { observationName } from "../../scenarios/claims/expected-outcomes.ts";
+import {
+  judgeClaim,
+  standingOf,
+  type JudgedClaim,
+  type JudgedObservation,
+  type Standing,
+} from "../../scenarios/claims/judge-claim.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { documentSections, type DocumentSection } from "../../scenarios/claims/sections.ts";
+import { savedJudgement } from "../judge-claims.ts";
 import type { SuiteReport } from "../suite-report.ts";
 
 /** A claim as the reader sees it. */
 export interface DocumentClaim {
   readonly claim: JudgedClaim;
   /** The verdict of this report, or else the recorded one. */
-  readonly verdict: JudgedClaim["verdict"];
+  readonly verdict: Standing;
   /** Whether the verdict comes from the runs of this report rather than from the last review. */
   readonly judged: boolean;
 }
@@ -19,25 +26,37 @@ export interface JudgedSection extends DocumentSection {
 }
 
 /**
- * Returns all claims by section of the document, without the sections that have none. A report that was not made to judge a
- * claim may still have some of its runs: their figures are shown, next to the verdict of the last review. Without any run, the
- * figures are those of the last review too.
+ * Returns all claims by section of the document. A claim that the report has not judged is shown as it was at the last review:
+ * the figures of a few runs would stand next to a verdict that they do not carry.
  */
-export function documentClaims({ claims, entries, shard }: SuiteReport): JudgedSection[] {
+export function documentClaims({ claims }: SuiteReport): JudgedSection[] {
   const reported = new Map(claims.map((claim) => [claim.id, claim]));
-  const tested = documentSections.filter((section) => section.claims.length > 0);
-  return tested.map((section) => ({
+  return documentSections.map((section) => ({
     ...section,
     items: section.claims.flatMap((id) => {
       const known = ledger.get(id);
       if (known === undefined) return [];
-      const claim = reported.get(id) ?? judgeClaim(known, entries, shard === null);
-      const judged = claim.verdict !== "undecided";
-      const verdict = judged ? claim.verdict : (claim.expected ?? "undecided");
-      const hasFigures = claim.observations.some(({ figure }) => figure !== null);
-      return [{ claim: hasFigures ? claim : (savedJudgement(known)?.claim ?? claim), judged, verdict }];
+      const own = reported.get(id);
+      const judged = own !== undefined && own.verdict !== "undecided" && restsOnRuns(known) && hasSameTests(own, known);
+      const claim = judged ? own : (savedJudgement(known) ?? judgeClaim(known, [], true));
+      return [{ claim, judged, verdict: standingOf(claim) }];
     }),
   }));
+}
+
+/** Returns whether runs alone decide a claim. Any other is judged by today's measurements, whatever a report says. */
+function restsOnRuns({ kind, observations }: Claim): boolean {
+  return kind === undefined && !observations.some(isCompared);
+}
+
+/** Returns whether a claim of a report has the runs of today's definition. That of an older report may have had others. */
+export function hasSameTests(reported: Claim, known: Claim): boolean {
+  const testsOf = ({ observations }: Claim): string =>
+    observations
+      .filter((observation) => !isCompared(observation))
+      .map((each) => [observationName(each), each.scenario, each.topology, each.seeds, each.aside].join(" "))
+      .join("\n");
+  return testsOf(reported) === testsOf(known);
 }
 
 /** Returns the outcome of an observation in this report, or else the recorded one. */

@@ -3,7 +3,9 @@ import { causeChinese } from "./cause.ts";
 import { checkChinese } from "./check.ts";
 import { choiceChinese } from "./choice.ts";
 import { claimsChinese } from "./claims.ts";
+import { claimFactsChinese } from "./claim-facts.ts";
 import { correctionsChinese } from "./corrections.ts";
+import { mechanismsChinese } from "./mechanisms.ts";
 import { commandsChinese } from "./commands.ts";
 import { comparisonChinese } from "./comparison.ts";
 import type { Catalogue } from "./english.ts";
@@ -193,6 +195,8 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...checkChinese,
   ...claimsChinese,
   ...correctionsChinese,
+  ...claimFactsChinese,
+  ...mechanismsChinese,
   ...commandsChinese,
   ...comparisonChinese,
   ...consoleChinese,

@@ -6,7 +6,9 @@ import { claimsEnglish } from "./claims.ts";
 import { commandsEnglish } from "./commands.ts";
 import { comparisonEnglish } from "./comparison.ts";
 import { consoleEnglish } from "./console.ts";
+import { claimFactsEnglish } from "./claim-facts.ts";
 import { correctionsEnglish } from "./corrections.ts";
+import { mechanismsEnglish } from "./mechanisms.ts";
 import { crashEnglish } from "./crash.ts";
 import { decisionEnglish } from "./decision.ts";
 import { designsEnglish } from "./designs.ts";
@@ -208,6 +210,8 @@ const messages = {
   ...checkEnglish,
   ...claimsEnglish,
   ...correctionsEnglish,
+  ...claimFactsEnglish,
+  ...mechanismsEnglish,
   ...commandsEnglish,
   ...comparisonEnglish,
   ...consoleEnglish,

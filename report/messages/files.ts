@@ -68,6 +68,7 @@ export const filesEnglish = {
   "word-report": "report",
   "word-blob": "blob",
   "word-outcomes": "outcomes",
+  "word-page": "page",
 } as const;
 
 /** The same in Simplified Chinese. */
@@ -138,4 +139,5 @@ export const filesChinese: Readonly<Record<keyof typeof filesEnglish, string>> =
   "word-report": "报告",
   "word-blob": "分片报告",
   "word-outcomes": "结果记录",
+  "word-page": "文档页",
 };

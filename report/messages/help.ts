@@ -140,6 +140,9 @@ export const helpEnglish = {
   "help-claims-run": "run them, and print the verdicts",
   "help-claims-seeds":
     "run N seeds of each entry (a scenario on a topology); fewer than a claim needs leave it undecided",
+  "help-claims-renew":
+    "in a checkout: run the tests, record the results and write the pages; the same command continues after an interruption",
+  "help-claims-pages": "in a checkout: only write the pages, from the record and the shipped measurements",
   "help-claims-from":
     "what a saved report.json says about claims, and which observations differ from the recorded ones",
   "help-claims-record": "record the observations of the named claims, once you have checked them",
@@ -285,6 +288,8 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
   "help-claims-markdown": "把结果输出为 Markdown 页面，按文档的顺序排列",
   "help-claims-run": "运行测试，并打印判定结果",
   "help-claims-seeds": "每个条目（一个场景与一种拓扑的组合）运行 N 个种子；少于论断所需的数量时，结果为未定",
+  "help-claims-renew": "在源码目录中运行测试、记录结果并生成文档页；中断后再次执行即可继续",
+  "help-claims-pages": "在源码目录中，仅根据已有记录和内置测量数据重新生成文档页",
   "help-claims-from": "保存的 report.json 对论断的判定，以及哪些观测结果与记录不同",
   "help-claims-record": "确认无误之后，记录所列论断的观测结果",
   "help-claims-because": "未定的观测结果为何可以保持未定",

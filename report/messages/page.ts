@@ -140,7 +140,7 @@ export const pageEnglish = {
   "compare-copy-markdown": "Copy as Markdown",
   "compare-copy-csv": "Copy as CSV",
 
-  "grades-title": "{agreed} of {checked} grades in the document's comparison hold",
+  "grades-title": "{agreed} of {checked} measurable grades in the document's comparison hold",
   "grades-how": "The document rates each design. Below, “{section}” shows what each verdict rests on.",
   "grades-document": "document:",
   "graded-consistency": "Consistency",
@@ -328,7 +328,7 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "compare-copy-markdown": "复制为 Markdown",
   "compare-copy-csv": "复制为 CSV",
 
-  "grades-title": "文档“方案对比”的 {checked} 项评级中，{agreed} 项成立",
+  "grades-title": "文档“方案对比”中可测量的 {checked} 项评级，{agreed} 项成立",
   "grades-how": "文档对每种设计的评级。各项判定的依据见下文“{section}”。",
   "grades-document": "文档：",
   "graded-consistency": "一致性",

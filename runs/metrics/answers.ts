@@ -19,6 +19,8 @@ export const answers: MetricGroup = {
     { name: "writes-unanswered", unit: "count", better: "lower" },
     { name: "writes-failed", unit: "count", better: "lower" },
     { name: "writes-unknown", unit: "count", better: "lower" },
+    // Acknowledged by the node that acknowledged most.
+    { name: "busiest-node-writes", unit: "count", better: undefined },
     { name: "operations-ok", unit: "count", better: "higher" },
     // One metric for each error code that clients received.
     { name: "reads-refused/", unit: "count", better: "lower" },
@@ -36,11 +38,13 @@ export const answers: MetricGroup = {
       write: { ok: 0, declined: 0, fail: 0, info: 0 },
     };
     const codes = new Map<string, number>();
+    const written = new Map<string | undefined, number>();
     const times = { all: nothing(), read: nothing(), write: nothing() };
     for (const operation of operations) {
       const { outcome, error, invoked, completed } = operation;
       const what = operation.readOnly ? "read" : "write";
       ends[what][outcome === "fail" && isAnswered(operation) ? "declined" : outcome]++;
+      if (what === "write" && outcome === "ok") written.set(operation.node, (written.get(operation.node) ?? 0) + 1);
       for (const time of [times.all, times[what]]) {
         time.first = Math.min(time.first, invoked);
         time.last = Math.max(time.last, completed === Infinity ? invoked : completed);
@@ -58,6 +62,7 @@ export const answers: MetricGroup = {
       add(`${what}s-failed`, fail);
       add(`${what}s-unknown`, info);
     }
+    add("busiest-node-writes", Math.max(0, ...written.values()));
     add("operations-ok", ends.read.ok + ends.write.ok);
     for (const [name, count] of codes) add(name, count);
     add("wrong-reads", new Set(foreignValues(doubtful(registers)).map(({ read }) => read.index)).size);

@@ -79,6 +79,7 @@ export const ratios: ReadonlyMap<string, Ratio> = new Map(
         to: "opens-before-deletion",
       },
       { name: "stale-scan-share", unit: "share", better: "lower", of: "stale-scans", to: "scans" },
+      { name: "busiest-node-share", unit: "share", better: "lower", of: "busiest-node-writes", to: "writes-ok" },
       { name: "throughput", unit: "per-second", better: "higher", of: "operations-ok", to: "busy-time" },
       { name: "read-throughput", unit: "per-second", better: "higher", of: "reads-ok", to: "read-time" },
       { name: "write-throughput", unit: "per-second", better: "higher", of: "writes-ok", to: "write-time" },

@@ -13,20 +13,18 @@ export const TAKES = ["mean", "p50", "p90", "p99", "least", "greatest", "total",
 
 export type Take = (typeof TAKES)[number];
 
-/**
- * Figures that no single run shows, such as the highest rate: `faultline compare` measures them, and `faultline bugs` shows
- * which mechanisms a design cannot do without. `step`: the factor up to which a value may be too low, because only certain
- * ones are tried.
- */
+/** The figures of `faultline compare` that claims can rest on. Only reports of earlier versions have `mechanisms`. */
 export const COMPARED_FIGURES = {
-  "highest-rate": { unit: "per-second", step: 1 },
-  "write-under-load": { unit: "ns", step: 1 },
-  "write-p99-under-load": { unit: "ns", step: 1 },
-  "minutes-a-year": { unit: "minutes", step: 1 },
-  "writes-back": { unit: "ns", step: 1 },
-  "replica-age": { unit: "ns", step: 1 },
-  "monthly-cost": { unit: "count", step: 1 },
-  mechanisms: { unit: "count", step: 1 },
+  "highest-rate": { unit: "per-second" },
+  "replica-rate": { unit: "per-second" },
+  "write-under-load": { unit: "ns" },
+  "write-p99-under-load": { unit: "ns" },
+  "read-under-load": { unit: "ns" },
+  "minutes-a-year": { unit: "minutes" },
+  "writes-back": { unit: "ns" },
+  "replica-age": { unit: "ns" },
+  "monthly-cost": { unit: "count" },
+  mechanisms: { unit: "count" },
 } as const;
 
 export type ComparedFigure = keyof typeof COMPARED_FIGURES;

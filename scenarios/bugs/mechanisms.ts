@@ -1,85 +1,81 @@
-import { figuresAsRuns } from "../../runs/metrics/figures-as-runs.ts";
-import type { RunsOfMode } from "../../runs/metrics/measure.ts";
+/** Something that a design needs, and that the document's sketch of it lacks or leaves to a library. */
+export interface Mechanism {
+  /** The message `mechanism-ID` says what it is. */
+  readonly id: string;
+  /** The planted bugs that consist of doing without it. `faultline bugs ID` shows what breaks then. */
+  readonly bugs: readonly string[];
+  /** Whether a Raft library such as raft-rs or openraft supplies it. */
+  readonly library?: true;
+}
 
-/** Mechanisms, each with the planted bugs that consist of doing without it. */
-type Mechanisms = Readonly<Record<string, readonly string[]>>;
-
-const SHARED_DISK: Mechanisms = {
-  "keep the tables that replicas read": ["SS-1", "SS-6"],
-  "ask the disk whether another node writes": ["SS-9"],
-  "refuse reads of data that may be old": ["SS-10"],
-  "wait for what a client has already seen": ["SS-11"],
-  "follow a new primary": ["SS-12"],
-  "read past the caches of mounts": ["SS-13"],
-  "read the log while it is written": ["SS-14"],
-  "continue only complete databases": ["SS-15"],
-};
-
-const RAFT: Mechanisms = {
-  "remember a vote": ["RF-2"],
-  "never return to an older term": ["RF-3"],
-  "never take back a commit": ["RF-8"],
-  "sync before acknowledging": ["RF-4", "RF-5"],
-  "cut overwritten entries off the log": ["RF-6"],
-  "tell damage from a torn end": ["RF-10"],
-  "confirm the leader before a read": ["RF-11", "RF-14", "RF-17"],
-  "tell old leaders of a new term": ["RF-21"],
-  "step down without a majority": ["RF-22"],
-  "replace all data by a snapshot": ["RF-24"],
-  "store the position with the data": ["RF-25"],
-  "keep the log until the data is durable": ["RF-26"],
-  "recognise repeated requests": ["RF-27"],
-};
-
-const WAL_STREAM: Mechanisms = {
-  "hide a write until a replica has it": ["PB-1", "PB-2"],
-  "wait for replicas as long as it takes": ["PB-3", "PB-4"],
-  "find where two logs diverge": ["PB-5", "PB-8"],
-  "sync before acknowledging": ["PB-6"],
-  "count progress for each branch of the log": ["PB-7"],
-  "apply changes in order": ["PB-9"],
-  "rewind an old primary": ["PB-10"],
-  "keep the log for slow replicas": ["PB-11"],
-  "promote the most advanced replica": ["PB-12"],
-  "store the position with the data": ["PB-13"],
-  "ask for a newer primary after a restart": ["PB-14"],
-  "wait for what a client has already seen": ["PB-15"],
-};
-
-const SHARDING: Mechanisms = {
-  "send changes made while a range is copied": ["SR-1"],
-  "stop changes of a range that moves": ["SR-2"],
-  "number the owners of a range": ["SR-5", "SR-7", "SR-29"],
-  "move the memory of requests": ["SR-9"],
-  "read several groups at one moment": ["SR-10"],
-  "replace the map only if it is the expected one": ["SR-8"],
-  "hand a range over only when it is complete": ["SR-27"],
-  "finish the moves of a former coordinator": ["SR-28"],
-  "remember which moves are over": ["SR-3"],
-  "check the route again after waiting": ["SR-12"],
-  "move deletions too": ["SR-26"],
-  "move the locks of transactions": ["SR-17", "SR-22"],
-  "end each transaction once": ["SR-33", "SR-34"],
-};
+const own = (id: string, ...bugs: readonly string[]): Mechanism => ({ id, bugs });
+const supplied = (id: string, ...bugs: readonly string[]): Mechanism => ({ id, bugs, library: true });
 
 /**
- * What a design cannot do without: disabling any of these mechanisms breaks a promise, as `faultline bugs` shows. Bugs that
- * add a restriction, and those of other modes, disable nothing here.
+ * The mechanisms of each design: the facts behind statements about complexity, and the checklists of docs/implementing.md. They
+ * differ too much in size to be counted.
  */
-export const MECHANISMS: ReadonlyMap<string, Mechanisms> = new Map([
-  ["shared-disk:careful", SHARED_DISK],
-  ["wal-stream:semi", WAL_STREAM],
-  ["raft:read-index", RAFT],
-  ["sharded:read-index", { ...RAFT, ...SHARDING }],
-]);
+export const MECHANISMS = {
+  "shared-disk": [
+    own("keep-tables", "SS-1", "SS-6"),
+    own("fence-on-disk", "SS-9"),
+    own("bound-staleness", "SS-10"),
+    own("session-reads", "SS-11"),
+    own("follow-primary", "SS-12"),
+    own("bypass-caches", "SS-13"),
+    own("tail-log", "SS-14"),
+    own("complete-copies", "SS-15"),
+  ],
+  "wal-stream": [
+    own("position-with-data", "PB-13"),
+    own("apply-in-order", "PB-9"),
+    own("retain-log", "PB-11"),
+    own("sync-first", "PB-6"),
+    own("hide-until-replicated", "PB-1", "PB-2"),
+    own("never-degrade", "PB-3", "PB-4"),
+    own("promote-most-advanced", "PB-12"),
+    own("ask-after-restart", "PB-14"),
+    own("find-divergence", "PB-8", "PB-5"),
+    own("progress-by-epoch", "PB-7"),
+    own("rewind", "PB-10"),
+    own("session-reads", "PB-15"),
+  ],
+  raft: [
+    // These three are what the protocol consists of. The transcripts of the core test them.
+    supplied("election-restriction"),
+    supplied("log-matching"),
+    supplied("commit-own-term"),
+    supplied("one-vote", "RF-2"),
+    supplied("terms-rise", "RF-3", "RF-21"),
+    supplied("commit-rises", "RF-8"),
+    supplied("membership", "RF-20", "RF-28"),
+    supplied("read-index", "RF-14", "RF-11"),
+    own("confirmed-reads", "RF-17"),
+    own("check-quorum", "RF-22"),
+    own("sync-first", "RF-4", "RF-5"),
+    own("truncate-log", "RF-6"),
+    own("damage-or-torn", "RF-10"),
+    own("position-with-data", "RF-25"),
+    own("log-until-durable", "RF-26"),
+    own("snapshot-replaces", "RF-24"),
+    own("repeated-requests", "RF-27"),
+  ],
+  sharded: [
+    own("route-epochs", "SR-7", "SR-5", "SR-29"),
+    own("recheck-route", "SR-12"),
+    own("map-compare-and-set", "SR-8"),
+    own("copy-changes", "SR-1"),
+    own("freeze-range", "SR-2"),
+    own("move-deletions", "SR-26"),
+    own("complete-handover", "SR-27"),
+    own("move-sessions", "SR-9"),
+    own("resume-moves", "SR-28"),
+    own("finished-moves", "SR-3"),
+    own("learners-do-not-count", "SR-30"),
+    own("snapshot-reads", "SR-10"),
+    own("move-locks", "SR-22", "SR-17"),
+    own("end-once", "SR-33", "SR-34"),
+  ],
+} as const satisfies Record<string, readonly Mechanism[]>;
 
-/** Stands for a scenario where the figure comes from `faultline bugs`. */
-export const PLANTED = "bugs";
-
-/** Returns the numbers of mechanisms in the form of runs, so that claims are judged by them in the same way. */
-export function mechanismCounts(): RunsOfMode[] {
-  return [...MECHANISMS].map(([topology, mechanisms]) => {
-    const seeds = [{ seed: 1, value: Object.keys(mechanisms).length }];
-    return figuresAsRuns(PLANTED, topology, [{ id: "mechanisms", seeds }]);
-  });
-}
+export type DesignFamily = keyof typeof MECHANISMS;

@@ -1,11 +1,20 @@
 import type { Message } from "../../checkers/message.ts";
 import type { Measure } from "../../runs/metrics/measure.ts";
+import type { FindingKind } from "../../runs/scenario.ts";
 
 /**
  * The verdict of the runs: the claim is true under all tested conditions, under some of them (which are then its limits), or
  * under none.
  */
 export type ClaimVerdict = "confirmed" | "qualified" | "refuted";
+
+/**
+ * Statements that get no verdict. "assumptions": whether it is true follows from failure rates or prices, so the reader gets the
+ * break-even point. "judgement": no figure decides it, so the reader gets the facts.
+ */
+export const UNJUDGED_KINDS = ["assumptions", "judgement"] as const;
+
+export type UnjudgedKind = (typeof UNJUDGED_KINDS)[number];
 
 /**
  * A statement of the evaluated document, with the observations that will judge it. They are fixed before any run. The message
@@ -16,11 +25,15 @@ export interface Claim {
   readonly id: string;
   /** The document's original words. */
   readonly words: string;
+  /** Default: a statement that can be measured, and gets a verdict. */
+  readonly kind?: UnjudgedKind | undefined;
+  /** The id of the claim in which the document says the same; see {@link repeating}. */
+  readonly repeats?: string | undefined;
   /** The verdict that published work suggests, if any. */
   readonly literature?: ClaimVerdict | undefined;
   /** The verdict that follows from the recorded outcomes of the observations; see expected-outcomes.ts. */
   readonly expected?: ClaimVerdict | undefined;
-  /** At least one observation: one for each condition that may affect the verdict. */
+  /** One for each condition that may affect the verdict, and those that are only shown beside it. */
   readonly observations: readonly Observation[];
 }
 
@@ -39,6 +52,8 @@ export interface Observation {
   readonly baseline?: Baseline | undefined;
   /** The condition that the figure must meet to support the claim. */
   readonly threshold: Threshold;
+  /** Whether it is left out of the verdict, because it tests another design than the statement describes, such as a remedy. */
+  readonly aside?: boolean | undefined;
   /** The recorded outcome of the last review, if any; see expected-outcomes.ts. */
   readonly expected?: Outcome | undefined;
 }
@@ -68,8 +83,52 @@ export interface Threshold {
 export const NOTHING: Threshold = { is: "at-most", than: { value: 0 } };
 export const SOMETHING: Threshold = { is: "above", than: { value: 0 } };
 
-/** Stands for a scenario where the figure comes from `faultline compare`. */
-export const COMPARED = "compare";
+/** The runs after which "never" and "always" count. What none of 300 runs shows happens in less than 1 % of all runs. */
+export const NEVER_RUNS = 300;
+
+/** A scenario and the topology that it runs on. */
+export type Entry = readonly [scenario: string, topology: string];
+
+/** Tests that something happens at all. One run proves it. */
+export function ever(name: string, [scenario, topology]: Entry, measure: Measure, seeds = 20): Observation {
+  return { condition: condition(name), scenario, topology, seeds, measure, threshold: SOMETHING };
+}
+
+/**
+ * Tests that something never happens.
+ *
+ * @param seeds fewer only where a counterexample is known to be common: without one, the observation stays open
+ */
+export function never(name: string, entry: Entry, measure: Measure, seeds = NEVER_RUNS): Observation {
+  return { ...ever(name, entry, measure, seeds), threshold: NOTHING };
+}
+
+/** Measures the share of runs with a kind of finding. */
+export function found(finding: FindingKind): Measure {
+  return { of: "finding", finding };
+}
+
+/** Measures the sum of a metric over all runs. */
+export function total(metric: string): Measure {
+  return { of: "metric", metric, take: "total" };
+}
+
+/** Shows an observation beside the verdict. */
+export function aside(observation: Observation): Observation {
+  return { ...observation, aside: true };
+}
+
+/** Creates a claim whose words the document has said before. It has the same tests, so it cannot get another verdict. */
+export function repeating(id: string, words: string, original: string, among: readonly Claim[]): Claim {
+  const claim = among.find((each) => each.id === original);
+  if (claim === undefined) throw new RangeError(`${id} repeats ${original}, which does not exist`);
+  return { ...claim, id, words, repeats: original };
+}
+
+/** Returns whether the figure of an observation comes from the shipped measurements rather than from runs of its own. */
+export function isCompared({ measure }: Pick<Observation, "measure">): boolean {
+  return measure.of === "comparison";
+}
 
 /** Creates the message `condition-NAME`. */
 export function condition(name: string, params: Message["params"] = {}): Message {

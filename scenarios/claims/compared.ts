@@ -1,42 +1,65 @@
+import { MINUTE } from "../../host/time.ts";
 import type { ComparedFigure } from "../../runs/metrics/measure.ts";
-import { PLANTED } from "../bugs/mechanisms.ts";
-import { COMPARED, condition, type Observation, type Threshold } from "./claim.ts";
+import { condition, type Observation, type Threshold } from "./claim.ts";
 
-/** With fewer seeds, `faultline compare` gives no interval. */
-const SEEDS = 6;
+/** The systems that `faultline compare` ships measurements of, with three machines each. */
+export const STANDARD_SYSTEMS = ["one-rack", "three-zones", "three-regions"] as const;
+
+export type SystemName = (typeof STANDARD_SYSTEMS)[number] | "twelve-machines";
+
+/** The figures of `faultline compare` that claims rest on. */
+export const FIGURES = {
+  throughput: "highest-rate",
+  replicaThroughput: "replica-rate",
+  write: "write-under-load",
+  writeTail: "write-p99-under-load",
+  read: "read-under-load",
+  age: "replica-age",
+  rto: "writes-back",
+} as const satisfies Record<string, ComparedFigure>;
+
+/** The document's statements give a direction and no amount. A difference counts from a factor of 1.25. */
+export const CLEARLY_MORE: Threshold = { is: "at-least", than: { times: 1.25 } };
+export const CLEARLY_LESS: Threshold = { is: "at-most", than: { times: 0.8 } };
+export const NO_MORE: Threshold = { is: "at-most", than: { times: 1.25 } };
+
+/** Nobody on call is that fast, so a failover within a minute is automatic. */
+export const AUTOMATIC: Threshold = { is: "at-most", than: { value: MINUTE } };
+export const BY_HAND: Threshold = { is: "above", than: { value: MINUTE } };
+
+/** A figure of a design, what it is compared with, and from when on it supports the claim. */
+export interface Comparing {
+  readonly design: string;
+  readonly figure: keyof typeof FIGURES;
+  readonly threshold: Threshold;
+  /** The design that the threshold refers to. */
+  readonly against?: string;
+  /** The system on which that design is measured. Default: the same. */
+  readonly againstOn?: SystemName;
+}
 
 /**
- * Judges a claim by a figure that `faultline compare` has measured on its default system.
- *
- * @param baseline the design whose figure is shown next to it, or that the threshold refers to
+ * Judges a claim by the shipped measurements of a system. Such an observation has no runs and no record of its own: it is judged
+ * whenever it is shown, so it cannot disagree with `faultline compare`.
  */
 export function compared(
-  name: string,
-  topology: string,
-  figure: ComparedFigure,
-  threshold: Threshold,
-  baseline?: string,
+  system: SystemName,
+  { design, figure, threshold, against, againstOn }: Comparing,
 ): Observation {
+  const elsewhere = againstOn === undefined ? {} : { scenario: againstOn };
   return {
-    condition: condition(name),
-    scenario: COMPARED,
-    topology,
-    seeds: SEEDS,
-    measure: { of: "comparison", figure },
-    ...(baseline === undefined ? {} : { baseline: { topology: baseline } }),
+    condition: condition(`on-${system}`, { design }),
+    scenario: system,
+    topology: design,
+    // How many seeds are enough is for the measurements to say: with too few, the interval includes the threshold.
+    seeds: 2,
+    measure: { of: "comparison", figure: FIGURES[figure] },
+    ...(against === undefined ? {} : { baseline: { topology: against, ...elsewhere } }),
     threshold,
   };
 }
 
-/** Compares the numbers of mechanisms without which two designs break a promise. Less than 20 % apart is a tie. */
-export function mechanisms(name: string, topology: string, are: "fewer" | "more", baseline: string): Observation {
-  return {
-    condition: condition(name),
-    scenario: PLANTED,
-    topology,
-    seeds: 1,
-    measure: { of: "comparison", figure: "mechanisms" },
-    baseline: { topology: baseline },
-    threshold: are === "fewer" ? { is: "at-most", than: { times: 0.8 } } : { is: "at-least", than: { times: 1.25 } },
-  };
+/** Does the same for each standard system, because the document does not say how far apart its machines are. */
+export function comparedEverywhere(comparing: Comparing): Observation[] {
+  return STANDARD_SYSTEMS.map((system) => compared(system, comparing));
 }

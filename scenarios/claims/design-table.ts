@@ -1,188 +1,80 @@
-import { MINUTE, SECOND } from "../../host/time.ts";
-import type { Measure } from "../../runs/metrics/measure.ts";
-import { shardLoadOf } from "../sharded/shard-load.ts";
-import { condition, NOTHING, SOMETHING, type Claim, type Observation, type Threshold } from "./claim.ts";
-import { compared, mechanisms } from "./compared.ts";
+import { aside, ever, NEVER_RUNS, repeating, total, type Claim, type Threshold, type UnjudgedKind } from "./claim.ts";
+import { compared, comparedEverywhere } from "./compared.ts";
+import { raftClaims } from "./raft.ts";
+import { AS_WRITTEN } from "./sd-modes.ts";
+import { shardedClaims } from "./sharded.ts";
+import { SHARED_RUNS } from "./shared-runs.ts";
+import { walStreamClaims } from "./wal-stream.ts";
 
-/** The modes that promise as much as each design can. Only these are comparable. */
-const SHARED_DISK = "shared-disk:careful";
-const RAFT = "raft:read-index";
-const WAL_STREAM = "wal-stream:semi";
-const SUPERVISED = "wal-stream:semi:supervised";
 const SHARDED = "sharded:read-index";
 
-/** Minutes a year without writes: 53 are 99.99 % of a year, and 526 are 99.9 %. */
-const RARELY_DOWN: Threshold = { is: "below", than: { value: 53 } };
-const OFTEN_DOWN: Threshold = { is: "above", than: { value: 526 } };
-
-/** The highest rate, compared with that of a single node. */
+/** Throughput, compared with that of a single node. */
 const MEDIUM: Threshold = { is: "at-least", than: { times: 0.3 }, belowTimes: 0.8 };
 const HIGH: Threshold = { is: "at-least", than: { times: 0.8 } };
 
-/** Adds up how long writes stop after each kind of failure, by how often it happens in a year. */
-function available(name: string, topology: string, threshold: Threshold): Observation {
-  return compared(name, topology, "minutes-a-year", threshold, "single");
-}
-
-/** Shows that a design meets a need, automatic failover, at a price that no other design with this ability undercuts. */
-function useful(topology: string, other: string): readonly Observation[] {
-  return [
-    compared("need-takeover", topology, "writes-back", { is: "at-most", than: { value: MINUTE } }),
-    compared("need-price", topology, "monthly-cost", { is: "at-most", than: { times: 1 } }, other),
-  ];
-}
-
-/** Judges a claim by runs of a scenario. */
-function seen(
-  name: string,
-  [scenario, topology, seeds]: readonly [scenario: string, topology: string, seeds: number],
-  measure: Measure,
-  threshold: Threshold,
-): Observation {
-  return { condition: condition(name), scenario, topology, seeds, measure, threshold };
-}
-
-/** Compares the scans that fail with those on replicas with disks of their own. */
-function failingScans(name: string, topology: string): Observation {
+function performance(id: string, words: string, design: string, threshold: Threshold): Claim {
   return {
-    ...seen(
-      name,
-      ["inconsistent-reads", topology, 20],
-      { of: "metric", metric: "reads-failed", take: "total" },
-      { is: "above", than: { times: 1 } },
-    ),
-    baseline: { topology: "wal-stream:async" },
+    id,
+    words,
+    observations: comparedEverywhere({ design, figure: "throughput", threshold, against: "single" }),
   };
 }
 
-/** Compares the throughput of four groups on nine nodes with that of one group, which uses three of them. */
-function fourShards(times: number): Observation {
-  return {
-    ...seen(
-      "four-shards",
-      [shardLoadOf("uniform", 4), SHARDED, 4],
-      { of: "ratio", ratio: "throughput" },
-      { is: "at-least", than: { times } },
-    ),
-    baseline: { topology: SHARDED, scenario: shardLoadOf("uniform", 1) },
-  };
+function unjudged(id: string, words: string, kind: UnjudgedKind): Claim {
+  return { id, words, kind, observations: [] };
 }
 
-/** The grades in the document's comparison of the designs, row by row. */
+/** The grades in the document's comparison of the designs, row by row. They grade the designs as the document describes them. */
 export const tableClaims: readonly Claim[] = [
   {
     id: "T-shared-disk-consistency",
     words: "一致性 ❌ 差",
-    // The document grades its proposal as it draws it, so that mode counts as well.
-    observations: [failingScans("scans-drawn", "shared-disk:as-written"), failingScans("scans-careful", SHARED_DISK)],
+    observations: [
+      ever("scans-drawn", ["inconsistent-reads", AS_WRITTEN], total("reads-failed")),
+      ever("stale-prefix", ["inconsistent-reads", AS_WRITTEN], total("stale-scans")),
+      aside(ever("careful-paused", SHARED_RUNS.pausedReaders, total("reads-failed"), NEVER_RUNS)),
+    ],
   },
-  {
-    id: "T-shared-disk-availability",
-    words: "可用性 ❌ 低",
-    observations: [available("year", SHARED_DISK, OFTEN_DOWN)],
-  },
+  unjudged("T-shared-disk-availability", "可用性 ❌ 低", "assumptions"),
   {
     id: "T-shared-disk-performance",
     words: "性能 ⚠️ 中",
-    observations: [compared("rate", SHARED_DISK, "highest-rate", MEDIUM, "single")],
-  },
-  {
-    id: "T-shared-disk-complexity",
-    words: "复杂度 ⚠️ 中",
-    observations: [mechanisms("mechanisms-wal-stream", SHARED_DISK, "more", WAL_STREAM)],
-  },
-  {
-    id: "T-shared-disk-use",
-    words: "适用场景 ❌ 不推荐",
-    // Nothing can be said of a lost disk: there is no copy.
+    // Machines that share a disk stand next to it.
     observations: [
-      compared("misses-rate", SHARED_DISK, "highest-rate", { is: "below", than: { times: 1.25 } }, RAFT),
-      compared("misses-strong", SHARED_DISK, "replica-age", SOMETHING, RAFT),
-      compared("misses-latency", SHARED_DISK, "write-under-load", { is: "above", than: { times: 0.8 } }, RAFT),
-      compared("misses-failover", SHARED_DISK, "writes-back", { is: "above", than: { value: MINUTE } }),
-      { ...mechanisms("misses-simple", SHARED_DISK, "fewer", RAFT), threshold: { is: "above", than: { times: 0.8 } } },
+      compared("one-rack", { design: AS_WRITTEN, figure: "throughput", threshold: MEDIUM, against: "single" }),
     ],
   },
+  unjudged("T-shared-disk-complexity", "复杂度 ⚠️ 中", "judgement"),
+  unjudged("T-shared-disk-use", "适用场景 ❌ 不推荐", "judgement"),
+
+  repeating("T-raft-consistency", "一致性 ✅ 强", "RA-2", raftClaims),
+  unjudged("T-raft-availability", "可用性 ✅ 高", "assumptions"),
+  performance("T-raft-performance", "性能 ⚠️ 中", "raft:read-index", MEDIUM),
+  repeating("T-raft-complexity", "复杂度 ⚠️ 中", "RA-8", raftClaims),
+  unjudged("T-raft-use", "适用场景 ✅ 推荐", "judgement"),
+
+  repeating("T-wal-stream-consistency", "一致性 ⚠️ 最终", "WS-5", walStreamClaims),
+  repeating("T-wal-stream-availability", "可用性 ✅ 高", "WS-10", walStreamClaims),
+  performance("T-wal-stream-performance", "性能 ✅ 高", "wal-stream:async", HIGH),
+  repeating("T-wal-stream-complexity", "复杂度 ✅ 低", "WS-2", walStreamClaims),
+  unjudged("T-wal-stream-use", "适用场景 ✅ 推荐", "judgement"),
+
+  repeating("T-sharded-consistency", "一致性 ✅ 强", "SH-11", shardedClaims),
+  unjudged("T-sharded-availability", "可用性 ✅ 高", "assumptions"),
   {
-    id: "T-raft-consistency",
-    words: "一致性 ✅ 强",
-    observations: [
-      seen("reads-anywhere", ["local-reads", RAFT, 20], { of: "finding", finding: "nonlinearizable" }, NOTHING),
-    ],
-  },
-  {
-    id: "T-raft-availability",
-    words: "可用性 ✅ 高",
-    observations: [available("year", RAFT, RARELY_DOWN)],
-  },
-  {
-    id: "T-raft-performance",
-    words: "性能 ⚠️ 中",
-    observations: [compared("rate", RAFT, "highest-rate", MEDIUM, "single")],
-  },
-  {
-    id: "T-raft-complexity",
-    words: "复杂度 ⚠️ 中",
-    observations: [
-      mechanisms("mechanisms-wal-stream", RAFT, "more", WAL_STREAM),
-      mechanisms("mechanisms-sharded", RAFT, "fewer", SHARDED),
-    ],
-  },
-  { id: "T-raft-use", words: "适用场景 ✅ 推荐", observations: useful(RAFT, SUPERVISED) },
-  {
-    id: "T-wal-stream-consistency",
-    words: "一致性 ⚠️ 最终",
-    observations: [
-      seen(
-        "nodes-agree",
-        ["failover", WAL_STREAM, 20],
-        { of: "metric", metric: "convergence-time", take: "greatest" },
-        { is: "at-most", than: { value: 5 * SECOND } },
-      ),
-      seen("replicas-lag", ["failover", WAL_STREAM, 20], { of: "ratio", ratio: "stale-replica-read-share" }, SOMETHING),
-    ],
-  },
-  {
-    id: "T-wal-stream-availability",
-    words: "可用性 ✅ 高",
-    observations: [available("year", WAL_STREAM, RARELY_DOWN), available("year-supervised", SUPERVISED, RARELY_DOWN)],
-  },
-  {
-    id: "T-wal-stream-performance",
+    id: "T-sharded-performance",
     words: "性能 ✅ 高",
-    observations: [compared("rate", WAL_STREAM, "highest-rate", HIGH, "single")],
-  },
-  {
-    id: "T-wal-stream-complexity",
-    words: "复杂度 ✅ 低",
+    // The document draws a dozen machines. What sharding achieves on three is shown beside the verdict.
     observations: [
-      mechanisms("mechanisms-raft", WAL_STREAM, "fewer", RAFT),
-      mechanisms("mechanisms-sharded", WAL_STREAM, "fewer", SHARDED),
+      compared("twelve-machines", {
+        design: SHARDED,
+        figure: "throughput",
+        threshold: HIGH,
+        against: "single",
+      }),
+      aside(compared("three-zones", { design: SHARDED, figure: "throughput", threshold: HIGH, against: "single" })),
     ],
   },
-  { id: "T-wal-stream-use", words: "适用场景 ✅ 推荐", observations: useful(SUPERVISED, RAFT) },
-  {
-    id: "T-sharded-consistency",
-    words: "一致性 ✅ 强",
-    observations: [
-      seen("reads-anywhere", ["local-reads", SHARDED, 20], { of: "finding", finding: "nonlinearizable" }, NOTHING),
-      seen("reads-of-shards", ["bank", SHARDED, 20], { of: "finding", finding: "wrong-total" }, NOTHING),
-    ],
-  },
-  {
-    id: "T-sharded-availability",
-    words: "可用性 ✅ 高",
-    observations: [available("year", SHARDED, RARELY_DOWN)],
-  },
-  { id: "T-sharded-performance", words: "性能 ✅ 高", observations: [fourShards(3)] },
-  {
-    id: "T-sharded-complexity",
-    words: "复杂度 ❌ 高",
-    observations: [
-      mechanisms("mechanisms-raft", SHARDED, "more", RAFT),
-      mechanisms("mechanisms-wal-stream", SHARDED, "more", WAL_STREAM),
-    ],
-  },
-  // Twice the rate of three machines with nine is 1.5 times the machines for each operation.
-  { id: "T-sharded-use", words: "适用场景 ⭐ 大规模", observations: [fourShards(2)] },
+  repeating("T-sharded-complexity", "复杂度 ❌ 高", "SH-5", shardedClaims),
+  unjudged("T-sharded-use", "适用场景 ⭐ 大规模", "judgement"),
 ];

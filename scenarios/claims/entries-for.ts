@@ -1,7 +1,7 @@
 import { metricsBehind } from "../../runs/metrics/measure.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import type { SuiteEntry } from "../../runs/suite.ts";
-import { baselineOf, type Claim } from "./claim.ts";
+import { baselineOf, isCompared, type Claim } from "./claim.ts";
 
 /** A scenario on a topology, and the number of seeds that it needs. */
 interface NeededMode {
@@ -65,7 +65,7 @@ export function metricsFor(
 function needsOf(claims: readonly Claim[]): NeededMode[] {
   return claims.flatMap(({ observations }) =>
     observations.flatMap((observation) => {
-      if (observation.awaits !== undefined || observation.measure.of === "comparison") return [];
+      if (observation.awaits !== undefined || isCompared(observation)) return [];
       const { scenario, topology, seeds } = observation;
       const baseline = baselineOf(observation);
       return [{ scenario, topology, seeds }, ...(baseline === undefined ? [] : [{ ...baseline, seeds }])];

@@ -1,7 +1,7 @@
 import type { Interval } from "../../runs/metrics/interval.ts";
-import { unitOf, type Figure, type Source } from "../../runs/metrics/measure.ts";
-import type { Claim, Observation, Outcome } from "./claim.ts";
-import { verdictOf, type JudgedClaim, type JudgedObservation } from "./judge-claim.ts";
+import type { Figure } from "../../runs/metrics/measure.ts";
+import { isCompared, type Claim, type Observation, type Outcome } from "./claim.ts";
+import { verdictOf, type JudgedObservation } from "./judge-claim.ts";
 import recorded from "./outcomes.json" with { type: "json" };
 
 /** An observation's result at its last review. */
@@ -13,11 +13,9 @@ export interface RecordedObservation {
   readonly baselineFigure: Figure | null;
   readonly bound: number | null;
   readonly interval?: Interval;
-  /** Where a figure comes from that was not measured together with the others. */
-  readonly source?: Source;
 }
 
-/** The results of a claim at its last review, by observation. */
+/** The results of a claim's runs at its last review, by observation. What the shipped measurements say is never recorded. */
 export interface RecordedClaim {
   /** The build whose runs gave the figures. */
   readonly build: string;
@@ -39,38 +37,32 @@ export function observationName({ condition, measure }: Observation): string {
 
 /**
  * Adds the recorded outcomes of its observations to a claim, and the verdict that follows from them. The command
- * `faultline claims --from REPORT ID --record` records them.
+ * `faultline claims --renew` records them.
  */
 export function withExpected(claim: Claim): Claim {
-  const known = records[claim.id]?.observations ?? {};
+  const known = recordedClaim(claim)?.observations ?? {};
   const observations = claim.observations.map((observation): Observation => {
     const expected = known[observationName(observation)]?.outcome;
     return expected === undefined ? observation : { ...observation, expected };
   });
-  const verdict = verdictOf(observations.map(({ expected = "open" }) => ({ outcome: expected })));
-  return { ...claim, observations, ...(verdict === "undecided" ? {} : { expected: verdict }) };
+  const verdict = verdictOf(observations.map(({ expected = "open", aside }) => ({ outcome: expected, aside })));
+  const isKnown = verdict !== "undecided" && !observations.some((each) => isCompared(each) && each.aside !== true);
+  return { ...claim, observations, ...(isKnown ? { expected: verdict } : {}) };
 }
 
-/** A claim with its recorded figures and verdict. */
-export interface SavedJudgement extends Pick<RecordedClaim, "build" | "date"> {
-  readonly claim: JudgedClaim;
+/** Returns the record of a claim. One that repeats another shares its record. */
+export function recordedClaim({ id, repeats = id }: Claim, from: RecordedClaims = records): RecordedClaim | undefined {
+  return from[repeats];
 }
 
-/** Returns the recorded judgement of a claim, or undefined if an observation was never recorded. */
-export function savedJudgement(
-  { id, words, literature, observations }: Claim,
-  from: RecordedClaims = records,
-): SavedJudgement | undefined {
-  const record = from[id];
-  if (record === undefined) return undefined;
-  const judged: JudgedObservation[] = [];
-  for (const { expected: _, ...observation } of observations) {
-    const known = record.observations[observationName(observation)];
-    if (known === undefined) return undefined;
-    const { because: __, ...result } = known;
-    const reason = result.outcome === "open" ? "near-threshold" : null;
-    judged.push({ ...observation, unit: unitOf(observation.measure), ...result, reason });
-  }
-  const claim = { id, words, literature, observations: judged, verdict: verdictOf(judged) };
-  return { build: record.build, date: record.date, claim };
+/** Returns the recorded result of one of a claim's observations. */
+export function recordOf(
+  claim: Claim,
+  observation: Observation,
+  from?: RecordedClaims,
+): Pick<JudgedObservation, "outcome" | "reason" | "figure" | "baselineFigure" | "bound" | "interval"> | undefined {
+  const known = recordedClaim(claim, from)?.observations[observationName(observation)];
+  if (known === undefined) return undefined;
+  const { because: _, ...result } = known;
+  return { ...result, reason: result.outcome === "open" ? "near-threshold" : null };
 }

@@ -1,5 +1,7 @@
 import {
   baselineOf,
+  NEVER_RUNS,
+  UNJUDGED_KINDS,
   type Claim,
   type ClaimVerdict,
   type Comparison,
@@ -9,7 +11,6 @@ import {
 } from "./claim.ts";
 import { shareInterval, type Interval } from "../../runs/metrics/interval.ts";
 import {
-  COMPARED_FIGURES,
   figureOf,
   unitOf,
   type Figure,
@@ -56,7 +57,17 @@ export interface JudgedObservation extends Observation {
 /** A claim with the results of its observations. */
 export interface JudgedClaim extends Claim {
   readonly observations: readonly JudgedObservation[];
+  /** Always "undecided" for a statement of a kind that gets no verdict. */
   readonly verdict: ClaimVerdict | "undecided";
+}
+
+/** What the reader is told about a claim: its verdict, or why it gets none. */
+export const STANDINGS = ["confirmed", "qualified", "refuted", "undecided", ...UNJUDGED_KINDS] as const;
+
+export type Standing = (typeof STANDINGS)[number];
+
+export function standingOf({ kind, verdict }: Pick<JudgedClaim, "kind" | "verdict">): Standing {
+  return kind ?? verdict;
 }
 
 /**
@@ -65,12 +76,14 @@ export interface JudgedClaim extends Claim {
  * @param whole whether `runs` are complete, rather than a shard's share
  */
 export function judgeClaim(claim: Claim, runs: readonly RunsOfMode[], whole: boolean): JudgedClaim {
-  const { id, words, literature, expected } = claim;
+  const { id, words, kind, repeats, literature, expected } = claim;
   const observations = claim.observations.map((observation) => judgeObservation(observation, runs, whole));
   // Keep this order. It is the order of the fields in a report that is read back, so merged reports have the same text.
   return {
     id,
     words,
+    ...(kind === undefined ? {} : { kind }),
+    ...(repeats === undefined ? {} : { repeats }),
     ...(literature === undefined ? {} : { literature }),
     ...(expected === undefined ? {} : { expected }),
     observations,
@@ -80,12 +93,15 @@ export function judgeClaim(claim: Claim, runs: readonly RunsOfMode[], whole: boo
 
 /**
  * Derives the verdict from the observations. If some support the claim and others contradict it, it is qualified, whatever the
- * open ones may show. Otherwise an open observation leaves it undecided. If all agree, it is confirmed or refuted.
+ * open ones may show. Otherwise an open observation leaves it undecided. If all agree, it is confirmed or refuted. Those that
+ * are only shown beside the verdict do not count.
  */
-export function verdictOf(observations: readonly { readonly outcome: Outcome }[]): JudgedClaim["verdict"] {
-  const outcomes = new Set(observations.map(({ outcome }) => outcome));
+export function verdictOf(
+  observations: readonly Pick<JudgedObservation, "outcome" | "aside">[],
+): JudgedClaim["verdict"] {
+  const outcomes = new Set(observations.filter(({ aside }) => aside !== true).map(({ outcome }) => outcome));
   if (outcomes.has("supports") && outcomes.has("contradicts")) return "qualified";
-  if (observations.length === 0 || outcomes.has("open")) return "undecided";
+  if (outcomes.size === 0 || outcomes.has("open")) return "undecided";
   return outcomes.has("supports") ? "confirmed" : "refuted";
 }
 
@@ -100,7 +116,7 @@ function judgeObservation(observation: Observation, all: readonly RunsOfMode[], 
 
 /** Compares a figure with its threshold, regardless of the end of a range. */
 function judgeThreshold(observation: Observation, all: readonly RunsOfMode[], whole: boolean): JudgedObservation {
-  const { condition, scenario, topology, awaits, seeds, measure, baseline, threshold, expected } = observation;
+  const { condition, scenario, topology, awaits, seeds, measure, baseline, threshold, aside, expected } = observation;
   const from = baselineOf(observation);
   const runs = runsOf(all, observation);
   const baselineRuns = from === undefined ? undefined : runsOf(all, from);
@@ -115,6 +131,7 @@ function judgeThreshold(observation: Observation, all: readonly RunsOfMode[], wh
     measure,
     ...(baseline === undefined ? {} : { baseline }),
     threshold,
+    ...(aside === undefined ? {} : { aside }),
     ...(expected === undefined ? {} : { expected }),
     unit: unitOf(measure),
     figure,
@@ -132,6 +149,9 @@ function judgeThreshold(observation: Observation, all: readonly RunsOfMode[], wh
     if (each.counts.seeds < seeds) return open("too-few-seeds");
   }
   if (runs === undefined || figure === null || bound === null) return open("no-values");
+  if (runs.counts.seeds < NEVER_RUNS && isUniversal(observation, figure.value, bound)) {
+    return { ...open("too-few-seeds"), seeds: NEVER_RUNS };
+  }
   const interval = intervalOf(observation, { bound, figure, runs, baselineRuns });
   const placed = interval === undefined ? judged : { ...judged, interval };
   const outcomeOf = (value: number): Outcome => (holds(value, threshold.is, bound) ? "supports" : "contradicts");
@@ -150,8 +170,8 @@ function figuresOf(
   const figure = runs && figureOf(measure, runs, is === "below" || is === "at-most");
   const baseline = baselineRuns && figureOf(measure, baselineRuns);
   if (figure === undefined || baseline === undefined) return [figure ?? null, baseline ?? null];
-  // A mode may have run more seeds than its baseline, for another claim.
-  const differ = runs?.counts.seeds !== baselineRuns?.counts.seeds;
+  // A mode may have run more seeds than its baseline, for another claim. Shipped figures are quoted as they are.
+  const differ = measure.of !== "comparison" && runs?.counts.seeds !== baselineRuns?.counts.seeds;
   const paired = differ ? pairedFigures(measure, runs?.samples ?? [], baselineRuns?.samples ?? []) : undefined;
   if (paired === undefined) return [figure, baseline];
   return [
@@ -167,6 +187,15 @@ function figuresOf(
 function isProof({ measure, threshold: { than } }: Observation): boolean {
   if (isExtreme(measure)) return true;
   return "value" in than && (than.value === 0 || (than.value === 1 && unitOf(measure) === "share"));
+}
+
+/** Returns whether a figure says "never" or "always", so that one more run could prove it wrong. */
+function isUniversal(observation: Observation, figure: number, bound: number): boolean {
+  const { measure } = observation;
+  if (measure.of === "comparison" || !isProof(observation)) return false;
+  if (measure.of === "metric" && measure.take === "greatest") return figure <= bound;
+  if (measure.of === "metric" && measure.take === "least") return figure >= bound;
+  return figure === bound;
 }
 
 function isExtreme(measure: Measure): boolean {
@@ -189,10 +218,7 @@ function intervalOf(observation: Observation, { bound, figure, runs, baselineRun
     const baseline = { samples: baselineRuns.samples, times: threshold.than.times };
     const difference = resampledInterval(measure, samples, baseline);
     if (difference === undefined) return undefined;
-    // Both figures may be too low by up to a step.
-    const missed = measure.of === "comparison" ? COMPARED_FIGURES[measure.figure].step - 1 : 0;
-    const { low, high } = difference;
-    return around({ low: low - missed * bound, high: high + missed * figure.value }, bound);
+    return around(difference, bound);
   }
   const { seeds } = runs.counts;
   const ofRuns = measure.of === "finding" || (measure.of === "metric" && measure.take === "shown");

@@ -1,4 +1,4 @@
-import { condition, type Claim } from "./claim.ts";
+import { condition, ever, found, NEVER_RUNS, total, type Claim } from "./claim.ts";
 import { AS_WRITTEN, POSIX_DISK } from "./sd-modes.ts";
 
 /** Problem 1 of the document: the primary's background work changes files that replicas are reading. */
@@ -7,24 +7,7 @@ export const backgroundWorkClaims: readonly Claim[] = [
     id: "SD-1",
     words: "后台操作仍会修改文件",
     literature: "confirmed",
-    observations: [
-      {
-        condition: condition("changes-under-reads"),
-        scenario: "compaction-race",
-        topology: AS_WRITTEN,
-        seeds: 50,
-        measure: { of: "metric", metric: "file-changes-in-reads", take: "total" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
-      {
-        condition: condition("readers-change-nothing"),
-        scenario: "compaction-race",
-        topology: AS_WRITTEN,
-        seeds: 50,
-        measure: { of: "metric", metric: "reader-file-changes", take: "total" },
-        threshold: { is: "at-most", than: { value: 0 } },
-      },
-    ],
+    observations: [ever("changes-under-reads", ["compaction-race", AS_WRITTEN], total("file-changes-in-reads"), 50)],
   },
   {
     id: "SD-2",
@@ -56,22 +39,8 @@ export const backgroundWorkClaims: readonly Claim[] = [
     words: "从节点正在读取SSTable文件A",
     literature: "qualified",
     observations: [
-      {
-        condition: condition("network-mount"),
-        scenario: "open-table",
-        topology: AS_WRITTEN,
-        seeds: 50,
-        measure: { of: "finding", finding: "table-stale" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
-      {
-        condition: condition("posix-disk"),
-        scenario: "open-table",
-        topology: POSIX_DISK,
-        seeds: 50,
-        measure: { of: "finding", finding: "table-stale" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
+      ever("network-mount", ["open-table", AS_WRITTEN], found("table-stale"), 50),
+      ever("posix-disk", ["open-table", POSIX_DISK], found("table-stale"), NEVER_RUNS),
     ],
   },
 ];

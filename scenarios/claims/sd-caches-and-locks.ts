@@ -1,4 +1,4 @@
-import { condition, type Claim } from "./claim.ts";
+import { aside, condition, ever, found, never, NEVER_RUNS, total, type Claim } from "./claim.ts";
 import { AS_WRITTEN } from "./sd-modes.ts";
 
 const TAILING = `${AS_WRITTEN}+unsynced-tailing`;
@@ -21,45 +21,18 @@ export const cachesAndLocksClaims: readonly Claim[] = [
         baseline: { topology: `${TAILING}+uncached-mount` },
         threshold: { is: "above", than: { times: 1 } },
       },
-      {
-        condition: condition("primary-does-not-sync"),
-        scenario: "writer-cache",
-        topology: `${TAILING}+unsynced-writes`,
-        seeds: 20,
-        measure: { of: "finding", finding: "unflushed-read" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
-      {
-        condition: condition("primary-syncs"),
-        scenario: "writer-cache",
-        topology: TAILING,
-        seeds: 20,
-        measure: { of: "finding", finding: "unflushed-read" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
+      ever("primary-syncs", ["writer-cache", TAILING], found("unflushed-read"), NEVER_RUNS),
+      aside(ever("primary-does-not-sync", ["writer-cache", `${TAILING}+unsynced-writes`], found("unflushed-read"))),
     ],
   },
   {
     id: "SD-10",
     words: "从节点无法打开同一路径",
-    literature: "qualified",
+    literature: "confirmed",
+    // The document's open_replica takes the lock. Opening read-only is the subject of SD-28.
     observations: [
-      {
-        condition: condition("opened-as-primary"),
-        scenario: "lock-held",
-        topology: EXCLUSIVE,
-        seeds: 20,
-        measure: { of: "metric", metric: "reads-refused/locked", take: "total" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
-      {
-        condition: condition("opened-read-only"),
-        scenario: "lock-held",
-        topology: AS_WRITTEN,
-        seeds: 20,
-        measure: { of: "metric", metric: "reads-refused/locked", take: "total" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
+      ever("opened-as-primary", ["lock-held", EXCLUSIVE], total("reads-refused/locked")),
+      aside(never("opened-read-only", ["lock-held", AS_WRITTEN], total("reads-ok"), 20)),
     ],
   },
   {
@@ -110,14 +83,7 @@ export const cachesAndLocksClaims: readonly Claim[] = [
         baseline: { topology: AS_WRITTEN },
         threshold: { is: "above", than: { times: 1 } },
       },
-      {
-        condition: condition("direct-reads-wrong"),
-        scenario: "direct-io",
-        topology: `${AS_WRITTEN}+direct-io`,
-        seeds: 30,
-        measure: { of: "metric", metric: "wrong-reads", take: "total" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
+      aside(ever("direct-reads-wrong", ["direct-io", `${AS_WRITTEN}+direct-io`], total("wrong-reads"), NEVER_RUNS)),
     ],
   },
   {

@@ -1,23 +1,10 @@
 import { DISK_FAILURE_READS, DISK_FAILURES } from "../shared-disk/disk-failure.ts";
-import { condition, type Claim, type Observation, type Threshold } from "./claim.ts";
+import { aside, condition, type Claim, type Observation, type Threshold } from "./claim.ts";
 import { AS_WRITTEN, CAREFUL } from "./sd-modes.ts";
 
 /** The shares of answered operations that count as none and as all. */
 const NONE: Threshold = { is: "below", than: { value: 0.05 } };
 const ALL: Threshold = { is: "above", than: { value: 0.95 } };
-/**
- * At least a tenth more unanswered operations than another design. The claim states only a direction, not an amount. All designs
- * face the same failures, so a difference of a tenth is not chance.
- */
-const LESS_AVAILABLE: Threshold = { is: "above", than: { times: 1.1 } };
-
-/** A single node, and the document's designs that copy data to separate disks. */
-const OTHERS = [
-  { name: "single", topology: "single" },
-  { name: "wal-stream", topology: "wal-stream:semi" },
-  { name: "raft", topology: "raft:read-index" },
-] as const;
-
 type What = "read" | "write";
 
 /** Problem 6 of the document: availability during failures. */
@@ -44,15 +31,15 @@ export const failureClaims: readonly Claim[] = [
       left("reads-go-on-without-primary", "primary-down", AS_WRITTEN, "read", ALL),
       left("no-writes-without-primary", "primary-down", AS_WRITTEN, "write", NONE),
       left("no-writes-though-on-call", "primary-down-on-call", AS_WRITTEN, "write", NONE),
-      left("no-writes-careful-without-person", "primary-down", CAREFUL, "write", NONE),
-      {
+      aside(left("no-writes-careful-without-person", "primary-down", CAREFUL, "write", NONE)),
+      aside({
         condition: condition("careful-switched-by-hand"),
         scenario: "primary-down-on-call",
         topology: CAREFUL,
         seeds: 40,
         measure: { of: "metric", metric: "operator-steps", take: "mean" },
         threshold: { is: "at-least", than: { value: 1 } },
-      },
+      }),
     ],
   },
   {
@@ -64,38 +51,14 @@ export const failureClaims: readonly Claim[] = [
       // Cached attributes do not help: each read opens CURRENT, which needs the disk.
       left("reads-of-believing-replica-cut-off", "disk-partition-believing", AS_WRITTEN, "read", NONE),
       // A careful replica serves verified data until its staleness bound expires, so measure later in a long partition.
-      left("reads-of-careful-replica-long-cut-off", "disk-partition-later", CAREFUL, "read", NONE),
+      aside(left("reads-of-careful-replica-long-cut-off", "disk-partition-later", CAREFUL, "read", NONE)),
     ],
   },
-  {
-    id: "SD-19",
-    words: "可用性反而降低",
-    // Do not test failures that only this design can have, such as that of the disk's server: they would presuppose the claim.
-    observations: [
-      ...OTHERS.flatMap(({ name, topology }) => [
-        against(`any-failure-${name}`, "availability", "read", topology, 120),
-        against(`any-failure-${name}`, "availability", "write", topology, 120),
-      ]),
-      against("primary-down", "primary-down", "read", "single", 40),
-    ],
-  },
+  { id: "SD-19", words: "可用性反而降低", kind: "assumptions", observations: [] },
 ];
 
 /** Measures the share of operations that are answered during a failure. */
 function left(name: string, scenario: string, topology: string, what: What, threshold: Threshold): Observation {
   const measure = { of: "ratio", ratio: `${what}-availability-in-faults` } as const;
   return { condition: condition(name), scenario, topology, seeds: 40, measure, threshold };
-}
-
-/** Compares the share of unanswered operations with that of another design under the same failures. */
-function against(name: string, scenario: string, what: What, baseline: string, seeds: number): Observation {
-  return {
-    condition: condition(`${what}s-under-${name}`),
-    scenario,
-    topology: AS_WRITTEN,
-    seeds,
-    measure: { of: "ratio", ratio: `${what}-unavailability` },
-    baseline: { topology: baseline },
-    threshold: LESS_AVAILABLE,
-  };
 }

@@ -1,4 +1,4 @@
-import { condition, type Claim } from "./claim.ts";
+import { aside, condition, ever, found, never, NEVER_RUNS, total, type Claim } from "./claim.ts";
 import { AS_WRITTEN } from "./sd-modes.ts";
 
 /** Problem 2 of the document: replicas read the manifest while the primary writes it. */
@@ -18,15 +18,8 @@ export const manifestClaims: readonly Claim[] = [
         baseline: { topology: "single" },
         threshold: { is: "above", than: { times: 1 } },
       },
-      {
-        // Answers from an old version do not count within a second of the newer version.
-        condition: condition("mounts-believe-nothing"),
-        scenario: "invisible-memtable",
-        topology: AS_WRITTEN,
-        seeds: 30,
-        measure: { of: "finding", finding: "stale-version" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
+      // Answers from an old version do not count within a second of the newer version.
+      aside(ever("mounts-believe-nothing", ["invisible-memtable", AS_WRITTEN], found("stale-version"), NEVER_RUNS)),
     ],
   },
   {
@@ -48,40 +41,17 @@ export const manifestClaims: readonly Claim[] = [
     id: "SD-5",
     words: "无法感知主节点的文件变更",
     literature: "confirmed",
-    // The claim is true for a network mount. A local disk reports every change.
+    // "Cannot" is tested by trying. A network mount reports nothing, and a local disk every change.
     observations: [
-      {
-        condition: condition("watch-on-network-mount"),
-        scenario: "blind-watch",
-        topology: `${AS_WRITTEN}+watch`,
-        seeds: 20,
-        measure: { of: "metric", metric: "changes-noticed", take: "total" },
-        threshold: { is: "at-most", than: { value: 0 } },
-      },
-      {
-        condition: condition("watch-on-posix-disk"),
-        scenario: "blind-watch",
-        topology: `${AS_WRITTEN}+watch+posix-disk`,
-        seeds: 20,
-        measure: { of: "metric", metric: "changes-noticed", take: "total" },
-        threshold: { is: "at-most", than: { value: 0 } },
-      },
+      never("watch-on-network-mount", ["blind-watch", `${AS_WRITTEN}+watch`], total("changes-noticed")),
+      never("watch-on-posix-disk", ["blind-watch", `${AS_WRITTEN}+watch+posix-disk`], total("changes-noticed"), 20),
     ],
   },
   {
     id: "SD-26",
     words: "T1…T5",
-    literature: "refuted",
-    observations: [
-      {
-        // Deletion is deferred, so that replicas have time to open files that are obsolete but not deleted yet.
-        condition: condition("order-as-printed"),
-        scenario: "printed-timeline",
-        topology: `${AS_WRITTEN}+deferred-deletion`,
-        seeds: 50,
-        measure: { of: "ratio", ratio: "printed-order-failure-share" },
-        threshold: { is: "above", than: { value: 0 } },
-      },
-    ],
+    // The document prints the deletion (T5) after the attempt to open the "deleted" table (T4). That is a slip of the pen, and no run
+    // is needed to see that a file opens before it is deleted. What runs can tell is whether the race happens.
+    observations: [ever("race-of-timeline", ["printed-timeline", AS_WRITTEN], total("opens-after-deletion-failed"))],
   },
 ];

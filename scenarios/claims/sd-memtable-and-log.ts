@@ -1,5 +1,6 @@
-import { condition, type Claim } from "./claim.ts";
-import { AS_WRITTEN } from "./sd-modes.ts";
+import { aside, condition, ever, never, NEVER_RUNS, total, type Claim } from "./claim.ts";
+import { CLEARLY_MORE, compared } from "./compared.ts";
+import { AS_WRITTEN, CAREFUL } from "./sd-modes.ts";
 
 const TAILING = `${AS_WRITTEN}+wal-tailing`;
 
@@ -26,24 +27,10 @@ export const memtableAndLogClaims: readonly Claim[] = [
     words: "无法读取主节点的WAL",
     literature: "qualified",
     observations: [
-      {
-        condition: condition("log-not-read"),
-        scenario: "invisible-memtable",
-        topology: AS_WRITTEN,
-        seeds: 30,
-        measure: { of: "metric", metric: "reads-before-flush", take: "total" },
-        threshold: { is: "at-most", than: { value: 0 } },
-      },
-      {
-        condition: condition("log-tailed"),
-        scenario: "invisible-memtable",
-        topology: TAILING,
-        seeds: 30,
-        measure: { of: "metric", metric: "reads-before-flush", take: "total" },
-        threshold: { is: "at-most", than: { value: 0 } },
-      },
-      {
-        // The cost: for each read, a replica that tails the log lists the directory and requests the log's attributes.
+      // "Cannot" is tested by trying.
+      never("log-tailed", ["invisible-memtable", TAILING], total("reads-before-flush"), 30),
+      // The cost: for each read, a replica that tails the log lists the directory and requests the log's attributes.
+      aside({
         condition: condition("log-tailed-for-nothing"),
         scenario: "invisible-memtable",
         topology: TAILING,
@@ -51,65 +38,28 @@ export const memtableAndLogClaims: readonly Claim[] = [
         measure: { of: "ratio", ratio: "metadata-per-second" },
         baseline: { topology: AS_WRITTEN },
         threshold: { is: "above", than: { times: 1.1 } },
-      },
+      }),
     ],
   },
   {
     id: "SD-8",
     words: "必须等主节点Flush",
-    literature: "qualified",
+    literature: "confirmed",
     observations: [
-      {
-        condition: condition("log-not-read"),
-        scenario: "invisible-memtable",
-        topology: AS_WRITTEN,
-        seeds: 30,
-        measure: { of: "metric", metric: "replica-staleness", take: "p50" },
-        baseline: { topology: TAILING },
-        threshold: { is: "above", than: { times: 2 } },
-      },
-      {
-        condition: condition("log-tailed"),
-        scenario: "invisible-memtable",
-        topology: TAILING,
-        seeds: 30,
-        measure: { of: "metric", metric: "reads-before-flush", take: "total" },
-        threshold: { is: "at-most", than: { value: 0 } },
-      },
+      never("log-not-read", ["invisible-memtable", AS_WRITTEN], total("reads-before-flush")),
+      compared("one-rack", { design: AS_WRITTEN, figure: "age", threshold: CLEARLY_MORE, against: CAREFUL }),
+      aside(never("log-tailed", ["invisible-memtable", TAILING], total("reads-before-flush"), 30)),
     ],
   },
   {
     id: "SD-27",
     words: "数据不一致",
-    literature: "qualified",
+    literature: "confirmed",
+    // The document means data that lacks the newest writes. Whether it can be worse than that is shown beside the verdict.
     observations: [
-      {
-        condition: condition("stale-prefix"),
-        scenario: "inconsistent-reads",
-        topology: AS_WRITTEN,
-        seeds: 50,
-        measure: { of: "metric", metric: "stale-scans", take: "total" },
-        baseline: { topology: "single" },
-        threshold: { is: "above", than: { times: 1 } },
-      },
-      {
-        condition: condition("mixed-versions"),
-        scenario: "inconsistent-reads",
-        topology: AS_WRITTEN,
-        seeds: 50,
-        measure: { of: "metric", metric: "mixed-scans", take: "total" },
-        baseline: { topology: "single" },
-        threshold: { is: "above", than: { times: 1 } },
-      },
-      {
-        condition: condition("silently-partial"),
-        scenario: "inconsistent-reads",
-        topology: AS_WRITTEN,
-        seeds: 50,
-        measure: { of: "metric", metric: "partial-scans", take: "total" },
-        baseline: { topology: "single" },
-        threshold: { is: "above", than: { times: 1 } },
-      },
+      ever("stale-prefix", ["inconsistent-reads", AS_WRITTEN], total("stale-scans")),
+      aside(ever("mixed-versions", ["inconsistent-reads", AS_WRITTEN], total("mixed-scans"), NEVER_RUNS)),
+      aside(ever("silently-partial", ["inconsistent-reads", AS_WRITTEN], total("partial-scans"), NEVER_RUNS)),
     ],
   },
 ];

@@ -1,32 +1,15 @@
-import type { Measure } from "../../runs/metrics/measure.ts";
-import { condition, type Claim, type Observation } from "./claim.ts";
 import { CONTENDING_REPLICAS, contentionName } from "../shared-disk/contention.ts";
-import { STORAGE_MEDIA } from "../shared-disk/storage-media.ts";
+import { aside, condition, type Claim, type Observation, type Threshold } from "./claim.ts";
+import { compared } from "./compared.ts";
 import { AS_WRITTEN } from "./sd-modes.ts";
 
 /** Latency and throughput, relative to a single node, from which the storage counts as a bottleneck. */
-const TWICE = 2;
-const HALF = 0.5;
-/** The cost, relative to a single node, that counts as high. */
-const EXPENSIVE = 2;
+const TWICE: Threshold = { is: "at-least", than: { times: 2 } };
+const HALF: Threshold = { is: "at-most", than: { times: 0.5 } };
 /** The slowdown that counts as competition for I/O. */
 const SLOWED_DOWN = 1.25;
 /** The throughput of two groups relative to one that counts as scaling. Groups that share nothing would reach 2. */
 const LARGER = 1.8;
-
-const LATENCIES: readonly { readonly name: string; readonly metric: string }[] = [
-  { name: "writes-one-by-one", metric: "write-latency" },
-  { name: "cold-reads-of-primary", metric: "primary-read-latency" },
-  { name: "cold-reads-of-replica", metric: "replica-read-latency" },
-];
-
-const COSTS: readonly { readonly name: string; readonly measure: Measure }[] = [
-  { name: "machines", measure: { of: "metric", metric: "machines", take: "mean" } },
-  { name: "network", measure: { of: "ratio", ratio: "network-bytes-per-write" } },
-  { name: "disk-bytes", measure: { of: "ratio", ratio: "disk-bytes-per-write" } },
-  { name: "disk-operations", measure: { of: "ratio", ratio: "disk-operations-per-operation" } },
-  { name: "stored-bytes", measure: { of: "metric", metric: "stored-bytes", take: "mean" } },
-];
 
 /** Problem 5 of the document: the limits of network storage, also when several groups share it. */
 export const storageClaims: readonly Claim[] = [
@@ -34,26 +17,11 @@ export const storageClaims: readonly Claim[] = [
     id: "SD-13",
     words: "共享存储成为性能瓶颈",
     literature: "confirmed",
-    observations: STORAGE_MEDIA.flatMap(({ name }): Observation[] => [
-      ...LATENCIES.map((latency): Observation => ({
-        condition: condition(`${latency.name}-on-${name}`),
-        scenario: `network-storage-${name}`,
-        topology: AS_WRITTEN,
-        seeds: 40,
-        measure: { of: "metric", metric: latency.metric, take: "p50" },
-        baseline: { topology: "single" },
-        threshold: { is: "at-least", than: { times: TWICE } },
-      })),
-      {
-        condition: condition(`saturated-on-${name}`),
-        scenario: `saturated-storage-${name}`,
-        topology: AS_WRITTEN,
-        seeds: 20,
-        measure: { of: "ratio", ratio: "throughput" },
-        baseline: { topology: "single" },
-        threshold: { is: "at-most", than: { times: HALF } },
-      },
-    ]),
+    // The standard systems have the document's network disk, and its local SSD.
+    observations: [
+      compared("one-rack", { design: AS_WRITTEN, figure: "write", threshold: TWICE, against: "single" }),
+      compared("one-rack", { design: AS_WRITTEN, figure: "throughput", threshold: HALF, against: "single" }),
+    ],
   },
   {
     id: "SD-14",
@@ -61,7 +29,6 @@ export const storageClaims: readonly Claim[] = [
     literature: "confirmed",
     // The disk serves 32 requests at once. Two replicas, each of which loads its manifest for one read after another, leave room
     // for the primary; sixteen fill the queue.
-    expected: "qualified",
     observations: CONTENDING_REPLICAS.flatMap((replicas) =>
       [
         { mode: AS_WRITTEN, name: "replicas-read-what-they-remember" },
@@ -82,39 +49,25 @@ export const storageClaims: readonly Claim[] = [
       ),
     ),
   },
-  {
-    id: "SD-15",
-    words: "成本高昂",
-    observations: [
-      ...COSTS.map(({ name, measure }) => cost(`cost-in-${name}`, measure, "single", EXPENSIVE)),
-      ...COSTS.map(({ name, measure }) => cost(`cost-in-${name}-of-copies`, measure, "wal-stream:semi", 1)),
-    ],
-  },
+  { id: "SD-15", words: "成本高昂", kind: "assumptions", observations: [] },
   {
     id: "SD-29",
     words: "多个主从组组成大集群",
     literature: "qualified",
-    observations: ["small", "large"].map((load): Observation => ({
-      condition: condition(`two-groups-${load}`),
-      scenario: `two-groups-load-${load}`,
-      topology: `${AS_WRITTEN}+two-groups`,
-      seeds: 48,
-      measure: { of: "ratio", ratio: "throughput" },
-      baseline: { topology: AS_WRITTEN, scenario: `one-groups-load-${load}` },
-      threshold: { is: "at-least", than: { times: LARGER } },
-    })),
+    // Values of half a megabyte are no usual load. They show where groups that share a disk meet its bandwidth.
+    observations: [twoGroups("small"), aside(twoGroups("large"))],
   },
 ];
 
-/** Compares the cost of ordinary traffic with that of another design. */
-function cost(name: string, measure: Measure, baseline: string, times: number): Observation {
+/** Compares the throughput of two groups on one disk with that of one. */
+function twoGroups(load: "small" | "large"): Observation {
   return {
-    condition: condition(name),
-    scenario: "storage-cost",
-    topology: AS_WRITTEN,
-    seeds: 60,
-    measure,
-    baseline: { topology: baseline },
-    threshold: { is: times === 1 ? "above" : "at-least", than: { times } },
+    condition: condition(`two-groups-${load}`),
+    scenario: `two-groups-load-${load}`,
+    topology: `${AS_WRITTEN}+two-groups`,
+    seeds: 48,
+    measure: { of: "ratio", ratio: "throughput" },
+    baseline: { topology: AS_WRITTEN, scenario: `one-groups-load-${load}` },
+    threshold: { is: "at-least", than: { times: LARGER } },
   };
 }

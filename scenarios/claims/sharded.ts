@@ -1,47 +1,32 @@
-import type { FindingKind } from "../../runs/scenario.ts";
 import { calmChangeOf } from "../sharded/calm-moves.ts";
 import { type Popularity, shardLoadOf } from "../sharded/shard-load.ts";
-import { condition, NOTHING, SOMETHING, type Claim, type Observation } from "./claim.ts";
+import { aside, condition, ever, found, never, NEVER_RUNS, total, type Claim, type Observation } from "./claim.ts";
+import { compared } from "./compared.ts";
+import { SHARED_RUNS } from "./shared-runs.ts";
 
 const CAREFUL = "sharded:read-index";
 const AS_WRITTEN = "sharded:as-written";
 const RAFT = "raft:read-index";
 const SEEDS = 20;
-const SCALING_SEEDS = 4;
-/** Hot keys make seeds differ more, and what they cost shows only in more runs. */
-const HOT_KEY_SEEDS = 12;
+const BALANCE_SEEDS = 6;
+/** Without faults, few reads fall into the moment in which a replica lags. */
+const CALM_READ_SEEDS = 100;
 
-/** The share of operations answered during a fault that users would hardly distinguish from normal service. */
-const HIGH = { is: "at-least", than: { value: 0.95 } } as const;
+/** Throughput counts as scaling if it grows by three quarters of the factor by which the machines do. */
+const SCALING = 0.75;
 
-/** Tests whether a finding occurs. */
-function finding(
-  name: string,
-  scenario: string,
-  topology: string,
-  kind: FindingKind,
-  threshold: Observation["threshold"] = NOTHING,
-): Observation {
+const NONLINEARIZABLE = found("nonlinearizable");
+const HASHED = [calmChangeOf("move-shard"), `${CAREFUL}+hash-over-ranges`] as const;
+
+/** Tests that none of nine nodes with 16 shards gets more than one and a half times its fair share of the writes. */
+function balanced(popularity: Popularity): Observation {
   return {
-    condition: condition(name),
-    scenario,
-    topology,
-    seeds: SEEDS,
-    measure: { of: "finding", finding: kind },
-    threshold,
-  };
-}
-
-/** Compares the throughput of several shards with that of one, on the same nodes. */
-function scaling(popularity: Popularity, shards: number, times: number, seeds = SCALING_SEEDS): Observation {
-  return {
-    condition: condition(`shards-${popularity}`, { shards }),
-    scenario: shardLoadOf(popularity, shards),
+    condition: condition(`shards-${popularity}`, { shards: 16 }),
+    scenario: shardLoadOf(popularity, 16),
     topology: CAREFUL,
-    seeds,
-    measure: { of: "ratio", ratio: "throughput" },
-    baseline: { topology: CAREFUL, scenario: shardLoadOf(popularity, 1) },
-    threshold: { is: "at-least", than: { times } },
+    seeds: BALANCE_SEEDS,
+    measure: { of: "ratio", ratio: "busiest-node-share" },
+    threshold: { is: "at-most", than: { value: 1.5 / 9 } },
   };
 }
 
@@ -57,19 +42,6 @@ function answered(name: string, scenario: string, topology: string, share: numbe
   };
 }
 
-/** Compares a count of the design's parts with Raft's. It is counted in the design, so one run is enough. */
-function parts(name: string, metric: string): Observation {
-  return {
-    condition: condition(name),
-    scenario: "register",
-    topology: CAREFUL,
-    seeds: 1,
-    measure: { of: "metric", metric, take: "greatest" },
-    baseline: { topology: RAFT },
-    threshold: { is: "above", than: { times: 1 } },
-  };
-}
-
 /** The document's claims about the sharded cluster (its plan C), in the document's order. */
 export const shardedClaims: readonly Claim[] = [
   {
@@ -77,10 +49,15 @@ export const shardedClaims: readonly Claim[] = [
     words: "无限水平扩展",
     literature: "qualified",
     observations: [
-      scaling("uniform", 4, 2),
-      scaling("uniform", 16, 4),
-      scaling("zipfian", 4, 2, HOT_KEY_SEEDS),
-      scaling("zipfian", 16, 4, HOT_KEY_SEEDS),
+      compared("twelve-machines", {
+        design: CAREFUL,
+        figure: "throughput",
+        threshold: { is: "at-least", than: { times: SCALING * 4 } },
+        against: CAREFUL,
+        againstOn: "three-zones",
+      }),
+      // The busiest node limits what more machines can add.
+      balanced("zipfian"),
     ],
   },
   {
@@ -91,7 +68,7 @@ export const shardedClaims: readonly Claim[] = [
         condition: condition("stored-against-raft"),
         scenario: "nine-nodes",
         topology: CAREFUL,
-        seeds: SCALING_SEEDS,
+        seeds: 4,
         measure: { of: "metric", metric: "stored-bytes", take: "mean" },
         baseline: { topology: RAFT },
         threshold: { is: "at-most", than: { times: 0.5 } },
@@ -109,93 +86,71 @@ export const shardedClaims: readonly Claim[] = [
     id: "SH-4",
     words: "负载均衡",
     literature: "qualified",
-    observations: [
-      scaling("uniform", 16, 4),
-      {
-        condition: condition("hot-keys"),
-        scenario: shardLoadOf("zipfian", 16),
-        topology: CAREFUL,
-        seeds: HOT_KEY_SEEDS,
-        measure: { of: "ratio", ratio: "throughput" },
-        baseline: { topology: CAREFUL, scenario: shardLoadOf("uniform", 16) },
-        threshold: { is: "at-least", than: { times: 0.9 } },
-      },
-    ],
+    observations: [balanced("uniform"), balanced("zipfian")],
   },
-  {
-    id: "SH-5",
-    words: "复杂度最高",
-    literature: "confirmed",
-    observations: [parts("parts-against-raft", "design-parts")],
-  },
+  { id: "SH-5", words: "复杂度最高", kind: "judgement", observations: [] },
   {
     id: "SH-6",
     words: "跨分片查询困难",
     literature: "confirmed",
-    observations: [finding("read-key-by-key", "bank", `${CAREFUL}+naive-reads`, "wrong-total", SOMETHING)],
+    observations: [
+      ever("read-key-by-key", ["bank", `${CAREFUL}+naive-reads`], found("wrong-total")),
+      aside(ever("read-with-locks", SHARED_RUNS.shardChaos, found("wrong-total"), NEVER_RUNS)),
+    ],
   },
   {
     id: "SH-7",
     words: "需要元数据管理",
     literature: "confirmed",
-    observations: [
-      finding(
-        "without-routes",
-        calmChangeOf("move-shard"),
-        `${CAREFUL}+hash-over-ranges`,
-        "nonlinearizable",
-        SOMETHING,
-      ),
-    ],
+    observations: [ever("without-routes", HASHED, NONLINEARIZABLE)],
   },
-  {
-    id: "SH-8",
-    words: "运维成本高",
-    observations: [parts("steps-against-raft", "design-steps")],
-  },
+  { id: "SH-8", words: "运维成本高", kind: "judgement", observations: [] },
   {
     id: "SH-9",
     words: "let shard_id = hash % self.shards.len();",
     literature: "refuted",
     observations: [
-      finding("hash-over-ranges", calmChangeOf("move-shard"), `${CAREFUL}+hash-over-ranges`, "nonlinearizable"),
+      never("hash-over-ranges", HASHED, NONLINEARIZABLE, SEEDS),
+      aside(never("sharded-careful", SHARED_RUNS.shardChaos, NONLINEARIZABLE)),
     ],
   },
   {
     id: "SH-10",
     words: "shard.read_from_any(key)",
     literature: "refuted",
-    observations: [finding("read-from-any", "local-reads", `${CAREFUL}+any-replica`, "nonlinearizable")],
+    observations: [never("read-from-any", ["local-reads", `${CAREFUL}+any-replica`], NONLINEARIZABLE, CALM_READ_SEEDS)],
   },
   {
     id: "SH-11",
     words: "一致性 ✅ 强",
-    literature: "qualified",
+    literature: "refuted",
     observations: [
-      finding("sharded-careful", "local-reads", CAREFUL, "nonlinearizable"),
-      finding("sharded-as-written", "local-reads", AS_WRITTEN, "nonlinearizable"),
+      never("sharded-as-written", ["local-reads", AS_WRITTEN], NONLINEARIZABLE, CALM_READ_SEEDS),
+      aside(never("sharded-careful", SHARED_RUNS.shardChaos, NONLINEARIZABLE)),
     ],
   },
   {
     id: "SH-12",
     words: "shard.primary.put(key, value)",
-    literature: "refuted",
-    observations: [{ ...answered("fixed-primary", "leader-lost", `${CAREFUL}+fixed-primary`, 0), threshold: HIGH }],
+    // The document does not say that the primary never changes: each shard is a Raft group, whose primary is its leader.
+    observations: [
+      answered("elected-primary", "leader-lost", CAREFUL, 0.95),
+      aside(answered("fixed-primary", "leader-lost", `${CAREFUL}+fixed-primary`, 0.95)),
+    ],
   },
   {
     id: "SH-13",
     words: "Coordinator",
-    literature: "qualified",
+    // A drawing is a choice, not a statement that could be false.
+    kind: "judgement",
     observations: [
       answered("coordinator-lost-writes", "coordinator-lost", `${CAREFUL}+one-coordinator`, 0.9),
-      {
-        condition: condition("coordinator-lost-moves"),
-        scenario: "coordinator-lost",
-        topology: `${CAREFUL}+one-coordinator`,
-        seeds: SEEDS,
-        measure: { of: "metric", metric: "operator-refusals", take: "total" },
-        threshold: NOTHING,
-      },
-    ],
+      never(
+        "coordinator-lost-moves",
+        ["coordinator-lost", `${CAREFUL}+one-coordinator`],
+        total("operator-refusals"),
+        SEEDS,
+      ),
+    ].map(aside),
   },
 ];

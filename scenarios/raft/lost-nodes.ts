@@ -53,7 +53,7 @@ export const lostNodes: readonly Scenario[] = [
     nodes: 3,
     claims: ["RA-3", "RA-4", "SH-12"],
     on: { role: "leader" },
-    topologies: ["sharded:read-index+fixed-primary"],
+    topologies: ["sharded:read-index", "sharded:read-index+fixed-primary"],
   }),
   ...LEADER_CUTS.map((shape) =>
     lossOf({

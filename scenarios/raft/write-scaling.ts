@@ -2,7 +2,8 @@ import { SECOND } from "../../host/time.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { hold } from "../expectations.ts";
 import { machines } from "../machines.ts";
-import { WRITES_ALONE, registerClients } from "../workloads/register.ts";
+import { CROWD_KEYS, writingCrowd } from "../workloads/crowd.ts";
+import { keyChooser } from "../workloads/key-chooser.ts";
 
 /** The numbers of nodes to compare. */
 export const NODE_COUNTS = [3, 5, 7] as const;
@@ -22,16 +23,7 @@ export const writeScaling: readonly Scenario[] = NODE_COUNTS.map((nodes) => ({
     return {
       cluster: { replicas: nodes - 1, engine: {} },
       ...machines("nvme"),
-      clients: registerClients(random("writers"), {
-        keys: 64,
-        bytes: [4000, 4000],
-        name: "writer",
-        clients: 40,
-        steps: 15,
-        pause: [0, 0],
-        weights: WRITES_ALONE,
-        readFrom: "primary",
-      }),
+      clients: writingCrowd(random, 128, keyChooser("uniform", CROWD_KEYS, random("popular keys"))),
       limit: 100 * SECOND,
     };
   },

@@ -15,6 +15,7 @@ export const givenUp: Scenario = {
     ["shared-disk:as-written+deferred-deletion", { kind: "holds" }],
     // The primary grants no lease on a version that a replica has read from the manifest before the primary uses it.
     ["shared-disk:as-written+leases", expectFinding("read-refused", "SD-20", 40)],
+    ["shared-disk:as-written+deferred-deletion+leases", expectFinding("read-refused", "SD-20", 40)],
     // About one run in ninety: a table is deleted while the replica is opening it to pin it.
     ["shared-disk:as-written+pinned-descriptors", expectFinding("table-stale", "SD-25", 400)],
     // About one run in twenty: a table is deleted before the replica has linked it.

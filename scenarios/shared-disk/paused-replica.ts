@@ -21,7 +21,11 @@ export const pausedReplica: Scenario = {
     // About one run in fifteen.
     ["shared-disk:as-written+pinned-descriptors", expectFinding("table-stale", "SD-25", 100)],
     ["shared-disk:as-written+hard-links", expectFinding("read-refused", "SD-20", 40)],
+    // About one run in twenty.
+    ["shared-disk:as-written+deferred-deletion+leases", expectFinding("read-refused", "SD-20", 100)],
     ["shared-disk:careful", { kind: "holds" }],
+    ["shared-disk:careful+mapped-reads", { kind: "holds" }],
+    ["shared-disk:careful+direct-io", { kind: "holds" }],
   ]),
   plan: (random) => ({
     ...busyCompaction(random),

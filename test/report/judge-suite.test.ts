@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { claimAgreement } from "../../report/judge-suite.ts";
-import type { ClaimVerdict, Outcome } from "../../scenarios/claims/claim.ts";
+import { found, type ClaimVerdict, type Outcome } from "../../scenarios/claims/claim.ts";
 import { verdictOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 
 /** A claim with the given outcomes of its observations, and the outcomes recorded for them. */
@@ -8,7 +8,11 @@ function claimOf(
   outcomes: readonly (readonly [outcome: Outcome, recorded?: Outcome])[],
   expected?: ClaimVerdict,
 ): JudgedClaim {
-  const observations = outcomes.map(([outcome, recorded]) => ({ outcome, expected: recorded }));
+  const observations = outcomes.map(([outcome, recorded]) => ({
+    measure: found("table-vanished"),
+    outcome,
+    expected: recorded,
+  }));
   return { id: "SD-2", observations, verdict: verdictOf(observations), expected } as unknown as JudgedClaim;
 }
 

@@ -42,5 +42,6 @@ test("invalid arguments are refused in one line", async () => {
   };
   await refused("claims SD-99", "unknown claim 'SD-99'");
   await refused("claims SD-2 --seeds 5", "faultline claims: --seeds needs --run");
+  await refused("claims --renew --seeds 5", "faultline claims: --seeds needs --run");
   await refused("claims --lang fr", "--lang: no language 'fr'");
 });

@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { changesOf, recordOutcomes, withRecorded } from "../../../cli/run/review-outcomes.ts";
+import { savedJudgement } from "../../../report/judge-claims.ts";
 import type { Claim, Outcome } from "../../../scenarios/claims/claim.ts";
-import { savedJudgement, type RecordedClaims } from "../../../scenarios/claims/expected-outcomes.ts";
+import type { RecordedClaims } from "../../../scenarios/claims/expected-outcomes.ts";
 import type { JudgedClaim, OpenReason } from "../../../scenarios/claims/judge-claim.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 
@@ -84,8 +85,8 @@ test("only the results of the given claims are recorded, and can be shown as the
     },
   });
   const saved = savedJudgement(claim, read(path) as RecordedClaims);
-  expect(saved).toMatchObject({ ...RUN, claim: { id: "SD-2", verdict: "qualified" } });
-  expect(saved?.claim.observations).toEqual(found.observations.map(({ expected: _, ...each }) => each));
+  expect(saved).toMatchObject({ id: "SD-2", verdict: "qualified" });
+  expect(saved?.observations).toEqual(found.observations.map(({ expected: _, ...each }) => each));
   // Observations that were added since the last review have no result, so neither has the claim.
   expect(savedJudgement(claim, { "SD-2": other })).toBeUndefined();
 });
@@ -104,4 +105,12 @@ test("an open observation is recorded only with a reason, and only after all its
   expect(read(path)).toMatchObject({
     "SD-2": { observations: { "mounts-stale-for-seconds": { outcome: "open", because: "it rarely happens" } } },
   });
+});
+
+test("results of tests that have changed since are not recorded", () => {
+  const path = fileWith({});
+  const found = judged("supports", "supports");
+  const older = { ...found, observations: found.observations.map((each) => ({ ...each, seeds: 5 })) };
+  expect(() => recordOutcomes([older], ledger, { ...RUN, path })).toThrow(/SD-2 is tested differently now/);
+  expect(read(path)).toEqual({});
 });

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { excludedDesignBugs, plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
-import { MECHANISMS } from "../../../scenarios/bugs/mechanisms.ts";
 import { huntInDesign } from "../../../scenarios/bugs/hunt-design.ts";
 import type { PlantedDesignBug } from "../../../scenarios/bugs/planted-bug.ts";
 import { scenarios, topologies, topologyNamed } from "../../../scenarios/catalogue.ts";
@@ -72,14 +71,6 @@ describe("published bugs of designs", () => {
       expect(topology.id).toContain(`+${id}`);
     }
   });
-});
-
-it("a mechanism counts only if a planted bug disables it, and each bug disables one", () => {
-  for (const [design, mechanisms] of MECHANISMS) {
-    const disabling = Object.values(mechanisms).flat();
-    expect(new Set(disabling).size, design).toBe(disabling.length);
-    for (const id of disabling) expect(plantedDesignBugs.has(id), id).toBe(true);
-  }
 });
 
 describe("published bugs of databases whose files several machines read", () => {

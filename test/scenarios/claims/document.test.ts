@@ -5,11 +5,11 @@ import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { TAKES } from "../../../runs/metrics/measure.ts";
 import { metricNames } from "../../../runs/metrics/catalogue.ts";
 
-const DOCUMENT = readFileSync(join(import.meta.dirname, "../../../docs/claims.md"), "utf8");
+const read = (page: string): string => readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
+const DOCUMENT = read("claims.md");
 
-test("docs/claims.md names exactly the existing metrics and ratios", () => {
-  const [, measured = ""] = DOCUMENT.split("## What is measured");
-  const [tables = ""] = measured.split("To add a metric");
+test("docs/metrics.md names exactly the existing metrics and ratios", () => {
+  const tables = read("metrics.md");
   const rows = tables.split("\n").filter((line) => line.startsWith("| `"));
   const named = rows.flatMap((row) => [...row.matchAll(/`([^`]+)`/g)].map(([, name = ""]) => name));
   expect(named.sort()).toEqual([...metricNames].sort());

@@ -57,6 +57,15 @@ describe("the verdict of a claim", () => {
     ]);
   });
 
+  test("is not changed by what a remedy achieves", () => {
+    const claim = claimOf({}, { topology: "single", aside: true }, { topology: "never-run", aside: true });
+    expect(judged(claim, [valid, broken])).toEqual({
+      verdict: "confirmed",
+      observations: ["supports", "contradicts", "not-run"],
+    });
+    expect(judged(claimOf({ aside: true }), [valid, broken]).verdict).toBe("undecided");
+  });
+
   test("supports four comparisons, with a value or a multiple of the baseline's figure", () => {
     const slow = SEEDS.map((seed) => ({ ...holding(seed), metrics: metricsOf({ "write-latency": [200, 400] }) }));
     const quick = SEEDS.map((seed) => ({ ...holding(seed), metrics: metricsOf({ "write-latency": [100, 200] }) }));
@@ -106,7 +115,32 @@ describe("an observation whose interval includes its threshold", () => {
     const ever = claimOf({ baseline: undefined, threshold: { is: "above", than: { value: 0 } } });
     expect(judged(never, runs).observations).toEqual(["contradicts"]);
     expect(judged(ever, runs).observations).toEqual(["supports"]);
-    expect(judged(never, [runsOfMode("race", "shared", SEEDS.map(holding))]).observations).toEqual(["supports"]);
+  });
+
+  test("says never, and always, only after 300 runs", () => {
+    const runs = (count: number, each: typeof holding) => [
+      runsOfMode(
+        "race",
+        "shared",
+        Array.from({ length: count }, (_, at) => each(at + 1)),
+      ),
+    ];
+    const failing = (seed: number) => violating(seed, vanished);
+    const slow = (seed: number) => ({ ...holding(seed), metrics: metricsOf({ "write-latency": [100] }) });
+    const longest = { of: "metric", metric: "write-latency", take: "greatest" } as const;
+    const universal = [
+      [{ threshold: { is: "at-most", than: { value: 0 } } }, holding, "supports"],
+      [{ threshold: { is: "above", than: { value: 0 } } }, holding, "contradicts"],
+      [{ threshold: { is: "at-least", than: { value: 1 } } }, failing, "supports"],
+      [{ measure: longest, threshold: { is: "at-most", than: { value: 200 } } }, slow, "supports"],
+    ] as const;
+    for (const [changes, each, outcome] of universal) {
+      const claim = claimOf({ baseline: undefined, ...changes });
+      expect(judgeClaim(claim, runs(299, each), true).observations).toMatchObject([
+        { reason: "too-few-seeds", seeds: 300 },
+      ]);
+      expect(judged(claim, runs(300, each)).observations).toEqual([outcome]);
+    }
   });
 
   test("compares the seeds that both modes ran", () => {

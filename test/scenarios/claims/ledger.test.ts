@@ -1,18 +1,15 @@
 import { describe, expect, test } from "vitest";
-import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { measureTitle, claimStatement } from "../../../report/describe-claim.ts";
 import { english, isMessageId } from "../../../report/messages/english.ts";
 import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
-import { baselineOf, OUTCOMES } from "../../../scenarios/claims/claim.ts";
+import { baselineOf, isCompared, OUTCOMES } from "../../../scenarios/claims/claim.ts";
 import { observationName, type RecordedClaims } from "../../../scenarios/claims/expected-outcomes.ts";
 import recorded from "../../../scenarios/claims/outcomes.json" with { type: "json" };
 import { ledger } from "../../../scenarios/claims/ledger.ts";
-import type { Measure } from "../../../runs/metrics/measure.ts";
+import { unitOf, type Measure } from "../../../runs/metrics/measure.ts";
 import { metricNames, metricOf, ratios } from "../../../runs/metrics/catalogue.ts";
 import { FINDING_KINDS } from "../../../runs/scenario.ts";
 import { suites } from "../../../scenarios/suites.ts";
-
-const measuredDesigns = SHIPPED["one-rack"].batches.map(({ design }) => design);
 
 function checkMeasure(measure: Measure): void {
   if (measure.of === "metric") expect(metricOf(measure.metric), measure.metric).toBeDefined();
@@ -31,7 +28,8 @@ describe("the list of claims", () => {
       expect(claim.words).not.toBe("");
       expect(isMessageId(`claim-${id}`)).toBe(true);
       for (const language of ["en", "zh-CN"] as const) expect(claimStatement(claim, language)).not.toContain("claim-");
-      expect(claim.observations.length).toBeGreaterThan(0);
+      // Only what can be measured has observations that count.
+      expect(claim.observations.some(({ aside }) => aside !== true)).toBe(claim.kind === undefined);
       for (const observation of claim.observations) {
         expect(isMessageId(observation.condition.id), observation.condition.id).toBe(true);
         expect(observation.seeds).toBeGreaterThan(0);
@@ -40,11 +38,7 @@ describe("the list of claims", () => {
         const { awaits } = observation;
         if (awaits !== undefined) expect(topologies.has(awaits) || scenarios.has(awaits)).toBe(false);
         for (const place of [observation, baselineOf(observation)]) {
-          if (place === undefined || observation.awaits !== undefined) continue;
-          if (observation.measure.of === "comparison") {
-            expect(measuredDesigns).toContain(place.topology);
-            continue;
-          }
+          if (place === undefined || observation.awaits !== undefined || isCompared(observation)) continue;
           const { scenario, topology } = place;
           expect(scenarios.get(scenario)?.expectations.has(topology), `${scenario} on ${topology}`).toBe(true);
         }
@@ -53,9 +47,44 @@ describe("the list of claims", () => {
     },
   );
 
+  test("the same words about the same design are one statement", () => {
+    const designs: Readonly<Record<string, string>> = {
+      SD: "shared-disk",
+      RA: "raft",
+      WS: "wal-stream",
+      SH: "sharded",
+    };
+    const first = new Map<string, string>();
+    for (const { id, words, repeats } of ledger.values()) {
+      const design = designs[id.slice(0, 2)] ?? id.slice("T-".length, id.lastIndexOf("-"));
+      const earlier = first.get(`${design} ${words}`);
+      if (earlier === undefined) first.set(`${design} ${words}`, id);
+      else expect(repeats, id).toBe(earlier);
+    }
+    expect(ledger.get("T-raft-consistency")?.observations).toEqual(ledger.get("RA-2")?.observations);
+  });
+
+  test("no run of a claim compares the latency, throughput or recovery of two designs: the shipped measurements do", () => {
+    for (const { id, observations } of ledger.values()) {
+      for (const { measure, topology, baseline = { topology } } of observations.filter((each) => !isCompared(each))) {
+        if (baseline.topology.split(":")[0] === topology.split(":")[0]) continue;
+        expect(["ns", "per-second"], id).not.toContain(unitOf(measure));
+      }
+    }
+  });
+
+  test("every condition that has a text is in use", () => {
+    const used = [...ledger.values()].flatMap(({ observations }) => observations.map(({ condition }) => condition.id));
+    expect(Object.keys(english).filter((id) => id.startsWith("condition-") && !used.includes(id))).toEqual([]);
+  });
+
   test("every recorded outcome belongs to an observation, and all observations have different names", () => {
     for (const [id, { observations }] of Object.entries(recorded as RecordedClaims)) {
-      const names = ledger.get(id)?.observations.map(observationName) ?? [];
+      const names =
+        ledger
+          .get(id)
+          ?.observations.filter((each) => !isCompared(each))
+          .map(observationName) ?? [];
       expect(new Set(names).size, id).toBe(names.length);
       expect(Object.keys(observations), id).toEqual(names);
       for (const { outcome, because = "" } of Object.values(observations)) {

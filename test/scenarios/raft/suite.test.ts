@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { Message } from "../../../checkers/message.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { raftClaims } from "../../../scenarios/claims/raft.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { explain } from "../../../scenarios/explain.ts";
@@ -18,7 +17,7 @@ import { RetainedTrace } from "../../../sim/trace.ts";
 
 const suite = suites.get("raft") as Suite;
 
-test("suite raft runs each scenario on each topology, and records a result for RA-1 to RA-10", () => {
+test("suite raft runs each scenario on each topology, for the claims RA-1 to RA-10", () => {
   const modes = modesOf(suite, scenarios);
   const run = new Set(modes.map(({ scenario, topology }) => `${scenario.name} ${topology}`));
   for (const { name, expectations } of raftScenarios) {
@@ -27,7 +26,6 @@ test("suite raft runs each scenario on each topology, and records a result for R
       expect(run.has(`${name} ${topology}`), `${name} on ${topology}`).toBe(true);
   }
   expect(raftClaims.map(({ id }) => id)).toEqual(Array.from({ length: 10 }, (_, index) => `RA-${index + 1}`));
-  for (const { id } of raftClaims) expect(ledger.get(id)?.expected, id).toBeDefined();
 });
 
 test("additional seeds of suite raft go only to random faults and membership changes in the careful modes", () => {

@@ -1,0 +1,91 @@
+import type { Claim } from "../../scenarios/claims/claim.ts";
+import { STANDINGS, standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import { documentSections } from "../../scenarios/claims/sections.ts";
+import {
+  ASIDE_MARK,
+  claimSentences,
+  claimStatement,
+  describeNeed,
+  describeObservation,
+  evidenceCommand,
+  labelledSentence,
+  OUTCOME_MARKS,
+  verdictWord,
+} from "../describe-claim.ts";
+import { render, type Language } from "../messages/render.ts";
+
+type Params = Readonly<Record<string, string | number>>;
+
+/**
+ * Writes the reference page of all claims in Markdown: an index by verdict, and then each claim with its evidence, in the order
+ * of the document.
+ *
+ * @param judge returns undefined for a claim that has not been judged yet
+ */
+export function claimList(
+  claims: readonly Claim[],
+  judge: (claim: Claim) => JudgedClaim | undefined,
+  language: Language,
+): string {
+  const say = (id: string, params: Params = {}): string => render({ id, params }, language);
+  const sections = documentSections
+    .map(({ id, title, claims: ids }) => ({
+      title: language === "zh-CN" ? title : `${say(`section-${id}`)} (${title})`,
+      members: claims.filter((claim) => ids.includes(claim.id)).map((claim) => ({ claim, judged: judge(claim) })),
+    }))
+    .filter(({ members }) => members.length > 0);
+  const all = sections.flatMap(({ members }) => members);
+  const index = STANDINGS.flatMap((standing) => {
+    const links = all
+      .filter(({ judged }) => (judged === undefined ? "undecided" : standingOf(judged)) === standing)
+      .map(({ claim }) => linkTo(claim.id));
+    return links.length === 0 ? [] : [`| ${say(`verdict-${standing}`)} | ${links.length} | ${links.join(", ")} |`];
+  });
+  return [
+    `# ${say("findings-title")}`,
+    say("findings-intro", { claims: claims.length }),
+    [say("findings-head"), "| --- | --: | --- |", ...index].join("\n"),
+    ...sections.flatMap(({ title, members }) => [
+      `## ${title}`,
+      ...members.flatMap(({ claim, judged }) => claimParts(claim, judged, language)),
+    ]),
+  ]
+    .join("\n\n")
+    .concat("\n");
+}
+
+/** The heading of a claim is its id alone, so that links to it outlast a change of its verdict. */
+function linkTo(id: string): string {
+  return `[${id}](#${id.toLowerCase()})`;
+}
+
+function claimParts(claim: Claim, judged: JudgedClaim | undefined, language: Language): string[] {
+  const say = (id: string, params: Params = {}): string => render({ id, params }, language);
+  const verdict = judged === undefined ? say("claims-not-judged") : verdictWord(judged, language);
+  const statement = capitalized(claimStatement(claim, language));
+  const head = [`### ${claim.id}`, `> ${claim.words}`, say("findings-verdict", { statement, verdict })];
+  if (claim.repeats !== undefined) return [...head, say("findings-repeats", { link: linkTo(claim.repeats) })];
+  if (judged === undefined) {
+    return [
+      ...head,
+      claim.observations.map((each) => `- ? ${sentence(describeNeed(each, language), language)}`).join("\n"),
+    ];
+  }
+  const evidence = judged.observations.map((observation) => {
+    const mark = observation.aside === true ? ASIDE_MARK : OUTCOME_MARKS[observation.outcome];
+    const text = `- ${mark} ${sentence(describeObservation(observation, language), language)}`;
+    const command = evidenceCommand(observation);
+    return command === undefined ? text : `${text} \`npx faultline ${command}\``;
+  });
+  const sentences = claimSentences(claim, language).map((each) => capitalized(labelledSentence(each, language)));
+  return [...head, ...sentences, ...(evidence.length === 0 ? [] : [evidence.join("\n")])];
+}
+
+function capitalized(phrase: string): string {
+  return `${phrase.charAt(0).toUpperCase()}${phrase.slice(1)}`;
+}
+
+/** Turns a phrase of the terminal into a sentence. */
+function sentence(phrase: string, language: Language): string {
+  return `${capitalized(phrase)}${language === "zh-CN" ? "。" : "."}`;
+}

@@ -1,0 +1,59 @@
+import { plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
+import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
+import type { RecordedClaims } from "../../scenarios/claims/expected-outcomes.ts";
+import { ledger } from "../../scenarios/claims/ledger.ts";
+import { savedJudgement } from "../judge-claims.ts";
+import { bugTitle } from "../messages/bugs.ts";
+import { languages, render, type Language } from "../messages/render.ts";
+import { claimList } from "./claim-list.ts";
+import { quoting } from "./quoted-figures.ts";
+
+/** A page of the documentation that is generated, as a whole or in parts. */
+export interface GeneratedPage {
+  readonly path: string;
+  /**
+   * @param read returns the page as it is now
+   * @param records default: those that this build ships
+   */
+  readonly write: (read: () => string, records?: RecordedClaims) => string;
+}
+
+export const GENERATED_PAGES: readonly GeneratedPage[] = languages.flatMap((language): GeneratedPage[] => {
+  const pathOf = (name: string): string => `docs/${name}${language === "en" ? "" : `.${language}`}.md`;
+  return [
+    {
+      path: pathOf("claim-list"),
+      write: (_, records) => claimList([...ledger.values()], (claim) => savedJudgement(claim, records), language),
+    },
+    ...["findings", "implementing"].map((name) => ({
+      path: pathOf(name),
+      write: (read: () => string) => withParts(read(), language),
+    })),
+  ];
+});
+
+/** Replaces what stands between `<!-- generated: NAME -->` and `<!-- end -->`. The rest of a page is written by hand. */
+function withParts(page: string, language: Language): string {
+  return page.replaceAll(
+    /<!-- generated: ([\w -]+) -->.*?<!-- end -->/gs,
+    (_, name: string) => `<!-- generated: ${name} -->\n\n${partNamed(name, language)}\n\n<!-- end -->`,
+  );
+}
+
+/** @param name "checklist DESIGN", "library", or a message that quotes figures */
+function partNamed(name: string, language: Language): string {
+  const [kind, design] = name.split(" ");
+  if (kind !== "checklist" && kind !== "library") return quoting(name, language);
+  const mechanisms: readonly Mechanism[] = MECHANISMS[design as DesignFamily];
+  const listed = mechanisms.filter(({ bugs, library = false }) => bugs.length > 0 && library === (kind === "library"));
+  return [
+    render({ id: "checklist-head", params: {} }, language),
+    "| --- | --- | --- |",
+    ...listed.map((each) => rowOf(each, language)),
+  ].join("\n");
+}
+
+function rowOf({ id, bugs: [bug = ""] }: Mechanism, language: Language): string {
+  const without = bugTitle(bug, plantedDesignBugs.get(bug)?.title ?? "", language);
+  return `| ${render({ id: `mechanism-${id}`, params: {} }, language)} | ${without} | \`npx faultline bugs ${bug}\` |`;
+}

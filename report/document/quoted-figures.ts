@@ -1,0 +1,61 @@
+import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
+import { topologies } from "../../scenarios/catalogue.ts";
+import type { SystemName } from "../../scenarios/claims/compared.ts";
+import { designOf } from "../comparison/grades.ts";
+import { format } from "../designs/format-figure.ts";
+import { render, type Language } from "../messages/render.ts";
+import { shippedFigure } from "./shipped-figures.ts";
+
+/** The short names by which messages refer to designs and systems. */
+const DESIGNS: Readonly<Record<string, string>> = {
+  single: "single",
+  drawn: "shared-disk:as-written",
+  careful: "shared-disk:careful",
+  async: "wal-stream:async",
+  semi: "wal-stream:semi",
+  supervised: "wal-stream:semi:supervised",
+  raft: "raft:read-index",
+  lease: "raft:lease",
+  sharded: "sharded:read-index",
+};
+const SYSTEMS: Readonly<Record<string, SystemName>> = {
+  rack: "one-rack",
+  zones: "three-zones",
+  regions: "three-regions",
+  twelve: "twelve-machines",
+};
+
+/**
+ * Renders a message whose parameters name figures:
+ *
+ * - `{raft_write_zones}`: a design, a figure of {@link shippedFigure}, and a system;
+ * - `{raft_write_zones_per_single}`: that figure divided by another design's;
+ * - `{raft_mechanisms}`, `{raft_library}`, `{raft_steps}`: what a design consists of.
+ */
+export function quoting(id: string, language: Language): string {
+  // Without parameters, a message keeps their names in braces.
+  const names = render({ id, params: {} }, language).match(/(?<=\{)\w+(?=\})/g) ?? [];
+  const missing = render({ id: "figure-unmeasured", params: {} }, language);
+  const params = Object.fromEntries(names.map((name) => [name, quote(name, language) ?? missing]));
+  return render({ id, params }, language);
+}
+
+function quote(name: string, language: Language): string | undefined {
+  const [short = "", what = "", where = "", , other] = name.split("_");
+  const [design = "", system] = [DESIGNS[short], SYSTEMS[where]];
+  if (what === "steps") return topologies.get(design)?.complexity?.steps.toString();
+  if (what === "mechanisms" || what === "library") return mechanismsOf(design, what === "library", language);
+  if (system === undefined) return undefined;
+  const figure = shippedFigure(system, design, what, language);
+  if (other === undefined || figure === undefined) return figure?.text;
+  const baseline = shippedFigure(system, DESIGNS[other] ?? "", what, language);
+  return baseline === undefined ? undefined : format(figure.value / baseline.value, "count");
+}
+
+function mechanismsOf(design: string, supplied: boolean, language: Language): string {
+  const all: readonly Mechanism[] = MECHANISMS[designOf(design) as DesignFamily];
+  return all
+    .filter(({ library = false }) => library === supplied)
+    .map(({ id }) => render({ id: `mechanism-${id}`, params: {} }, language))
+    .join(language === "zh-CN" ? "；" : "; ");
+}
