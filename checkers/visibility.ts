@@ -10,7 +10,8 @@ import { ViolationLog, type CountedResult, type ReportOptions } from "./violatio
  * must also see those that were complete before it was written, as strict serializability requires. Comments with
  * different keys are checked separately.
  *
- * Kind of violation: "missing-predecessor", once for each read.
+ * Kinds of violation: "missing-predecessor", once for each read, and "unexpected-element" for a comment that nobody had
+ * written by then, or only without success.
  *
  * @throws HistoryError if a read does not return a list, or a comment is written twice
  */
@@ -33,7 +34,8 @@ export function checkComments(operations: readonly Operation[], options: ReportO
       for (const identity of seen) {
         const write = writes.get(identity);
         if (write === undefined) refuseOtherType(read, identity, writes);
-        if (write !== undefined && write.start > (newest?.start ?? -1)) newest = write;
+        if (write === undefined || write.start > read.end) reportUnwritten(log, read, identity);
+        else if (write.start > (newest?.start ?? -1)) newest = write;
       }
       const before = newest?.start ?? -1;
       const missing = done.find(({ end, value }) => end >= before || !seen.has(identityOf(value)));
@@ -56,6 +58,14 @@ export function checkComments(operations: readonly Operation[], options: ReportO
     }
   }
   return log.result();
+}
+
+function reportUnwritten(log: ViolationLog, read: Operation, identity: Identity): void {
+  log.add("unexpected-element", () => {
+    const value = describeValue(listOf(read).find((comment) => identityOf(comment) === identity));
+    const params = { key: describeKey(read.key), value, process: read.process, time: read.completed };
+    return { operations: [read.index], message: { id: "anomaly-unwritten-comment", params } };
+  });
 }
 
 /**

@@ -33,7 +33,7 @@ export interface KeyLog {
   readonly places: Map<Identity, number[]>;
   /** The senders of each value: one that may have succeeded, if there is any. */
   readonly senders: Map<Identity, Sent>;
-  /** The lowest offset that a send returned; Infinity if none did. */
+  /** The lowest known offset of a message that was sent; Infinity if none is known. */
   firstSent: number;
 }
 
@@ -126,15 +126,18 @@ export function keyLogs(operations: readonly LogOperation[]): Map<string, KeyLog
   };
   for (const { operation, sent, polled } of operations) {
     for (const message of sent) {
-      const log = logOf(message.key);
-      const { senders } = log;
-      log.firstSent = Math.min(log.firstSent, message.offset ?? Infinity);
+      const { senders } = logOf(message.key);
       const identity = identityOf(message.value);
       const other = senders.get(identity);
       if (other === undefined || other.by.outcome === "fail") senders.set(identity, { ...message, by: operation });
       place(message);
     }
     polled.forEach(place);
+  }
+  for (const log of logs.values()) {
+    for (const identity of log.senders.keys()) {
+      for (const offset of log.places.get(identity) ?? []) log.firstSent = Math.min(log.firstSent, offset);
+    }
   }
   return logs;
 }

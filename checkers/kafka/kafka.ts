@@ -32,7 +32,8 @@ import { judgeOrder } from "./message-order.ts";
  *   that its own transaction sent, or that was sent after it.
  * - Those of {@link judgeOrder}.
  *
- * The verdict is "unknown" if only polls without an answer can have returned the missing messages.
+ * The verdict is "unknown" if only polls without an answer can have returned the missing messages, or if a message that nobody
+ * sent may be older than the history.
  *
  * @throws HistoryError if an operation has another format
  */
@@ -41,7 +42,11 @@ export function checkKafka(history: readonly Operation[], options: ReportOptions
   const operations = logOperations(history);
   const logs = keyLogs(operations);
   for (const [key, { offsets, places }] of logs) judgeOffsets(log, key, offsets, places);
-  for (const operation of operations) judgePoll(log, operation, logs);
+  let doubt: CountedResult["unknown"];
+  for (const operation of operations) {
+    const unsent = judgePoll(log, operation, logs);
+    doubt ??= unsent;
+  }
   judgeOrder(log, history, operations, logs);
   findCycles(log, operations, logs);
   const missing = lostMessages(operations, logs);
@@ -57,7 +62,7 @@ export function checkKafka(history: readonly Operation[], options: ReportOptions
       },
     }));
   }
-  return log.result();
+  return log.result(doubt);
 }
 
 function judgeOffsets(log: ViolationLog, key: string, offsets: KeyLog["offsets"], places: KeyLog["places"]): void {
@@ -84,14 +89,23 @@ function judgeOffsets(log: ViolationLog, key: string, offsets: KeyLog["offsets"]
   }
 }
 
-function judgePoll(log: ViolationLog, { operation, polled }: LogOperation, logs: ReadonlyMap<string, KeyLog>): void {
+/** @returns the first message that nobody sent, but that may be older than the history */
+function judgePoll(
+  log: ViolationLog,
+  { operation, polled }: LogOperation,
+  logs: ReadonlyMap<string, KeyLog>,
+): CountedResult["unknown"] {
+  let doubt: CountedResult["unknown"];
   for (const { key, value, offset } of polled) {
     const senders = logs.get(key)?.senders ?? new Map<Identity, Sent>();
     const sender = senders.get(identityOf(value));
     if (sender === undefined) {
       refuseOtherType(operation, identityOf(value), senders);
       // A message below all that were sent may be older than the history.
-      if ((offset ?? -1) < (logs.get(key)?.firstSent ?? Infinity)) continue;
+      if ((offset ?? -1) < (logs.get(key)?.firstSent ?? Infinity)) {
+        doubt ??= { id: "unknown-log-unsent", params: about(operation, key, value) };
+        continue;
+      }
       log.add("garbage-read", () => ({
         operations: [operation.index],
         message: { id: "anomaly-unsent-message", params: about(operation, key, value) },
@@ -107,6 +121,7 @@ function judgePoll(log: ViolationLog, { operation, polled }: LogOperation, logs:
       }));
     }
   }
+  return doubt;
 }
 
 interface Lost extends Sent {

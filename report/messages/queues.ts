@@ -28,9 +28,13 @@ export const queuesEnglish = {
     "polls out of order: process {process} at {time:duration} polled {value} at offset {offset} of key {key}, after {previous} at offset {previousOffset}",
   "anomaly-poll-skip":
     "skipped message: process {process} at {time:duration} polled {value} at offset {offset} of key {key} right after {previous} at offset {previousOffset}, without {skipped} at offset {skippedOffset}",
+  "unknown-log-unsent":
+    "Process {process} at {time:duration} polled {value} from key {key}, which nobody sent in this history. It is garbage, unless it was sent before: record from an empty log.",
   "unknown-log-unanswered":
     "No poll returned {lost:count} acknowledged messages, but polls without an answer may have returned them.",
 
+  "anomaly-unwritten-comment":
+    "unexpected element: process {process} at {time:duration} read {value} from {key}, which no write can have put there by then",
   "anomaly-missing-predecessor":
     "missing predecessor: process {process} at {time:duration} read {value} from {key} without {missing}, which was complete at {known:duration}, before {value} was written",
   "anomaly-missing-in-sequence":
@@ -76,8 +80,12 @@ export const queuesChinese: Readonly<Record<keyof typeof queuesEnglish, string>>
     "读取乱序：进程 {process} 于 {time:duration} 读到键 {key} 中 offset {offset} 处的 {value}，而此前已读到 offset {previousOffset} 处的 {previous}",
   "anomaly-poll-skip":
     "跳过消息：进程 {process} 于 {time:duration} 读到键 {key} 中 offset {offset} 处的 {value}，上一条是 offset {previousOffset} 处的 {previous}，漏掉了 offset {skippedOffset} 处的 {skipped}",
+  "unknown-log-unsent":
+    "进程 {process} 于 {time:duration} 从键 {key} 读到 {value}，而这段历史中无人发送过它。除非它在此之前就已发送，否则就是不存在的消息：请从空日志开始记录。",
   "unknown-log-unanswered": "有 {lost:count} 条已确认的消息没有被任何 poll 返回，但结果未知的 poll 可能返回过它们。",
 
+  "anomaly-unwritten-comment":
+    "意外的元素：进程 {process} 于 {time:duration} 从 {key} 读到 {value}，而此前没有任何可能生效的写入写过它",
   "anomaly-missing-predecessor":
     "缺少先前的写入：进程 {process} 于 {time:duration} 从 {key} 读到 {value}，却没有读到 {missing}，而后者于 {known:duration} 就已完成，早于 {value} 的写入",
   "anomaly-missing-in-sequence":

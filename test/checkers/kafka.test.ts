@@ -65,8 +65,16 @@ describe("kafka", () => {
     expect(kindsOf(poll(1, "a0"), send(0, "a0"))).toEqual(["G1c-realtime"]);
   });
 
-  test("allows messages from before the history", () => {
-    expect(kindsOf(send(0, "c2"), poll(1, "a0 b1 c2"))).toEqual([]);
+  test("cannot tell garbage from messages that are older than the history", () => {
+    for (const sent of [[send(0, "c2")], []]) {
+      const { verdict, unknown } = check(...sent, poll(1, "a0 b1 c2"));
+      expect([verdict, unknown?.id]).toEqual(["unknown", "unknown-log-unsent"]);
+    }
+    expect(check(send(0, "a0"), [1, "poll", "[[:poll]]", "[[:poll {7 [[0 :a] [nil :b]]}]]"]).verdict).toBe("unknown");
+  });
+
+  test("finds garbage after a message whose offset only a poll tells", () => {
+    expect(kindsOf(send(0, "a", "info"), poll(1, "a0 b1"))).toEqual(["garbage-read"]);
   });
 
   test("finds polls that skip or repeat a message, unless the client subscribed or was assigned anew", () => {

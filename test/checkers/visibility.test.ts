@@ -27,6 +27,14 @@ describe("comments", () => {
     expect(kindsOf(write(7, 1, 2, { outcome: "fail" }), write(8, 3, 4), read([8]))).toBe(0);
   });
 
+  test("a read must not return a comment that nobody wrote, that failed, or that was written later", () => {
+    for (const other of [write(9, 3, 4), write(8, 3, 4, { outcome: "fail" }), write(8, 60, 61)]) {
+      const result = checkComments(history(write(7, 1, 2), other, read([7, 8])));
+      expect(sentencesOf(result)).toEqual([expect.stringContaining("read 8 from —, which no write")]);
+    }
+    expect(kindsOf(write(7, 1, Infinity), read([7]))).toBe(0);
+  });
+
   test("each key has comments of its own", () => {
     expect(kindsOf(write(7, 1, 2, { key: "a" }), write(8, 3, 4, { key: "b" }), { ...read([8]), key: "b" })).toBe(0);
   });
