@@ -22,6 +22,8 @@ import { porcupineOperation, PorcupineEvents } from "./porcupine.ts";
 import { MAX_PART_LENGTH, type TakePart, type TextParts } from "./syntax/text-parts.ts";
 import { RecordLines } from "./syntax/record-lines.ts";
 import { RecorderEvents } from "./recorder-events.ts";
+import { requireDistinctKeys } from "./syntax/repeated-key.ts";
+import { SkippedLines } from "./skipped-lines.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
 import { TimedOperations } from "./timed-operations.ts";
 import { msg } from "../translatable.ts";
@@ -63,6 +65,7 @@ export class HistoryReader {
   private timedOperations = new TimedOperations();
   private readonly recorderEvents = new RecorderEvents();
   private readonly etcdOperations = new EtcdOperations();
+  private readonly otherLines = new SkippedLines();
   private readonly names: EdnNames;
   private readonly columns: ColumnNames;
   /** The fields that the columns name, as long as no entry has had them. */
@@ -100,6 +103,7 @@ export class HistoryReader {
     if (this.parts === undefined) this.start(true);
     this.parts?.end();
     if (this.postponed !== undefined) throw this.postponed;
+    this.otherLines.end();
     const [missing] = this.missing.values();
     if (missing !== undefined) {
       throw new HistoryFormatError(1, msg`no operation has a field called ${missing}, which --columns names`);
@@ -113,6 +117,7 @@ export class HistoryReader {
     requireShallow(text, line);
     let data = this.parseJson(text);
     if (data === undefined) return false;
+    requireDistinctKeys(text, data, line);
     if (!this.longIntegers && historyWithin(data) !== undefined) {
       // After an error, some of its entries would be taken twice.
       this.longIntegers = true;
@@ -218,8 +223,10 @@ export class HistoryReader {
 
   private takeLogLine(text: string, line: number): void {
     const data = readLogLine(text, line, this.names);
+    if (!isMap(data)) return this.otherLines.addOther(text, line);
+    this.otherLines.addOperation(data, text, line);
     // The reader of the line has checked the part that it uses.
-    if (data !== undefined) this.take(data, line, "");
+    this.take(data, line, "");
   }
 
   /**

@@ -10,7 +10,8 @@ export function isOfClient(name: string): boolean {
   return KNOWN_FUNCTIONS.has(f) || ASKING.has(f) || f === "send" || f === "scan" || f === "deposit";
 }
 
-function otherForm(f: string, line: number): HistoryFormatError {
+/** Returns the error for an operation that is written unlike the others. */
+export function otherForm(f: string, line: number): HistoryFormatError {
   return new HistoryFormatError(
     line,
     msg`this ${excerpt(f)} has another form than the other operations, so it was left out: write it like them, or remove it`,

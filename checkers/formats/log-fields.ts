@@ -4,7 +4,7 @@ import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { printedRecords } from "./printed-records.ts";
 import { typeInMessage, typeOf } from "./recorder-events.ts";
 import { untimedEntry } from "./untimed-entry.ts";
-import { entryRoleOf, plainName, fieldFor, type Fields } from "./usual-fields.ts";
+import { entryRoleOf, plainName, fieldFor, roleOf, type Fields } from "./usual-fields.ts";
 import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 
 /** Matches a field as logs write it: name=value or name:value. A value with spaces is in quotes or brackets. */
@@ -20,7 +20,12 @@ export function readLogFields(line: string, number: number): readonly Fields[] {
   if (!/\w(?:\s?=|:)/.test(line)) return [];
   const records = printedRecords(line, number).filter(({ fields }) => describes(fields));
   const [first] = records;
-  if (first === undefined) return [fieldsIn(line, number)].filter(describes).map((each) => untimedEntry(each, number));
+  if (first === undefined) {
+    const fields = fieldsIn(line, number);
+    if (!describes(fields)) return [];
+    requireDistinctFields(line, number);
+    return [untimedEntry(fields, number)];
+  }
   if (records.some(({ end }) => end === undefined)) {
     throw new HistoryFormatError(
       number,
@@ -30,6 +35,19 @@ export function readLogFields(line: string, number: number): readonly Fields[] {
   // Fields outside of the record may tell more, such as whether the operation begins or ends.
   const others = records.length === 1 ? fieldsIn(line.slice(0, first.start) + line.slice(first.end), number) : {};
   return records.map(({ fields }) => untimedEntry({ ...others, ...fields }, number));
+}
+
+/** The last field of a name would hide the others, as when two lines have run together. A logger may add a time of its own. */
+function requireDistinctFields(text: string, number: number): void {
+  const values = new Map<string, string>();
+  for (const [, name = "", value = ""] of text.matchAll(FIELD)) {
+    const role = roleOf(name);
+    if (role !== "process" && role !== "value" && role !== "answer") continue;
+    if ((values.get(name) ?? value) !== value) {
+      throw new HistoryFormatError(number, msg`a map contains the key ${name} twice`);
+    }
+    values.set(name, value);
+  }
 }
 
 function fieldsIn(text: string, number: number): Fields {

@@ -110,6 +110,7 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
   ["{1} does not match the opening bracket", "{1} 与左括号不匹配"],
   ["key {1} has no value", "键 {1} 没有值"],
   ["key {1}", "键 {1}"],
+  ["this operation is garbled: {1}; repair the line, or remove it", "该操作已损坏：{1}；请修复或删除这一行"],
   ["a map contains the key {1} twice", "同一个 map 中键 {1} 出现了两次"],
   ["nested more than {1} levels deep", "嵌套超过 {1} 层"],
   ["{1} is missing at the end", "末尾缺少 {1}"],

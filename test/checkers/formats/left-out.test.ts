@@ -84,3 +84,60 @@ describe("a log with many lines before its first operation", () => {
     expect(() => inChunks(SET_UP)).toThrow("line 1: unknown format");
   });
 });
+
+describe("a key that JSON has twice", () => {
+  const INVOKE = '{"process":0,"type":"invoke","f":"read"}\n';
+
+  test.each([
+    ['{"process":0,"type":"ok","f":"read","value":7,"value":1}', "line 2: a map contains the key value twice"],
+    ['{"process":0,"type":"ok","f":"read",\n"value":{"a":7,"\\u0061":1}}', "line 3: a map contains the key a twice"],
+    ["{'process': 0, 'type': 'ok', 'f': 'read', 'value': {3: 7, 3: 1}}", "line 2: a map contains the key 3 twice"],
+  ])("is refused in %s", (entry, reason) => {
+    expect(() => parseHistory(INVOKE + entry)).toThrow(reason);
+  });
+
+  test("is in order in different maps, and within a text", () => {
+    const value = [{ f: 1 }, { f: { f: '"f":{' } }];
+    const { operations } = parseHistory(INVOKE + JSON.stringify({ process: 0, type: "ok", value, f: "read" }));
+    expect(operations[0]?.value).toEqual(value);
+  });
+});
+
+describe("the other lines of a Jepsen log", () => {
+  const logged = (...lines: string[]): string => LOG + lines.map((line) => `INFO jepsen.${line}\n`).join("");
+  const [INVOKE, OK] = ["util - 1\t:invoke\t:read\tnil", "util - 1\t:ok\t:read\t7"];
+  const INVOKE_MAP = "util - {:process 1, :type :invoke, :f :read, :value nil}";
+  const OK_MAP = "util - {:process 1, :type :ok, :f :read, :value 7}";
+
+  test.each([
+    "util - 1\tok\t:read\t7",
+    "util - 1:ok:read 7",
+    "util - :ok\t:read\t7",
+    "util - 1",
+    "u#il - 1\t:o#\t:read\t7",
+    `util - 2\t:invoke\t:read\tnil INFO jepsen.${OK}`,
+    `util - :nemesis\t:info\t:start\tnil INFO jepsen.${OK}`,
+  ])("must not be a garbled operation: %j", (line) => {
+    expect(() => parseHistory(logged(INVOKE, line))).toThrow("line 4: this operation is garbled");
+  });
+
+  test.each([
+    [4, [INVOKE, OK_MAP]],
+    [4, [INVOKE, 'util - {"process":1,"type":"ok","f":"read","value":7}']],
+    [3, [INVOKE_MAP, OK]],
+    [3, [INVOKE_MAP, OK_MAP, INVOKE, OK]],
+  ])("must not be the only record of an operation: line %i of %j", (line, lines) => {
+    expect(() => parseHistory(logged(...lines))).toThrow(`line ${line}: this read has another form`);
+  });
+
+  test("may repeat operations, as clients and the analysis do", () => {
+    const analysis = "core - {:valid? false, :op {:process 5, :type :ok, :f :read, :value 3}}";
+    const text = logged(INVOKE, INVOKE_MAP, OK_MAP, OK, OK_MAP, "util - 3 retries left", analysis);
+    expect(parseHistory(text).operations).toHaveLength(2);
+  });
+});
+
+test("two lines of fields that have run together are refused", () => {
+  const text = "client=1 op=read value=7 start=1 end=2 client=2 op=write value=3 start=3 end=4\n";
+  expect(() => parseHistory(text)).toThrow("line 1: a map contains the key client twice");
+});

@@ -1,0 +1,96 @@
+import { msg } from "../translatable.ts";
+import { excerpt, HistoryFormatError } from "./format-error.ts";
+import { readLogMap } from "./jepsen-log.ts";
+import { isOfClient, otherForm } from "./left-out.ts";
+import { parseLeadingEdn } from "./syntax/edn.ts";
+import { requireShallow } from "./syntax/plain-value.ts";
+import { pythonLiteral } from "./syntax/python-literal.ts";
+import { isMap, type Fields } from "./usual-fields.ts";
+
+/** Matches a line of Jepsen's logger of operations that begins with a process. */
+const BEGINS_AS_OPERATION = /\bjepsen\.(?:util|print)(?:\s+-|:)?\s+\d+(?:\s*(?::|$|(?:invoke|ok|fail|info)\b)|\t)/;
+
+/** These match a function after a type without a process, and after a process and something that is no type. */
+const REMAINS = [/(?:^|[\s\d]):(?:invoke|ok|fail)\s*:([\w/-]+)/, /(?:^|\s)\d+\t\S*\t:([\w/-]+)/];
+
+/** Matches an operation that has lost the line break before it. */
+const JOINED = /\d\s+:(?:invoke|ok|fail)\s+:([\w/-]+)/;
+
+/**
+ * Notices operations among the lines of a Jepsen log that are skipped. Clients often log the map of the operation that they are
+ * working on, so a map is in order if the previous or the next operation of its process says the same.
+ */
+export class SkippedLines {
+  private readonly latest = new Map<unknown, Fields>();
+  /** For each process, a map that its next operation must repeat. */
+  private readonly awaited = new Map<unknown, { readonly map: Fields; readonly error: HistoryFormatError }>();
+
+  /** Adds an operation that was read. @throws HistoryFormatError if it shows that another one was skipped */
+  addOperation(operation: Fields, text: string, line: number): void {
+    const { process, error } = operation;
+    // Only the value of a client has been parsed; the remainder of a line may be any text.
+    const remainder = process === "nemesis" ? text : typeof error === "string" ? error : "";
+    if (namesFunction(JOINED, remainder)) throw garbled(text, line);
+    const awaited = this.awaited.get(process);
+    if (awaited !== undefined && !isSameStep(awaited.map, operation)) throw awaited.error;
+    this.awaited.delete(process);
+    this.latest.set(process, operation);
+  }
+
+  /** Adds a line that was not read. @throws HistoryFormatError if it is what remains of an operation */
+  addOther(text: string, line: number): void {
+    const [beforeMap = ""] = text.trimEnd().split("{", 1);
+    if (BEGINS_AS_OPERATION.test(text.trimEnd()) || REMAINS.some((pattern) => namesFunction(pattern, beforeMap))) {
+      throw garbled(text, line);
+    }
+    // The test map before the operations lists some to come, and the indented lines of the analysis repeat some.
+    const map = this.latest.size === 0 || /^\s/.test(text) ? undefined : mapIn(text, line);
+    if (map === undefined) return;
+    const { process, type, f, value } = map;
+    if (typeof process !== "number" || typeof f !== "string" || !isOfClient(f)) return;
+    // Without its completion, an operation counts as info anyway.
+    if (type !== "invoke" && type !== "ok" && type !== "fail") return;
+    const latest = this.latest.get(process) ?? {};
+    if (isSameStep(map, latest) && JSON.stringify(value ?? null) === JSON.stringify(latest["value"] ?? null)) return;
+    const awaited = this.awaited.get(process);
+    if (awaited === undefined) this.awaited.set(process, { map, error: otherForm(f, line) });
+    else if (!isSameStep(awaited.map, map)) throw awaited.error;
+  }
+
+  /** @throws HistoryFormatError if an operation was written only as a map */
+  end(): void {
+    const [first] = this.awaited.values();
+    if (first !== undefined) throw first.error;
+  }
+}
+
+function isSameStep(one: Fields, other: Fields): boolean {
+  return one["type"] === other["type"] && one["f"] === other["f"];
+}
+
+function namesFunction(pattern: RegExp, text: string): boolean {
+  const [, f] = pattern.exec(text) ?? [];
+  return f !== undefined && isOfClient(f);
+}
+
+function garbled(text: string, line: number): HistoryFormatError {
+  const message = text.replace(/^.*?\bjepsen\.\w+(?:\s+-|:)?\s/, "");
+  return new HistoryFormatError(
+    line,
+    msg`this operation is garbled: ${excerpt(message)}; repair the line, or remove it`,
+  );
+}
+
+/** Returns the outermost map of a line, if it is complete and may be an operation. */
+function mapIn(text: string, line: number): Fields | undefined {
+  const found = readLogMap(text);
+  if (found === undefined) return undefined;
+  try {
+    requireShallow(found.text, line);
+    const data = found.syntax === "json" ? pythonLiteral(found.text) : parseLeadingEdn(found.text, line).value;
+    return isMap(data) ? data : undefined;
+  } catch (error) {
+    if (error instanceof HistoryFormatError) return undefined;
+    throw error;
+  }
+}
