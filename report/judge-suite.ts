@@ -47,7 +47,8 @@ export function claimAgreement({ expected, verdict, observations: all }: JudgedC
 }
 
 /** Returns whether the suite is undecided only because the other shards are missing. */
-export function awaitsOtherShards({ verdict, ended, entries }: SuiteReport): boolean {
+export function awaitsOtherShards({ verdict, ended, entries, shard }: SuiteReport): boolean {
+  if (shard === null || shard.of === 1) return false;
   // There is no need to look at the claims: in a shard's report, all of them are open for this reason.
   if (verdict !== "undecided" || ended === "interrupted") return false;
   return entries.every(({ problems }) => problems.every(({ kind }) => kind === "one-shard-only"));

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
-import { claimAgreement } from "../../report/judge-suite.ts";
+import { awaitsOtherShards, claimAgreement } from "../../report/judge-suite.ts";
 import { found, type ClaimVerdict, type Outcome } from "../../scenarios/claims/claim.ts";
 import { verdictOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import { holding, reportOf, single } from "./support/suite-reports.ts";
 
 /** A claim with the given outcomes of its observations, and the outcomes recorded for them. */
 function claimOf(
@@ -47,4 +48,11 @@ test("older reports, which record only a verdict, are judged by it", () => {
   expect(claimAgreement(claimOf([["supports"]], "refuted"))).toBe("missed");
   expect(claimAgreement(claimOf([["open"]], "refuted"))).toBe("undecided");
   expect(claimAgreement(claimOf([["open"]]))).toBe("met");
+});
+
+test("only a part of a run may leave its claims open for the merge", () => {
+  const shards = [undefined, { index: 1, of: 1 }, { index: 1, of: 2 }];
+  const reports = shards.map((shard) => reportOf([[single, [holding(1)]]], shard, { verdict: "undecided" }));
+  expect(reports[0]?.entries[0]?.problems).toEqual([]);
+  expect(reports.map(awaitsOtherShards)).toEqual([false, false, true]);
 });
