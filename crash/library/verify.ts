@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { msg, type Translatable } from "../../checkers/translatable.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
 import type { Baseline } from "./baseline.ts";
@@ -96,6 +97,7 @@ async function verifyCheck(baseline: Baseline): Promise<void> {
     ]);
   }
   await verifyValues(baseline, opened);
+  verifyDistinct(baseline);
   const hasWritten = recording.calls.some(({ call }) => call.kind === "write");
   if (hasWritten && !readsContent(await stage.check(saved()))) await verifyNoCache(baseline);
 }
@@ -111,6 +113,20 @@ async function verifyValues({ stage, settings, judge, untouched }: Baseline, ope
     ],
     [msg`Pass what was saved to saved(), and return what was read from check, both as plain data.`],
   ]);
+}
+
+/** Saves without a value all look alike. So do objects with only private fields or getters, which a copy does not keep. */
+function verifyDistinct({ stage, settings, untouched, recording: { saves } }: Baseline): void {
+  if (settings.promise !== "durable" || saves.length < 2) return;
+  for (const blank of [undefined, {}]) {
+    if (!saves.every(({ value }) => isDeepStrictEqual(value, blank))) continue;
+    // The workload may be one that removes the data of its setup.
+    if (filesOf(stage.untouched()).size > 0 && !sameOutcome(untouched, { value: blank })) continue;
+    throw explained([
+      [msg`every saved value is ${describeValue(blank)}, so the loss of a later save would not show`],
+      [msg`Pass what was saved to saved(), and return what was read from check, both as plain data.`],
+    ]);
+  }
 }
 
 /** Call this if `check` found the last value without reading a file. That is in order if names and sizes tell it. */

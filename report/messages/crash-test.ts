@@ -148,6 +148,10 @@ export const crashTestChinese: readonly (readonly [string, string])[] = [
     "请在 workload 和 check 中重新加载库，例如使用 vi.resetModules() 和 import()。",
   ],
   [
+    "every saved value is {1}, so the loss of a later save would not show",
+    "每次保存的值都是 {1}：即使丢了后来保存的数据也无法发现",
+  ],
+  [
     "every saved value is {1}, which check also returns for an empty folder: no loss would show",
     "每次保存的值都是 {1}，check 对空文件夹也返回这个值：即使丢了数据也无法发现",
   ],

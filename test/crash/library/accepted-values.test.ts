@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
-import { rename, writeFile } from "node:fs/promises";
+import { readFile, rename, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { crashTest, type CrashTestOptions } from "../../../crash/library/index.ts";
@@ -153,6 +153,23 @@ describe("a check that could not notice a loss is refused", () => {
       check: ({ folder }) => leniently(join(folder, "db.json"), 0).then(() => undefined),
     });
     expect(message).toContain("every saved value is undefined, which check also returns for an empty folder");
+  });
+
+  test("the values are objects with only private fields, and check fails on an empty folder", async () => {
+    class Settings {
+      readonly #content: unknown;
+      constructor(content: unknown) {
+        this.#content = content;
+      }
+      get content(): unknown {
+        return this.#content;
+      }
+    }
+    const { message } = await failureOf<Settings>({
+      workload: ({ folder, saved }) => unsafe.workload({ folder, saved: (value) => saved(new Settings(value)) }),
+      check: async ({ folder }) => new Settings(await readFile(join(folder, "db.json"), "utf8")),
+    });
+    expect(message).toContain("every saved value is {}, so the loss of a later save would not show");
   });
 
   test("but a workload may keep the data of its setup as it is", async () => {
