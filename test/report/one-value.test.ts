@@ -1,0 +1,247 @@
+/**
+ * No quantity has two values. This reads the figures back from what people see, in the terminal, the page and the findings,
+ * and so does not depend on where each of them takes its figures from.
+ */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { h } from "preact";
+import { beforeAll, expect, test } from "vitest";
+import { printOverview } from "../../cli/compare/print-overview.ts";
+import { textTerminal } from "../../cli/terminal/terminal.ts";
+import { rtoOf } from "../../evaluation/figures/definitions.ts";
+import { comparedBy } from "../../evaluation/saved/shipped.ts";
+import { STANDARD_NAMES } from "../../evaluation/standard-systems.ts";
+import { FAILURE_KINDS } from "../../evaluation/system.ts";
+import { ComparisonScreen } from "../../report-ui/comparison/comparison-screen.tsx";
+import { parseLessons } from "../../report-ui/lesson/lesson.ts";
+import { Measured } from "../../report-ui/lesson/measured.tsx";
+import { FIGURE_GROUPS } from "../../report/designs/design-rows.ts";
+import { render } from "../../report/messages/render.ts";
+import { topologies } from "../../scenarios/catalogue.ts";
+import { readLessons } from "../../tooling/build-page.js";
+import { answer } from "../cli/support/faultline.ts";
+import { draw, type Drawn } from "../report-ui/support/drawn.ts";
+import { reportOf } from "./support/suite-reports.ts";
+
+/** A value as it is printed. A quantity is a figure of a design on a system: "one-rack single monthly-cost". */
+interface Reading {
+  readonly place: string;
+  readonly quantity: string;
+  readonly value: string;
+}
+
+type Found = readonly [design: string, figure: string, value: string];
+
+const FINDINGS = ["findings.md", "findings.zh-CN.md"];
+
+const say = (id: string): string => render({ id, params: {} });
+const GROUPS = new Map(Object.entries(FIGURE_GROUPS).map(([group, ids]) => [say(`figures-${group}`), ids]));
+const ALL = Object.values(FIGURE_GROUPS).flat();
+
+/** Returns the figure that a column shows. Columns of different groups have the same heads, so the first one counts. */
+function figureUnder(head: string, ids: readonly string[]): string {
+  if (head === say("head-summary-rto")) return "writes-back";
+  const id = ids.find((each) => [say(`head-measured-${each}`), say(`measured-${each}`)].includes(head));
+  if (id === undefined) throw new Error(`no figure has the head "${head}"`);
+  return id;
+}
+
+/** Reads the tables of the terminal: two lines of heads, then a line for each design. */
+function inTerminalTables(text: string): Found[] {
+  const lines = text.split("\n");
+  const cellsOf = (place: number): string[] => (lines[place] ?? "").trim().split(/ {2,}/);
+  let [ids, heads]: [readonly string[], string[]] = [ALL, []];
+  return lines.flatMap((line, place) => {
+    ids = GROUPS.get(line) ?? ids;
+    const [design = "", ...values] = line.split(/ {2,}/);
+    if (!topologies.has(design)) return [];
+    const isFirst = lines[place - 3] === "" || GROUPS.has(lines[place - 3] ?? "");
+    if (isFirst) heads = cellsOf(place - 2).map((first, column) => `${first}|${cellsOf(place - 1)[column]}`);
+    return values.map((value, column): Found => [design, figureUnder(heads[column] ?? "", ids), value]);
+  });
+}
+
+function inPageTables(page: Drawn): Found[] {
+  return page.all(".table-frame").flatMap((frame) => {
+    const ids = GROUPS.get(frame.attributes.get("aria-label") ?? "") ?? ALL;
+    const [head, ...rows] = frame.all("tr");
+    const figures = (head?.all("th") ?? []).slice(1).map(({ text }) => figureUnder(text.replace("\n", "|"), ids));
+    return rows.flatMap((row) =>
+      row
+        .all("td")
+        .map((cell, column): Found => [
+          row.all("th")[0]?.text ?? "",
+          figures[column] ?? "",
+          cell.childNodes[0]?.text ?? "",
+        ]),
+    );
+  });
+}
+
+const VALUE = String.raw`(\d[\d,]*(?:\.\d+)?(?: (?:µs|ms|s|min|h)\b)?)`;
+/** The words around a value in a sentence about a design, its figure, and its figure if replicas answer the reads. */
+const WORDINGS: readonly (readonly [words: string, figure: string, withReplicas?: string])[] = [
+  ["# a month", "monthly-cost"],
+  ["(?:up to|it carries) # operations per second", "highest-rate", "replica-rate"],
+  ["(?:write p99|writes takes longer than) #", "write-p99-under-load", "replica-write-p99"],
+  ["(?:read p99|reads takes longer than) #", "read-p99-under-load", "replica-read-p99"],
+  [String.raw`(\d[\d,.]*) min(?:utes)? a year`, "minutes-a-year"],
+  ["longest RTO #", "longest-rto"],
+  ["# acknowledged writes are lost", "lost-writes"],
+  ["the writes of # are lost", "lost-time"],
+  ...FAILURE_KINDS.flatMap((kind) => [
+    [`do not work for # when ${say(`when-${kind}`)}`, rtoOf(kind)] as const,
+    [`when ${say(`when-${kind}`)}, [^;]* assumed to take #`, rtoOf(kind)] as const,
+  ]),
+];
+
+function inSentences(design: string, text: string): Found[] {
+  const byReplicas = text.includes(say("choice-fact-replicas"));
+  return WORDINGS.flatMap(([words, figure, withReplicas = figure]) =>
+    [...text.matchAll(new RegExp(words.replace("#", VALUE), "g"))].map(([, value = ""]): Found => [
+      design,
+      byReplicas ? withReplicas : figure,
+      value,
+    ]),
+  );
+}
+
+function recommendationIn(text: string): Found {
+  return ["all", "recommendation", /Choose (\S+?):? /.exec(text)?.[1] ?? "none"];
+}
+
+function inTerminalChoice(text: string): Found[] {
+  const items = text.replaceAll(/\n {4,}/g, " ").matchAll(/^ {2}(\S+): (.*)$/gm);
+  const designs = [...items].filter(([, design = ""]) => topologies.has(design));
+  return [recommendationIn(text), ...designs.flatMap(([, design = "", about = ""]) => inSentences(design, about))];
+}
+
+function inPageChoice(page: Drawn): Found[] {
+  const recommendation = recommendationIn(page.all("h1")[0]?.text ?? "");
+  const itemsOf = (part: Drawn | undefined): string => (part?.all("li") ?? []).map(({ text }) => text).join("; ");
+  const rows = page.all(".decision-designs").flatMap((table) => table.all("tr"));
+  return [
+    recommendation,
+    ...inSentences(recommendation[2], itemsOf(page.all(".decision-facts")[0])),
+    ...rows.flatMap((row) => inSentences(row.all("th")[0]?.text ?? "", itemsOf(row))),
+  ];
+}
+
+function readings(place: string, system: string, found: readonly Found[]): Reading[] {
+  return found.map(([design, figure, value]) => ({
+    place,
+    quantity: `${system} ${design} ${figure}`,
+    value: value.replace(/^\*/, ""),
+  }));
+}
+
+async function readTerminal(): Promise<Reading[]> {
+  const read = readings("compare", "one-rack", inTerminalTables((await answer("compare")).out));
+  for (const system of STANDARD_NAMES) {
+    const { out } = await answer(`compare --system ${system}`);
+    const table = await answer(/npx faultline (compare --from \S+)/.exec(out)?.[1] ?? "");
+    read.push(...readings("compare --system", system, inTerminalChoice(out)));
+    read.push(...readings("compare --from", system, inTerminalTables(table.out)));
+  }
+  const [report, start] = [reportOf([]), textTerminal()];
+  printOverview(start, report, comparedBy(report), "report.html");
+  return [...read, ...readings("start", "one-rack", [recommendationIn(start.text), ...inTerminalTables(start.text)])];
+}
+
+function readPage(): Reading[] {
+  const screens = STANDARD_NAMES.flatMap((system) => {
+    // The page must open with the system that `start` reports on.
+    const hash = system === "one-rack" ? "" : `#comparison?system=${system}`;
+    const page = draw(h(ComparisonScreen, { report: reportOf([]) }), hash);
+    return [...readings("page's choice", system, inPageChoice(page)), ...readings("page", system, inPageTables(page))];
+  });
+  const lessons = parseLessons(readLessons()).flatMap(({ comparison: { designs = [], measured = [] } = {} }) =>
+    inPageTables(draw(h(Measured, { designs: designs.map(({ topology }) => topology), ids: measured }))),
+  );
+  return [...screens, ...readings("lessons", "one-rack", lessons)];
+}
+
+/** The rows and columns of the table in the findings, as the text around it explains them. */
+const FINDINGS_ROWS: readonly (readonly [name: RegExp, design: string])[] = [
+  [/single|单节点/, "single"],
+  [/supervisor|高可用/, "wal-stream:semi:supervised"],
+  [/semi|半同步/, "wal-stream:semi"],
+  [/asynchronous|异步/, "wal-stream:async"],
+  [/ReadIndex/, "raft:read-index"],
+];
+const FINDINGS_COLUMNS: readonly (readonly [head: RegExp, system: string, figure: string])[] = [
+  [/one rack|单机架/, "one-rack", "write-under-load"],
+  [/three zones|三可用区/, "three-zones", "write-under-load"],
+  [/three regions|三地域/, "three-regions", "write-under-load"],
+  [/throughput|吞吐/, "three-zones", "highest-rate"],
+  [/RTO/, "three-zones", "writes-back"],
+  [/RPO/, "three-zones", "lost-time"],
+];
+
+function linesOf(page: string): string[] {
+  return readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8").split("\n");
+}
+
+function readFindings(page: string): Reading[] {
+  const [heads = [], , ...rows] = linesOf(page)
+    .filter((line) => line.startsWith("|"))
+    .map((line) => line.split("|").slice(1, -1));
+  const everything = render({ id: "measured-everything", params: {} }, "zh-CN");
+  return rows.flatMap(([name = "", ...cells]) =>
+    cells.flatMap((cell, column) => {
+      const [, design] = FINDINGS_ROWS.find(([words]) => words.test(name)) ?? [];
+      const [, system, figure = ""] = FINDINGS_COLUMNS.find(([words]) => words.test(heads[column + 1] ?? "")) ?? [];
+      if (design === undefined || system === undefined) throw new Error(`${page}: what is ${cell} of ${name}?`);
+      const value = cell.trim().replace(/ \/s$/, "").replace(everything, say("measured-everything"));
+      return readings(page, system, [[design, figure, value]]);
+    }),
+  );
+}
+
+/** Returns the quantities that have several values, each with the places that print them. */
+function conflictsIn(read: readonly Reading[]): string[] {
+  const quantities = new Map<string, Reading[]>();
+  for (const each of read) quantities.set(each.quantity, [...(quantities.get(each.quantity) ?? []), each]);
+  return [...quantities]
+    .filter(([, all]) => new Set(all.map(({ value }) => value)).size > 1)
+    .map(([quantity, all]) => `${quantity}: ${all.map(({ value, place }) => `${value} (${place})`).join(", ")}`);
+}
+
+let all: Reading[];
+
+beforeAll(async () => {
+  // The commands save files, and would prefer measurements that somebody has left in the project's folder.
+  const [home, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), "faultline-one-value-"))];
+  process.chdir(folder);
+  try {
+    all = [...(await readTerminal()), ...readPage(), ...FINDINGS.flatMap(readFindings)];
+  } finally {
+    process.chdir(home);
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test("no quantity has two values in the terminal, the page and the findings", () => {
+  expect(conflictsIn(all)).toEqual([]);
+});
+
+test.each(FINDINGS)("%s has no times or rates outside its table, where nothing would compare them", (page) => {
+  const typed = /\d ?(?:µs|ms|s|min|h|\/s|minutes|seconds|hours)\b|\d ?(?:毫秒|秒|分钟|小时)/;
+  expect(linesOf(page).filter((line) => !line.startsWith("|") && typed.test(line))).toEqual([]);
+});
+
+test.each([
+  ["compare", 150],
+  ["compare --from", 600],
+  ["compare --system", 40],
+  ["start", 40],
+  ["page", 600],
+  ["page's choice", 80],
+  ["lessons", 15],
+  ["findings.md", 30],
+  ["findings.zh-CN.md", 30],
+])("other values in %s would be noticed, in at least %i quantities", (place, count) => {
+  const changed = all.map((each) => (each.place === place ? { ...each, value: `${each.value}1` } : each));
+  expect(conflictsIn(changed).length).toBeGreaterThanOrEqual(count);
+});
