@@ -66,7 +66,8 @@ export async function runSuite(
   file?: RunFile,
   started?: SeedThread,
 ): Promise<SuiteReport> {
-  const before = file?.saved?.report.entries.reduce((sum, { counts }) => sum + counts.seeds, 0) ?? 0;
+  const before =
+    file?.saved?.report.entries.reduce((sum, entry) => sum + (entry.case === null ? entry.counts.seeds : 0), 0) ?? 0;
   const progress = reporters.drawing
     ? undefined
     : new Progress(err, seedsToRun(request) - before, request.options.time ?? undefined);

@@ -141,7 +141,7 @@ export class SuiteRun {
   }
 
   /**
-   * Takes over what a saved run has finished. It may lack a case that has been saved since.
+   * Takes over what a saved run has finished. Cases run again, because their files may have been edited or added since.
    *
    * @throws OtherRunError
    */
@@ -150,7 +150,7 @@ export class SuiteRun {
     const difference = otherRun(report, { suite, options, sources, shard, subjects });
     if (difference !== undefined) throw new OtherRunError(difference);
     const places = new Map(subjects.map((subject, place) => [placeOf(subject), place]));
-    const found = report.entries.map((entry) => places.get(placeOf(entry)));
+    const found = report.entries.map((entry) => (entry.case === null ? places.get(placeOf(entry)) : undefined));
     for (const [index, entry] of report.entries.entries()) {
       const [place, position] = [found[index], positions[index]];
       const record = place === undefined ? undefined : this.records[place];

@@ -205,6 +205,18 @@ test("an interrupted run goes on where it was saved, and comes to the same repor
   expect(JSON.stringify(report.entries.slice(1))).toBe(JSON.stringify(whole.entries));
 });
 
+test("a case runs again when a run goes on, so that an edited one does not keep its old result", async () => {
+  const options = { program: program("edited", ""), interrupted: new AbortController().signal };
+  const asked = request({ cases: suiteCases().slice(0, 1) });
+  const first = new SuiteRun(asked, options);
+  await first.run();
+  const seeds: number[] = [];
+  const onResult = ({ seed }: SeedResult): void => void seeds.push(seed);
+  const report = await new SuiteRun(asked, { ...options, saved: first.state, onResult }).run();
+  expect(seeds).toEqual([asked.cases[0]?.plan.seed]);
+  expect(report.entries.map(({ counts }) => counts.seeds)).toEqual([1, 6]);
+});
+
 test("a saved run goes on with more seeds, and names the option that differs if it cannot go on", async () => {
   const worker = program("extended", "");
   const interrupted = new AbortController().signal;
