@@ -10,6 +10,7 @@ import { shardedClaims } from "./claims/sharded.ts";
 import { walStreamClaims } from "./claims/wal-stream.ts";
 import { suiteCases } from "./kept-cases.ts";
 import type { Scenario } from "../runs/scenario.ts";
+import { shardLoads } from "./sharded/shard-load.ts";
 import { ablation, ablationTable } from "./shared-disk/ablation.ts";
 import { sharedDiskScenarios } from "./shared-disk/all.ts";
 import type { Suite, SuiteEntry } from "../runs/suite.ts";
@@ -24,6 +25,7 @@ import { shardedTables } from "./sharded/tables.ts";
 import { upgradeToShards } from "./sharded/upgrade-to-shards.ts";
 import { CAREFUL } from "./wal-stream/expectations.ts";
 import { REPLICA_COUNTS, readScalingOf } from "./wal-stream/read-scaling.ts";
+import { COST_PROFILES, replicationCostOn } from "./wal-stream/replication-cost.ts";
 import { walStreamTables } from "./wal-stream/tables.ts";
 
 const cases = suiteCases();
@@ -44,6 +46,7 @@ const ci: Suite = {
     { scenario: "steady-load", seeds: 1 },
     { scenario: "broken-disk", seeds: 100 },
     { scenario: "failover", seeds: 6 },
+    { scenario: "hard-failover", seeds: 3 },
     { scenario: "long-outages", seeds: 2 },
     { scenario: "blackouts", seeds: 3 },
     { scenario: "calm-requests", seeds: 2 },
@@ -263,6 +266,11 @@ const raft: Suite = {
         // Leave out the sharded cluster, which has its own suite.
       ).filter(({ topologies = [] }) => !topologies.some((topology) => topology.startsWith("sharded:"))),
       ...everyMode(writeScaling, 4),
+      ...COST_PROFILES.map((profile) => ({
+        scenario: replicationCostOn(profile),
+        topologies: ["single", "wal-stream:async", "raft:read-index"],
+        seeds: 12,
+      })),
     ],
     raftClaims,
     scenarios,
@@ -301,6 +309,8 @@ const sharded: Suite = {
         topologies: ["sharded:read-index"],
         seeds: 20,
       })),
+      { scenario: "local-reads", topologies: ["sharded:read-index"], seeds: 20 },
+      ...everyMode(shardLoads, 3),
       ...everyMode(calmChanges, 10),
       ...everyMode(upgradeToShards, 5),
     ],
