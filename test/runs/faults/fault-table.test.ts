@@ -59,7 +59,6 @@ const ON_SINGLE: Readonly<Record<Exclude<FaultKind, "operator">, Expected>> = {
  * The kinds whose outcome differs for the server of a shared disk: it is not a machine, has no connections, and cannot be wiped.
  */
 const ON_SHARED_DISK: Partial<Record<FaultKind, Pick<Expected, "busy" | "idle">>> = {
-  wipe: { busy: "inapplicable", idle: "inapplicable" },
   // A paused server stops answering, which only shows when a client asks it something.
   pause: { busy: "fired", idle: "vain" },
   "foreign-messages": { busy: "vain", idle: "vain" },
