@@ -4,7 +4,9 @@ import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { displayWidth } from "../../../cli/terminal/terminal.ts";
+import { printOverview } from "../../../cli/compare/print-overview.ts";
+import { displayWidth, textTerminal } from "../../../cli/terminal/terminal.ts";
+import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { COLUMN_IDS } from "../../../report/comparison/columns.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { topologies } from "../../../scenarios/catalogue.ts";
@@ -40,6 +42,18 @@ describe("faultline start", () => {
       expect(displayWidth(line), line).toBeLessThanOrEqual(100);
     }
     expect(lines.at(-1)).toContain(html);
+  });
+
+  test.each([
+    ["README.md", "en"],
+    ["README.zh-CN.md", "zh-CN"],
+  ] as const)("has the recommendation and the table that %s shows", (readme, language) => {
+    const out = textTerminal(language);
+    printOverview(out, readSuiteReport(JSON.parse(readFileSync(json, "utf8"))), comparedBy({}), html);
+    const [recommendation = "", , table = ""] = out.text.trim().split("\n\n");
+    const shown = readFileSync(new URL(`../../../${readme}`, import.meta.url), "utf8");
+    expect(table).toContain("raft:lease");
+    for (const part of [recommendation, table]) expect(shown).toContain(part);
   });
 
   test("fails before it runs anything if it could not write the report", async () => {
