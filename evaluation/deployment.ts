@@ -26,8 +26,13 @@ export function isSharded(topology: Topology): boolean {
 }
 
 /** Returns how many times larger a design's cluster is than the simulated one. */
-export function multipleOf(topology: Topology, { machines }: System): number {
-  return isSharded(topology) ? Math.max(1, machines.count / MAX_SIMULATED_MACHINES) : 1;
+export function multipleOf(topology: Topology, system: System): number {
+  return Math.max(1, primariesOf(topology, system) / MAX_SIMULATED_MACHINES);
+}
+
+/** Returns how many machines accept writes. */
+function primariesOf(topology: Topology, { machines }: System): number {
+  return isSharded(topology) ? Math.min(machines.count, machines.shards) : 1;
 }
 
 /** Returns the number of simulated shards. More than two on each machine would cost time and show nothing new. */
@@ -70,8 +75,10 @@ export function placementOf(topology: Topology, system: System): Placement {
 
 /** Returns how many machines a design needs, including the server of a shared disk. */
 export function machinesOf(topology: Topology, system: System): number {
+  const { count, shards, copies } = system.machines;
+  if (isSharded(topology)) return Math.min(count, shards + copies);
   const { nodes, sharedDisk } = placementOf(topology, system);
-  return Math.round(nodes.length * multipleOf(topology, system)) + (sharedDisk === undefined ? 0 : 1);
+  return nodes.length + (sharedDisk === undefined ? 0 : 1);
 }
 
 /** Returns how many machines besides the primary serve each key. */
@@ -85,11 +92,18 @@ export function copiesOf(topology: Topology, system: System): number {
   return isLocal ? replicasOf(topology, system) + 1 : 1;
 }
 
-/** Returns how often a failure strikes a design in a year; 0 if the design has nothing that could fail in this way. */
+/**
+ * Returns how often a failure strikes a design in a year; 0 if the design has nothing that could fail in this way. The more
+ * machines accept writes, the more often one of them fails.
+ */
 export function frequencyOf(kind: FailureKind, topology: Topology, system: System): number {
-  const { failuresAYear } = system;
-  if (kind === "replica") return failuresAYear.machine * replicasOf(topology, system);
-  return canStrike(kind, topology, system) ? failuresAYear[kind] : 0;
+  const { failuresAYear, machines } = system;
+  if (!canStrike(kind, topology, system)) return 0;
+  const primaries = primariesOf(topology, system);
+  if (kind === "zone") return failuresAYear.zone * Math.min(primaries, machines.zones);
+  if (kind !== "replica") return failuresAYear[kind] * primaries;
+  const others = isSharded(topology) ? machinesOf(topology, system) - primaries : replicasOf(topology, system);
+  return failuresAYear.machine * others;
 }
 
 /** Whether a design has what a failure strikes. Every design has a disk, of its own or shared. */

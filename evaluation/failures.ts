@@ -79,6 +79,11 @@ const FAILURES: Readonly<Record<FailureKind, Failure>> = {
   zone: { fault: { kind: "power-loss" }, on: PRIMARY, repair: "zone", lags: true },
 };
 
+/** Returns how long a failure lasts if the design does nothing about it. */
+export function repairOf(kind: FailureKind, { repair }: System): Duration {
+  return repair[FAILURES[kind].repair];
+}
+
 export function failureExperiment(kind: FailureKind): Experiment {
   return {
     seeds: kind === "machine" ? "all" : "few",
@@ -127,14 +132,18 @@ function planWith(trial: Trial, kind: FailureKind): Plan {
 
 function faultsOf(trial: Trial, kind: FailureKind, at: Duration): PlannedFault[] {
   const { system, topology } = trial;
-  const { fault, on, repair } = FAILURES[kind];
-  const failure = { at, lasts: system.repair[repair], duringWrite: false };
+  const { fault, on } = FAILURES[kind];
+  const failure = { at, lasts: repairOf(kind, system), duringWrite: false };
   const lag = lagOf(trial, kind);
   const cut: Fault = { kind: "partition", shape: "from-nodes" };
   const before =
     lag === 0 ? [] : [{ at: at - lag, lasts: lag + MILLISECOND, duringWrite: false, on: PRIMARY, fault: cut }];
-  const struck = { ...failure, on: kind === "zone" ? { ...on, zones: system.machines.zones } : on, fault };
   const { nodes, sharedDisk } = placementOf(topology, system);
+  const { zones } = system.machines;
+  // Where zones differ in size, chance must not decide whether the largest is lost. It is that of the first node.
+  const isUneven = nodes.length > zones && nodes.length % zones !== 0;
+  const zone: FaultSubject = isUneven ? { role: "node", choice: 0, zones } : { ...on, zones };
+  const struck = { ...failure, on: kind === "zone" ? zone : on, fault };
   if (sharedDisk === undefined) return [...before, struck];
   // The server of a shared disk stands in the primary's zone.
   if (kind === "zone") return [...before, struck, { ...failure, on, fault: FAILURES.storageServer.fault }];
@@ -162,14 +171,14 @@ function busyRateOf(system: System): number {
 }
 
 /** Only where a person is faster than the repair does it make sense to call one. */
-function isAttended({ topology, system: { repair } }: Trial, kind: FailureKind): boolean {
-  return topology.onCall !== undefined && repair.person < repair[FAILURES[kind].repair];
+function isAttended({ topology, system }: Trial, kind: FailureKind): boolean {
+  return topology.onCall !== undefined && system.repair.person < repairOf(kind, system);
 }
 
 function outageIn(metrics: RunMetrics, trial: Trial, kind: FailureKind): SeedValues {
   const { repair } = trial.system;
   const back = quantileOf(metrics, "write-return-time", 1);
-  if (back === undefined) return { down: repair[FAILURES[kind].repair], person: 0, assumed: 1 };
+  if (back === undefined) return { down: repairOf(kind, trial.system), person: 0, assumed: 1 };
   // A design that needs no person for this failure is back before the person reacts.
   const helped = isAttended(trial, kind) && back >= REACTION;
   return { down: helped ? back - REACTION + repair.person : back, person: Number(helped), assumed: 0 };

@@ -159,3 +159,19 @@ export const DEFAULT_SYSTEM: System = {
   },
   prices: { machineMonth: 70, gigabyteMonth: 0.08, trafficGigabyte: 0 },
 };
+
+/** Returns a system without what only the judgement depends on: other needs, prices or frequencies need no new runs. */
+export function measuredPart(system: System): System {
+  const { needs, failuresAYear, prices } = DEFAULT_SYSTEM;
+  return { ...system, needs, failuresAYear, prices };
+}
+
+/** Whether designs are put through the same runs on two systems. */
+export function isSameTrial(one: System, other: System): boolean {
+  return areEqual(measuredPart(one), measuredPart(other));
+}
+
+function areEqual(one: unknown, other: unknown): boolean {
+  if (typeof one !== "object" || one === null) return one === other;
+  return Object.entries(one).every(([name, value]) => areEqual(value, (other as Record<string, unknown>)[name]));
+}

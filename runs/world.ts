@@ -104,7 +104,10 @@ export function buildWorld(topology: Topology, planned: Plan, options: WorldOpti
   const log = new OperationLog(() => kernel.now);
   const recorder = { log, changeBegan: () => nemesis.changeInvoked() };
   const ready = (): boolean => phases.faultsBegan || cluster.ready;
-  const load = plan.load === undefined ? undefined : new LoadWorld(simulation, cluster, plan.load, recorder, ready);
+  const load =
+    plan.load === undefined
+      ? undefined
+      : new LoadWorld(simulation, cluster, { ...plan, load: plan.load }, recorder, ready);
   const clients: readonly Machine[] =
     load?.clients ??
     [...clientsByMachine(plan)].map(([name, processes]) => {

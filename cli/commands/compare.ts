@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { SHIPPED } from "../../evaluation/saved/shipped.ts";
+import { withShipped } from "../../evaluation/saved/shipped.ts";
 import type { Size } from "../../evaluation/scale.ts";
 import { MAIN_DESIGNS, STANDARD_NAMES } from "../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
@@ -72,8 +72,8 @@ export const compare = defineCommand({
     if (system === undefined && measure !== true) {
       const given = Object.entries({ seeds, workers, long }).find(([, value]) => value !== undefined);
       if (given !== undefined) throw new UsageError(text("error-needs-measure", { option: given[0] }));
-      const saved = from === undefined ? findMeasurements(DEFAULT_PATH) : readMeasurements(from);
-      show(out, saved ?? SHIPPED["one-rack"], words);
+      for (const name of words) await loadTopology(name);
+      show(out, from === undefined ? withShipped(findMeasurements(DEFAULT_PATH)) : readMeasurements(from), words);
       return ExitCode.AS_EXPECTED;
     }
     const [one, other] = measure === true ? ["--measure", sweep && "--sweep"] : ["--system", from && "--from"];
@@ -118,13 +118,16 @@ async function designsNamed(names: readonly string[]): Promise<readonly Topology
 /** Prints the tables, and how the first of several named designs compares with each of the others. */
 function show(out: Terminal, measurements: Measurements, names: readonly string[]): void {
   const known = new Map(designRows(measurements).map((row) => [row.design, row]));
-  if (known.size === 0) {
+  if (known.size === 0 && names.length === 0) {
     out.write(`${out.say("designs-none")}\n`);
     return;
   }
   const named = names.map((name) => rowOf(name, known));
   printDesigns(out, names.length === 0 ? [...known.values()] : named, measurements);
   printPairs(out, named);
+  const unknown = [...new Set(measurements.batches.map(({ design }) => design))].filter((design) => !known.has(design));
+  if (names.length === 0 && unknown.length > 0)
+    out.write(`${out.say("designs-unknown", { designs: out.list(unknown) })}\n`);
 }
 
 /** @throws UsageError for a name that is no design, and for a design that was never measured */

@@ -1,15 +1,16 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
-import { NEEDS, type Candidate, type Judgement } from "../../evaluation/choice/judge-needs.ts";
+import type { Candidate, Judgement } from "../../evaluation/choice/judge-needs.ts";
 import { nearestChanges } from "../../evaluation/choice/nearest-changes.ts";
+import { unstatedNeeds } from "../../evaluation/choice/read-system.ts";
 import type { Field } from "../../evaluation/choice/system-fields.ts";
 import { EXPERIMENTS } from "../../evaluation/experiments.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
 import type { Size } from "../../evaluation/scale.ts";
 import { STANDARD_NAMES, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
-import type { System } from "../../evaluation/system.ts";
+import { isSameTrial, measuredPart, type System } from "../../evaluation/system.ts";
 import { fileReplay, shellWord } from "../../report/replay-command.ts";
 import type { ClusterSettings, Topology } from "../../topologies/topology.ts";
 import { writeOutput } from "../files/output-file.ts";
@@ -17,7 +18,7 @@ import { REPORT_FOLDER } from "../files/saved-report.ts";
 import type { CommandContext } from "../terminal/command.ts";
 import { measureInto, type MeasuringRequest } from "./measure-designs.ts";
 import { printChoice } from "./print-choice.ts";
-import { isSameTrial, measuredPart, openMeasurements, saveMeasurements } from "./saved-measurements.ts";
+import { openMeasurements, saveMeasurements } from "./saved-measurements.ts";
 import { readSweep, sweepSystem } from "./sweep-system.ts";
 
 export interface SystemRequest extends MeasuringRequest {
@@ -37,13 +38,12 @@ export async function compareSystem(
 ): Promise<void> {
   const { system, defaults, designs, size, sweep } = request;
   const { out, interrupted } = context;
-  const isLeftOut = (name: string): boolean => defaults.some(({ path }) => path === `needs.${name}`);
-  const unstated = NEEDS.filter((need) => isLeftOut(need) && (need !== "lost" || isLeftOut("lostTime")));
   const measured = (on: System, which: readonly Topology[], settings?: ClusterSettings): Promise<Measurements> =>
     measureOn({ ...request, system: on, designs: which, settings }, context, measure);
-  if (sweep !== undefined) return sweepSystem(out, readSweep(sweep), { system, designs, measured, interrupted });
+  if (sweep !== undefined)
+    return sweepSystem(out, readSweep(sweep), { system, defaults, designs, measured, interrupted });
   const measurements = await measured(system, designs);
-  const choice = chooseDesign(designs, measurements, { unstated });
+  const choice = chooseDesign(designs, measurements, { unstated: unstatedNeeds(defaults) });
   if (choice.unmeasured.length === designs.length) return out.write(`${out.say("choice-nothing")}\n`);
   const partial = interrupted.aborted;
   const folder = folderOf(request);

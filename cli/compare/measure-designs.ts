@@ -4,6 +4,7 @@ import { seedsOf, withSeed, type Measurements, type Series } from "../../evaluat
 import type { Trial } from "../../evaluation/trial.ts";
 import type { ClusterSettings, Topology } from "../../topologies/topology.ts";
 import { build } from "../build.ts";
+import { sourcesOf } from "../run/sources.ts";
 import type { CommandContext } from "../terminal/command.ts";
 import { Progress } from "../terminal/progress.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
@@ -27,6 +28,8 @@ export interface MeasuringRequest {
 /** One seed of an experiment on a design. */
 interface Task extends Series {
   readonly trial: Trial;
+  /** The build that measures it. */
+  readonly by: string;
 }
 
 /**
@@ -44,7 +47,7 @@ export async function measureInto(
   const tasks = missingSeeds(before, request);
   const progress = new Progress(err, tasks.length);
   let measurements: Measurements = before;
-  const take = ({ trial, ...series }: Task, { failure, metrics }: SeedResult): void => {
+  const take = ({ trial, by, ...series }: Task, { failure, metrics }: SeedResult): void => {
     const { seed } = trial;
     if (failure !== undefined) {
       progress.clear();
@@ -52,7 +55,7 @@ export async function measureInto(
     } else {
       const values = EXPERIMENTS[series.experiment].values(metrics, trial);
       const date = new Date().toISOString().slice(0, "2026-12-23".length);
-      measurements = withSeed(measurements, series, { seed, build, date, values });
+      measurements = withSeed(measurements, series, { seed, build: by, date, values });
       saveMeasurements(path, measurements);
     }
     progress.advance();
@@ -71,15 +74,22 @@ export async function measureInto(
   return measurements;
 }
 
+/** A user's design counts as another build once its file, or one that it imports, has changed. */
+function buildOf(design: string): string {
+  return [build, ...sourcesOf("", [design]).map(({ hash }) => hash.slice(0, 7))].join("+");
+}
+
 function missingSeeds(measurements: OpenMeasurements, { designs, seeds, settings }: MeasuringRequest): Task[] {
   const { system, size } = measurements;
+  const builds = new Map(designs.map(({ id }) => [id, buildOf(id)]));
   const tasks = designs.flatMap((topology) =>
     EXPERIMENT_IDS.filter((id) => EXPERIMENTS[id].appliesTo(topology, system)).flatMap((experiment) => {
       const series = { design: topology.id, experiment };
-      const done = seedsOf(measurements, series).flatMap((each) => (each.build === build ? [each.seed] : []));
+      const by = builds.get(topology.id) as string;
+      const done = seedsOf(measurements, series).flatMap((each) => (each.build === by ? [each.seed] : []));
       return Array.from({ length: seeds ?? SEEDS[EXPERIMENTS[experiment].seeds] }, (_, index) => index + 1)
         .filter((seed) => !done.includes(seed))
-        .map((seed) => ({ ...series, trial: { system, topology, size, seed, settings } }));
+        .map((seed) => ({ ...series, by, trial: { system, topology, size, seed, settings } }));
     }),
   );
   // With one seed of everything first, an interruption leaves an answer. But a thread keeps only one database of full size.

@@ -62,7 +62,8 @@ function line(out: Terminal, indent: string, text: string): void {
 function printMiss(out: Terminal, candidate: Candidate, { replay }: Answer): void {
   const [main, ...also] = missedBy(candidate);
   if (main === undefined) return;
-  line(out, "  ", `${out.bold(candidate.topology.id)}${out.colon}${reasonText(main, out.language)}`);
+  const reads = candidate.readsFrom === "replica" ? ` (${out.say("choice-fact-replicas")})` : "";
+  line(out, "  ", `${out.bold(candidate.topology.id)}${reads}${out.colon}${reasonText(main, out.language)}`);
   if (also.length > 0) {
     line(
       out,

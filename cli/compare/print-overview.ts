@@ -23,8 +23,13 @@ const COLUMNS = ["highest-rate", "write-p99-under-load", "read-p99-under-load", 
  * @param html the path of the report page
  */
 export function printOverview(out: Terminal, report: SuiteReport, measurements: Measurements, html: string): void {
-  const sentence = overviewText(chooseDesign(MAIN_DESIGNS, measurements), measurements.system, out.language);
+  const choice = chooseDesign(MAIN_DESIGNS, measurements);
+  const sentence = overviewText(choice, measurements.system, out.language);
   out.write(`\n${wrap(sentence, out.width, "").map(out.bold).join("\n")}\n\n`);
+  const design = choice.fitting[0]?.topology.id ?? "";
+  if (report.entries.some(({ topology, counts }) => topology === design && counts.verdicts.violated > 0)) {
+    paragraph(out, out.say("decide-warning", { design }), out.red);
+  }
   printVerdicts(out, report);
   out.write("\n");
   const rows = designRows(measurements).filter(({ design }) => MAIN_DESIGNS.some(({ id }) => id === design));

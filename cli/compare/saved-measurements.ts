@@ -1,9 +1,8 @@
 import { existsSync, renameSync } from "node:fs";
-import { isDeepStrictEqual } from "node:util";
 import * as v from "valibot";
 import { noMeasurements, parseMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import type { Size } from "../../evaluation/scale.ts";
-import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
+import { isSameTrial, type System } from "../../evaluation/system.ts";
 import { writeOutput } from "../files/output-file.ts";
 import { fileError, readTextFile } from "../files/read-text-file.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -51,16 +50,6 @@ export function openMeasurements(path: string, system: System, size: Size, err: 
     err.write(`${err.say("designs-moved", { path, to: `${path}.${number}` })}\n`);
   }
   return { ...noMeasurements(system, size), size };
-}
-
-/** Returns a system without what only the judgement depends on: other needs, prices or frequencies need no new runs. */
-export function measuredPart(system: System): System {
-  const { needs, failuresAYear, prices } = DEFAULT_SYSTEM;
-  return { ...system, needs, failuresAYear, prices };
-}
-
-export function isSameTrial(one: System, other: System): boolean {
-  return isDeepStrictEqual(measuredPart(one), measuredPart(other));
 }
 
 /** Writes one line for each batch, so that versions of the file can be compared. */

@@ -1,5 +1,6 @@
 import { chooseDesign, type Choice } from "../../evaluation/choice/choose.ts";
-import { parseValue, SYSTEM_FIELDS, valueText, withValue, type Field } from "../../evaluation/choice/system-fields.ts";
+import { readWith, unstatedNeeds } from "../../evaluation/choice/read-system.ts";
+import { parseValue, SYSTEM_FIELDS, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import type { System } from "../../evaluation/system.ts";
 import { reasonText } from "../../report/choice/reason.ts";
@@ -63,6 +64,7 @@ function endingsOf(path: string): string[] {
 
 export interface SweepContext {
   readonly system: System;
+  readonly defaults: readonly Field[];
   readonly designs: readonly Topology[];
   readonly measured: (
     system: System,
@@ -80,20 +82,21 @@ interface Point {
 /** Chooses at several values, looks closer where the answer changes, and prints the answers and the changes. */
 export async function sweepSystem(out: Terminal, sweep: Sweep, context: SweepContext): Promise<void> {
   const points: Point[] = [];
-  for (const value of spread(sweep)) {
-    if (context.interrupted.aborted) break;
-    points.push({ value, choice: await choiceAt(sweep, value, context) });
-  }
-  for (let round = 0; round < HALVINGS && !context.interrupted.aborted; round++) {
+  const isInterrupted = (): boolean => context.interrupted.aborted;
+  const add = async (value: number): Promise<void> => {
+    if (isInterrupted() || points.some((point) => point.value === value)) return;
+    const choice = await choiceAt(sweep, value, context);
+    // With some designs missing, it could show a change of the choice that does not exist.
+    if (!isInterrupted()) points.push({ value, choice });
+  };
+  for (const value of spread(sweep)) await add(value);
+  for (let round = 0; round < HALVINGS; round++) {
     const known = points.filter(isMeasured);
     const gaps = known.flatMap((point, place) => {
       const next = known[place + 1];
       return next !== undefined && answerOf(point) !== answerOf(next) ? [between(sweep, point.value, next.value)] : [];
     });
-    for (const value of gaps) {
-      if (points.some((point) => point.value === value)) continue;
-      points.push({ value, choice: await choiceAt(sweep, value, context) });
-    }
+    for (const value of gaps) await add(value);
     points.sort((a, b) => a.value - b.value);
   }
   printSweep(out, sweep, points);
@@ -102,8 +105,12 @@ export async function sweepSystem(out: Terminal, sweep: Sweep, context: SweepCon
 async function choiceAt({ field, setting }: Sweep, value: number, context: SweepContext): Promise<Choice> {
   const { system, designs, measured } = context;
   if (setting === undefined) {
-    const changed = withValue(system, field, value);
-    return chooseDesign(designs, await measured(changed, designs));
+    const changed = readWith(context, field, value);
+    // For example, fewer machines than the file has copies.
+    if (changed.mistakes.length > 0) return { fitting: [], others: [], unmeasured: designs, waived: [] };
+    return chooseDesign(designs, await measured(changed.system, designs), {
+      unstated: unstatedNeeds(changed.defaults),
+    });
   }
   const concerned = designs.filter(({ id }) => designOf(id) === setting.design);
   const others = designs.filter((each) => !concerned.includes(each));
@@ -114,7 +121,7 @@ async function choiceAt({ field, setting }: Sweep, value: number, context: Sweep
     ...plain.batches.filter(({ design }) => ids.has(design)),
     ...own.batches.filter(({ design }) => !ids.has(design)),
   ];
-  return chooseDesign(designs, { ...own, batches });
+  return chooseDesign(designs, { ...own, batches }, { unstated: unstatedNeeds(context.defaults) });
 }
 
 /** Returns values at equal distances, or at equal factors if the range spans several. */

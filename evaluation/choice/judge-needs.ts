@@ -1,7 +1,7 @@
 import type { Topology } from "../../topologies/topology.ts";
-import { frequencyOf, isSurvivable } from "../deployment.ts";
+import { frequencyOf, isSurvivable, replicasOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
-import { rtoOf, testedFailures, type FigureId } from "../figures/definitions.ts";
+import { rtoOf, testedFailures, unverifiedFailures, type FigureId } from "../figures/definitions.ts";
 import type { Figure } from "../figures/figures.ts";
 import { seedsOf, type Measurements } from "../saved/measurements.ts";
 import type { FailureKind } from "../system.ts";
@@ -13,8 +13,8 @@ export const NEEDS = ["lost", "rate", "writesBackWithin", "minutesAYear", "write
 
 export type Need = (typeof NEEDS)[number];
 
-/** A design must be able to carry this many times the load: that is what remains to do when one machine of three is lost. */
-export const HEADROOM = 1.5;
+/** A design must be able to carry this many times the load, which is an average. */
+const HEADROOM = 1.5;
 
 /** A run that shows something. */
 export interface Witness {
@@ -47,7 +47,7 @@ export interface Candidate {
   readonly cost: Figure;
   /** The median latencies, weighted by the load's shares of reads and writes. */
   readonly latency: number;
-  /** The number of failures that were simulated. */
+  /** The number of simulated failures after which the data was read again. */
   readonly failureRuns: number;
 }
 
@@ -93,7 +93,7 @@ export class NeedsJudge {
 
   /** Returns undefined unless every figure that a need depends on has been measured. */
   candidate(): Candidate | undefined {
-    const { topology, failures } = this;
+    const { topology } = this;
     const { needs } = this.measurements.system;
     const [cost, primary] = [this.figure("monthly-cost"), this.speed("primary")];
     const ofFailures = this.judgeFailures();
@@ -108,7 +108,7 @@ export class NeedsJudge {
       topology,
       judgements: judgements.sort((a, b) => NEEDS.indexOf(a.need) - NEEDS.indexOf(b.need)),
       cost,
-      failureRuns: this.runsOf(failures).length,
+      failureRuns: this.figure("lost-writes")?.runs?.of ?? 0,
     };
   }
 
@@ -123,7 +123,11 @@ export class NeedsJudge {
     const ids = SPEED[readsFrom];
     const rate = this.figure(ids.rate);
     if (rate === undefined) return undefined;
-    const judgements = [estimate("rate", rate, HEADROOM * load.rate)];
+    // If a replica is lost, the others must answer its reads too.
+    const replicas = replicasOf(this.topology, this.measurements.system);
+    if (readsFrom === "replica" && replicas < 2) return undefined;
+    const spare = readsFrom === "replica" ? replicas / (replicas - 1) : 1;
+    const judgements = [estimate("rate", rate, HEADROOM * spare * load.rate)];
     let latency = 0;
     for (const [need, median, share] of [
       ["writeP99", ids.write, 1 - load.reads],
@@ -166,8 +170,13 @@ export class NeedsJudge {
     );
     const shown = figure.value === 0 ? {} : { failure: witness?.experiment, witness };
     const common = { need: "lost", figure, limit, ...shown } as const;
-    if (figure.value > limit) return { ...common, is: "missed", proven: true };
-    if (!mayLose(this.topology, this.failures)) return { ...common, is: "met", proven: false };
+    // A number of writes is calculated for the system's rate, so the run itself may have lost fewer than allowed.
+    const proven = byTime || limit === 0 || figure.value === Infinity;
+    if (figure.value > limit) return { ...common, is: "missed", proven };
+    if (!mayLose(this.topology, this.failures)) {
+      const [unverified] = unverifiedFailures(this.topology, this.measurements);
+      return { ...common, is: unverified === undefined ? "met" : "unsure", failure: unverified, proven: false };
+    }
     // Luck in a few runs is no promise.
     return { ...common, is: limit === 0 ? "missed" : "unsure", proven: false };
   }
@@ -211,8 +220,12 @@ export function missedBy({ judgements }: Pick<Candidate, "judgements">): Judgeme
 
 /** Compares a figure with a limit. Without an interval, the range of its seeds stands in for one. */
 function estimate(need: Need, figure: Figure, limit: number): Judgement {
-  const values = figure.seeds.map(({ value }) => value);
-  const { low, high } = figure.interval ?? { low: Math.min(...values), high: Math.max(...values) };
+  const isWorst = figure.assumes === "repair";
+  const values = isWorst ? [figure.value] : figure.seeds.map(({ value }) => value);
+  const { low, high } = (isWorst ? undefined : figure.interval) ?? {
+    low: Math.min(...values),
+    high: Math.max(...values),
+  };
   const misses = [low, high].filter((end) => (figure.better === "lower" ? end > limit : end < limit)).length;
   return { need, is: misses === 2 ? "missed" : misses === 1 ? "unsure" : "met", figure, limit, proven: false };
 }

@@ -1,6 +1,7 @@
 import type { Message } from "../../checkers/message.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { DEFAULT_SYSTEM, type System } from "../system.ts";
+import { NEEDS, type Need } from "./judge-needs.ts";
 import { namesWithin, parseValue, SYSTEM_FIELDS, valueOf, valueText, withValue, type Field } from "./system-fields.ts";
 
 /** Something that is wrong with a system file. */
@@ -82,6 +83,23 @@ export function readSystem(content: unknown): ReadSystem {
   }
 }
 
+/** Reads a system again as if its file gave another value for a field, so that defaults which depend on it follow. */
+export function readWith(
+  { system, defaults }: Omit<ReadSystem, "mistakes">,
+  changed: Field,
+  value: number,
+): ReadSystem {
+  const content: Record<string, unknown> = {};
+  for (const field of SYSTEM_FIELDS.filter((each) => each === changed || !defaults.includes(each))) {
+    const names = field.path.split(".");
+    const name = names.pop() as string;
+    const group = names.reduce((outer, inner) => (outer[inner] ??= {}) as Record<string, unknown>, content);
+    const number = field === changed ? value : valueOf(system, field);
+    group[name] = field.kind === "duration" ? valueText(field, number) : number;
+  }
+  return readSystem(content);
+}
+
 /** The field may exist in another group. */
 function meantBy(name: string, names: readonly string[]): readonly string[] {
   const elsewhere = SYSTEM_FIELDS.filter(({ path }) => path.endsWith(`.${name}`)).map(({ path }) => path);
@@ -92,4 +110,10 @@ function rangeOf(field: Field, value: unknown): Message["params"] {
   const { path, min, max } = field;
   const text = typeof value === "string" ? `"${value}"` : JSON.stringify(value);
   return { place: path, text, least: valueText(field, min), most: valueText(field, max) };
+}
+
+/** Returns the needs that a file leaves to their defaults. */
+export function unstatedNeeds(defaults: readonly Field[]): Need[] {
+  const isLeftOut = (name: string): boolean => defaults.some(({ path }) => path === `needs.${name}`);
+  return NEEDS.filter((need) => isLeftOut(need) && (need !== "lost" || isLeftOut("lostTime")));
 }

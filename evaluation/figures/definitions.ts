@@ -30,16 +30,23 @@ export function testedFailures(topology: Topology, measurements: Measurements): 
   return exposureOf(topology, measurements.system).filter((kind) => measurements.size !== "burst" || wasRun(kind));
 }
 
+/** Returns the failures after which some run could not read the data, so that it does not know what was lost. */
+export function unverifiedFailures(topology: Topology, measurements: Measurements): FailureKind[] {
+  return testedFailures(topology, measurements).filter((experiment) =>
+    seedsOf(measurements, { design: topology.id, experiment }).some(({ values }) => values["lost"] === null),
+  );
+}
+
 function value(experiment: ExperimentId, name: string, unit: Unit = "ns"): Definition {
   return { unit, from: () => [experiment], of: (runs) => runs.get(experiment)?.[name] ?? undefined };
 }
 
-/** Infinity if data from before the failure is gone as well; undefined if a run could not tell what is lost. */
+/** Infinity if data from before the failure is gone as well; undefined if no run could tell what is lost. */
 function loss(name: string, unit: Unit): Definition {
   const worst = (runs: readonly SeedValues[]): number | undefined => {
     if (runs.some(({ everything }) => everything === 1)) return Infinity;
     const known = runs.flatMap((values) => values[name] ?? []);
-    return known.length < runs.length ? undefined : Math.max(...known);
+    return known.length === 0 ? undefined : Math.max(...known);
   };
   return { unit, from: testedFailures, of: (runs) => worst([...runs.values()]), rare: true };
 }

@@ -2,11 +2,14 @@
  * The one source of every figure that compares designs. Terminal, page, lessons, claims and docs all ask {@link figureOf}.
  */
 
+import type { Duration } from "../../host/time.ts";
 import { maxUnseen, shareInterval, type Interval } from "../../runs/metrics/interval.ts";
 import { intervalOf } from "../../runs/metrics/resampling.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import { repairOf } from "../failures.ts";
 import { seedsOf, type MeasuredSeed, type Measurements } from "../saved/measurements.ts";
-import { DEFINITIONS, type Definition, type FigureId, type Unit } from "./definitions.ts";
+import { FAILURE_KINDS } from "../system.ts";
+import { DEFINITIONS, rtoOf, type Definition, type FigureId, type Unit } from "./definitions.ts";
 
 /** Seeds below which an interval would be too narrow, and no design can be told from another. */
 export const MIN_SEEDS = 6;
@@ -21,7 +24,7 @@ export interface Figure {
   readonly id: FigureId;
   readonly unit: Unit;
   readonly better: "lower" | "higher";
-  /** The mean of all seeds; of a loss, the greatest. Infinity if a design can lose all its data. */
+  /** The mean of all seeds; of a loss, and of an outage until a repair, the greatest. Infinity if a design can lose all its data. */
   readonly value: number;
   /** The 95 % interval; undefined if there are too few seeds for one. For losses, it is that of their share of runs. */
   readonly interval: Interval | undefined;
@@ -63,21 +66,26 @@ export function figureOf(id: FigureId, topology: Topology, measurements: Measure
     builds: lastDays(all),
   } as const;
   if (rare !== true) {
-    const assumes = series.length === 1 && unit === "ns" ? assumptionOf(all) : undefined;
-    return { ...common, value: meanOf(seeds), interval: meanInterval(seeds), runs: undefined, assumes };
+    const kind = FAILURE_KINDS.find((each) => rtoOf(each) === id);
+    const assumes = kind && assumptionOf(all, repairOf(kind, system));
+    // The mean of a second and of four hours is a time that no failure takes.
+    const value = assumes === "repair" ? Math.max(...seeds.map((seed) => seed.value)) : meanOf(seeds);
+    return { ...common, value, interval: meanInterval(seeds), runs: undefined, assumes };
   }
-  const showing = all.filter(({ values }) => values["everything"] === 1 || (values["lost"] ?? 0) > 0).length;
+  const verified = all.filter(({ values }) => values["lost"] !== null);
+  const showing = verified.filter(({ values }) => values["everything"] === 1 || (values["lost"] ?? 0) > 0).length;
   return {
     ...common,
     value: Math.max(...seeds.map(({ value }) => value)),
-    interval: showing === 0 ? { low: 0, high: maxUnseen(all.length) } : shareInterval(showing, all.length),
-    runs: { showing, of: all.length },
+    interval: showing === 0 ? { low: 0, high: maxUnseen(verified.length) } : shareInterval(showing, verified.length),
+    runs: { showing, of: verified.length },
     assumes: undefined,
   };
 }
 
-function assumptionOf(seeds: readonly MeasuredSeed[]): Figure["assumes"] {
-  if (seeds.some(({ values }) => values["assumed"] === 1)) return "repair";
+function assumptionOf(seeds: readonly MeasuredSeed[], repair: Duration): Figure["assumes"] {
+  // A short repair, such as the restart of a process, takes place during the run.
+  if (seeds.some(({ values }) => values["assumed"] === 1 || (values["down"] ?? 0) >= repair)) return "repair";
   return seeds.some(({ values }) => values["person"] === 1) ? "person" : undefined;
 }
 

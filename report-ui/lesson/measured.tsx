@@ -33,6 +33,12 @@ function rowsOf(designs: readonly string[]): DesignRow[] {
   const measured = designRows(SHIPPED[SYSTEM]);
   return designs.map(
     (design) =>
-      measured.find((row) => row.design === design) ?? { design, cells: new Map(), mayLose: true, untested: [] },
+      measured.find((row) => row.design === design) ?? {
+        design,
+        cells: new Map(),
+        mayLose: true,
+        untested: [],
+        unverified: [],
+      },
   );
 }

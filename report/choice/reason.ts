@@ -1,6 +1,6 @@
 import type { Message } from "../../checkers/message.ts";
 import type { Choice } from "../../evaluation/choice/choose.ts";
-import { HEADROOM, type Candidate, type Judgement, type Need } from "../../evaluation/choice/judge-needs.ts";
+import type { Candidate, Judgement, Need } from "../../evaluation/choice/judge-needs.ts";
 import { FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
 import type { System } from "../../evaluation/system.ts";
 import { format } from "../designs/format-figure.ts";
@@ -18,12 +18,11 @@ export function reasonText({ need, is, figure, limit, failure }: Judgement, lang
     value: format(value, unit),
     limit: format(limit, unit),
     failure: say(`when-${failure ?? "machine"}`),
-    headroom: HEADROOM,
   };
   if (need === "writesBackWithin" && assumes !== undefined) return say(`choice-miss-${assumes}`, params);
   if (need !== "lost") return say(`choice-miss-${need}`, params);
   if (value === Infinity) return say("choice-miss-everything", params);
-  if (value === 0) return say("choice-miss-lost-promise");
+  if (value === 0) return say(failure === undefined ? "choice-miss-lost-promise" : "choice-unverified", params);
   const reason = say(unit === "ns" ? "choice-miss-lost-time" : "choice-miss-lost", params);
   return is === "unsure" ? say("choice-no-bound", { reason }) : reason;
 }
@@ -61,9 +60,13 @@ export function overviewText({ fitting: [first] }: Choice, { machines, needs }: 
     loss: say(needs.lost + needs.lostTime === 0 ? "overview-no-loss" : "overview-some-loss"),
     rto: format(needs.writesBackWithin, "ns"),
   };
-  return first === undefined
-    ? say("overview-none", params)
-    : say("overview-choose", { ...params, design: first.topology.id });
+  if (first === undefined) return say("overview-none", params);
+  const sentence = say("overview-choose", { ...params, design: first.topology.id });
+  return usesLeases(first) ? say("overview-lease", { sentence }) : sentence;
+}
+
+function usesLeases({ topology }: Candidate): boolean {
+  return topology.id.endsWith(":lease");
 }
 
 function reasonFor(first: Candidate, others: readonly Candidate[]): "only" | "cheapest" | "fastest" | "simplest" {
@@ -85,7 +88,7 @@ export function caveatsOf({ fitting: [first], waived }: Choice, zones: number, l
     ...first.judgements
       .filter(({ is }) => is === "unsure")
       .map((judgement) => say("choice-unsure", { reason: reasonText(judgement, language) })),
-    ...(first.topology.id.endsWith(":lease") ? [say("choice-lease")] : []),
+    ...(usesLeases(first) ? [say("choice-lease")] : []),
     ...(zones === 1 ? [say("choice-one-zone")] : []),
   ];
 }

@@ -1,6 +1,12 @@
 import { mayLose } from "../../evaluation/choice/judge-needs.ts";
 import { canStrike, exposureOf } from "../../evaluation/deployment.ts";
-import { FIGURE_IDS, rtoOf, testedFailures, type FigureId } from "../../evaluation/figures/definitions.ts";
+import {
+  FIGURE_IDS,
+  rtoOf,
+  testedFailures,
+  unverifiedFailures,
+  type FigureId,
+} from "../../evaluation/figures/definitions.ts";
 import { compareFigures, figureOf, MIN_SEEDS, type Figure } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { FAILURE_KINDS, type FailureKind } from "../../evaluation/system.ts";
@@ -33,6 +39,8 @@ export interface DesignRow {
   readonly mayLose: boolean;
   /** Failures that it has to expect, but did not meet. */
   readonly untested: readonly FailureKind[];
+  /** Failures after which its losses are not known. */
+  readonly unverified: readonly FailureKind[];
 }
 
 /** Returns a row for each design that has been measured, in the order of the catalogue. */
@@ -59,7 +67,13 @@ function rowOf(topology: Topology, measurements: Measurements): DesignRow {
   }
   const [expected, tested] = [exposureOf(topology, system), testedFailures(topology, measurements)];
   const untested = expected.filter((kind) => !tested.includes(kind));
-  return { design: topology.id, cells, mayLose: mayLose(topology, expected), untested };
+  return {
+    design: topology.id,
+    cells,
+    mayLose: mayLose(topology, expected),
+    untested,
+    unverified: unverifiedFailures(topology, measurements),
+  };
 }
 
 /** Measurements may come from another build, with modes that this one does not know. */

@@ -29,11 +29,13 @@ export function systemText({ machines, roundTrip, load }: System, language: Lang
 export function notesOf(rows: readonly DesignRow[], measurements: Measurements, language: Language): string[] {
   const say = (id: MessageId, params: Message["params"] = {}): string => render({ id, params }, language);
   const list = (items: readonly string[]): string => items.join(language === "zh-CN" ? "、" : ", ");
-  const gaps = rows
-    .filter(({ untested }) => untested.length > 0)
-    .map(({ design, untested }) =>
-      say("designs-untested", { design, failures: list(untested.map((kind) => say(`failure-${kind}`))) }),
-    );
+  const gaps = rows.flatMap((row) =>
+    (["untested", "unverified"] as const)
+      .filter((gap) => row[gap].length > 0)
+      .map((gap) =>
+        say(`designs-${gap}`, { design: row.design, failures: list(row[gap].map((kind) => say(`failure-${kind}`))) }),
+      ),
+  );
   return [say("designs-legend", { best: BEST }), say("designs-assumed"), ...methodOf(measurements, language), ...gaps];
 }
 

@@ -98,6 +98,8 @@ export const designsEnglish = {
   "designs-optimistic":
     "Trust the ratios between designs: absolute throughput is optimistic, because real servers do more for each request.",
   "designs-untested": "{design} was not tested with {failures}",
+  "designs-unverified": "{design} could not be read in time after {failures}, so its losses there were not tested",
+  "designs-unknown": "not shown, because this build does not know them: {designs}; name your own design to see it",
   "designs-moved": "{path} was measured on another system or in another way; it is now {to}",
   "designs-pair": "{one} compared with {other}, on the same seeds:",
   "versus-better": "  {title}: better",
@@ -222,6 +224,8 @@ export const designsChinese: Readonly<Record<keyof typeof designsEnglish, string
   "designs-fewer-machines": "分片集群只模拟了 {of} 台机器中的 {machines} 台，负载按比例缩小。",
   "designs-optimistic": "请以设计之间的比值为准：真实服务器处理每个请求的开销更大，吞吐量的绝对值偏乐观。",
   "designs-untested": "{design} 未测试：{failures}",
+  "designs-unverified": "{design} 在以下故障后未能及时读出数据，其损失未经测试：{failures}",
+  "designs-unknown": "当前构建不认识以下设计，因此未显示：{designs}；指定你自己的设计即可查看",
   "designs-moved": "{path} 来自另一个系统或另一种测量方法，已改名为 {to}",
   "designs-pair": "在相同的种子上，{one} 与 {other} 相比：",
   "versus-better": "  {title}：更好",

@@ -6,7 +6,7 @@ import type { Recorder } from "../client.ts";
 import type { Cluster } from "../cluster.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
 import { linkProfile } from "../hardware.ts";
-import { WORKLOAD_KINDS } from "../plan.ts";
+import { WORKLOAD_KINDS, type Plan } from "../plan.ts";
 import type { UsedKeys } from "../verifier.ts";
 import { runLoadClient } from "./load-client.ts";
 import { attemptTime, fullLoad, heldUpTime, LOAD_CLIENTS, type FullLoad, type Load } from "./load.ts";
@@ -19,6 +19,7 @@ const MAX_VERIFIED = 2_000;
 export class LoadWorld {
   readonly clients: readonly Machine[];
   private readonly load: FullLoad;
+  private readonly betweenNodes: LinkProfile;
   private readonly cluster: Cluster;
   private readonly network: SimulatedNetwork;
   private readonly recorder: Recorder;
@@ -28,11 +29,12 @@ export class LoadWorld {
   constructor(
     simulation: Simulation<SimulatedNetwork>,
     cluster: Cluster,
-    load: Load,
+    { load, network }: Pick<Plan, "network"> & { readonly load: Load },
     recorder: Recorder,
     ready: () => boolean,
   ) {
     this.load = fullLoad(load);
+    this.betweenNodes = linkProfile(network);
     this.cluster = cluster;
     this.network = simulation.network;
     this.recorder = recorder;
@@ -46,11 +48,14 @@ export class LoadWorld {
       process: LOAD_CLIENTS.length + WORKLOAD_KINDS.length,
       recovery: load.recovery && new RecoveryWatch(load.recovery, heldUpTime(this.load)),
     };
-    this.clients = LOAD_CLIENTS.map((name) =>
-      simulation.host(name, (host) =>
-        runLoadClient(host, topology.connect(host, config, attemptTime(this.load)), this.load, surroundings),
-      ),
-    );
+    this.clients = LOAD_CLIENTS.map((name) => {
+      const machine = simulation.host(name, async (host) => {
+        await runLoadClient(host, topology.connect(host, config, attemptTime(this.load)), this.load, surroundings);
+        // A client may go on asking about each unanswered write. If the cluster never recovers, that would take minutes.
+        if (load.recovery !== undefined) simulation.at(0, () => machine.kill());
+      });
+      return machine;
+    });
   }
 
   /**
@@ -74,9 +79,11 @@ export class LoadWorld {
     if (this.placed) return true;
     this.placed = true;
     const { network, storageNetwork } = this.load;
-    const nearPrimary = network === "primary-rack" || typeof network === "object";
-    const near = nearPrimary ? [this.primary()] : [...this.cluster.machines.keys()];
     const profile = linkProfile(network === "primary-rack" ? "rack" : network);
+    // Clients that are far from the primary are no nearer to the other nodes.
+    const isNearPrimary =
+      network === "primary-rack" || (typeof network === "object" && profile.latency <= this.betweenNodes.latency);
+    const near = isNearPrimary ? [this.primary()] : [...this.cluster.machines.keys()];
     for (const client of LOAD_CLIENTS) for (const node of near) this.link(client, node, profile);
     const server = this.cluster.sharedDisk?.server.host;
     if (server !== undefined && storageNetwork !== undefined) {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { exposureOf, machinesOf } from "../../evaluation/deployment.ts";
+import { exposureOf, frequencyOf, machinesOf, multipleOf } from "../../evaluation/deployment.ts";
 import { EXPERIMENT_IDS, EXPERIMENTS, type ExperimentId } from "../../evaluation/experiments.ts";
 import { MAIN_DESIGNS, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
@@ -42,6 +42,13 @@ describe("a system", () => {
     expect(far["readP50"]).toBeGreaterThan(2.5 * MILLISECOND);
     expect(slow["writeP50"]).toBeGreaterThan(4 * MILLISECOND);
     expect(slow["readP50"]).toBeLessThan(MILLISECOND);
+  });
+
+  test("keeps distant clients away from replicas too", async () => {
+    const roundTrip = { ...SMALL.roundTrip, "client-primary": 5 * MILLISECOND };
+    const load = { ...SMALL.load, keys: 20, reads: 0.2 };
+    const { readP50 } = await measure("replicaLoad", "wal-stream:async", { ...SMALL, roundTrip, load });
+    expect(readP50).toBeGreaterThan(4 * MILLISECOND);
   });
 
   test("is measured in steady state: flushes, a compaction, and reads that miss the cache", async () => {
@@ -130,6 +137,16 @@ describe("a failure", () => {
     const { down, assumed } = await measure("machine", "raft:read-index", { ...ZONES, roundTrip });
     expect(assumed).toBe(0);
     expect(down).toBeLessThan(10 * SECOND);
+  });
+
+  test("strikes a sharded cluster as often as it has machines that lead, and idle machines add no throughput", () => {
+    const sharded = named("sharded:read-index");
+    const wide = (count: number, shards: number): System => ({
+      ...ZONES,
+      machines: { ...ZONES.machines, count, shards },
+    });
+    expect(frequencyOf("machine", sharded, wide(12, 12))).toBe(12 * frequencyOf("machine", named("raft:lease"), ZONES));
+    expect([multipleOf(sharded, wide(120, 3)), multipleOf(sharded, wide(120, 120))]).toEqual([1, 10]);
   });
 
   test("strikes whatever a design has", () => {

@@ -4,11 +4,10 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { compareSystem } from "../../../cli/compare/compare-system.ts";
 import type { measureInto } from "../../../cli/compare/measure-designs.ts";
-import { isSameTrial } from "../../../cli/compare/saved-measurements.ts";
 import { readSystemFile } from "../../../cli/compare/system-file.ts";
 import { textTerminal } from "../../../cli/terminal/terminal.ts";
 import { SYSTEM_FIELDS, valueOf, withValue } from "../../../evaluation/choice/system-fields.ts";
-import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
+import { DEFAULT_SYSTEM, isSameTrial } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE } from "../../../host/time.ts";
 import type { Language } from "../../../report/messages/render.ts";
 import { measured, named } from "../../evaluation/support/measured.ts";
@@ -104,7 +103,10 @@ describe("faultline compare --system", () => {
   });
 
   test("shows between which values of a field the choice changes", async () => {
-    const text = await compare(systemFile("near.json5", "{}"), "node-node=0.1ms..100ms");
+    const text = await compare(
+      systemFile("near.json5", `{ needs: { lost: 0, writeP99: "10ms" } }`),
+      "node-node=0.1ms..100ms",
+    );
     // With 4 ms, Raft needs 10 ms for 99 of 100 writes, which is the limit.
     const [, from, to] = /Between ([\d.]+)ms and ([\d.]+)ms, the choice changes from raft:read-index to no design/.exec(
       text,
@@ -112,6 +114,15 @@ describe("faultline compare --system", () => {
     expect(Number(from)).toBeLessThanOrEqual(4);
     expect(Number(to)).toBeGreaterThan(4);
     expect(text).toContain("raft:read-index misses a need: 1 of 100 writes takes longer than");
+  });
+
+  test("agrees with the plain answer in a sweep, also where a default is ignored", async () => {
+    const text = await compare(
+      systemFile("far.json5", `{ roundTrip: { "node-node": "20ms" } }`),
+      "machineMonth=50..500",
+    );
+    expect(text).toContain("The choice is the same everywhere");
+    expect(text).not.toContain("no design");
   });
 
   test("takes the load from a trace or from YCSB, apart from what the file says itself", async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { chooseDesign, type ChoiceOptions } from "../../../evaluation/choice/choose.ts";
 import { missedBy } from "../../../evaluation/choice/judge-needs.ts";
+import { withSeed } from "../../../evaluation/saved/measurements.ts";
 import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
 import { measured, named, type Changes } from "../support/measured.ts";
@@ -97,8 +98,26 @@ describe("a choice", () => {
     expect(choose(designs, {}, { unstated: ["minutesAYear"] })).toMatchObject({ ids: [], waived: [] });
   });
 
-  test("leaves out a design with a need that nothing has tested", () => {
-    const { ids, unmeasured } = choose({ [RAFT]: { link: { lost: null, lostTime: null, everything: null } } });
-    expect([ids, unmeasured]).toEqual([[], [named(RAFT)]]);
+  test("is not sure that a design loses nothing if a run could not read the data again", () => {
+    const { fitting } = choose({ [RAFT]: { link: { lost: null, lostTime: null, everything: null } } });
+    expect(fitting[0]?.judgements[0]).toMatchObject({ need: "lost", is: "unsure", failure: "link" });
+  });
+
+  test("calls no number of lost writes a proof that was calculated for a higher rate", () => {
+    const { missed } = choose({ [ASYNC]: { machine: { lost: 200 } } }, { lost: 100 });
+    expect(missed).toMatchObject([[{ need: "lost", proven: false }]]);
+  });
+
+  test("counts an outage until the repair in full, even if only one seed shows it", () => {
+    const series = { design: RAFT, experiment: "link" } as const;
+    const values = { down: 5 * MINUTE, assumed: 1, lost: 0 };
+    const mixed = withSeed(measured({ [RAFT]: {} }), series, { seed: 2, build: "1234567", date: "", values });
+    expect(chooseDesign([named(RAFT)], mixed).others.map(missedBy)).toMatchObject([
+      [{ figure: { value: 5 * MINUTE } }],
+    ]);
+  });
+
+  test("relies on replicas for reads only if the others could stand in for a lost one", () => {
+    expect(choose({ [RAFT]: { rate: { rate: 3_000 }, replicaRate: { rate: 8_000 } } }).ids).toEqual([]);
   });
 });

@@ -14,8 +14,10 @@ test("having lost nothing earns no star without the promise to lose nothing", ()
 });
 
 test("a cell without a figure says why, and is never zero", () => {
-  const [row] = designRows(measured({ single: { rate: { rate: 100 }, link: { lost: null } } })) as [DesignRow];
-  const cells = (["rto-replica", "write-p99-under-load", "lost-writes"] as const).map((id) => cellText(row, id, "en"));
+  const [row] = designRows(measured({ single: { rate: { rate: 100 }, rest: { writeP50: null } } })) as [DesignRow];
+  const cells = (["rto-replica", "write-p99-under-load", "write-at-rest"] as const).map((id) =>
+    cellText(row, id, "en"),
+  );
   expect(cells.map(({ value }) => value)).toEqual(["–", "overloaded", "not tested"]);
 });
 
