@@ -32,8 +32,8 @@ import { judgeOrder } from "./message-order.ts";
  *   that its own transaction sent, or that was sent after it.
  * - Those of {@link judgeOrder}.
  *
- * The verdict is "unknown" if only polls without an answer can have returned the missing messages, or if a message that nobody
- * sent may be older than the history.
+ * The verdict is "unknown" if only polls without an answer can have returned the missing messages, if a message that nobody
+ * sent may be older than the history, or if polls after the acknowledgement of a key's last messages never reached them.
  *
  * @throws HistoryError if an operation has another format
  */
@@ -62,6 +62,8 @@ export function checkKafka(history: readonly Operation[], options: ReportOptions
       },
     }));
   }
+  const unseen = unseenMessages(operations, logs);
+  if (unseen > 0) doubt ??= { id: "unknown-log-unseen", params: { unseen } };
   return log.result(doubt);
 }
 
@@ -150,6 +152,21 @@ function lostMessages(operations: readonly LogOperation[], logs: ReadonlyMap<str
       return sent.by.outcome === "ok" && polled.get(key)?.has(identity) !== true ? [{ ...sent, later: top.by }] : [];
     }),
   );
+}
+
+/**
+ * Counts the acknowledged messages that no poll returned, although one began after the acknowledgement. At the end of a
+ * partition no later message shows whether they are lost or the consumers were only behind.
+ */
+function unseenMessages(operations: readonly LogOperation[], logs: ReadonlyMap<string, KeyLog>): number {
+  const unseen = new Map([...logs].map(([key, { senders }]) => [key, new Map(senders)]));
+  let lastPoll = -1;
+  for (const { operation, polls, polled } of operations) {
+    if (polls && operation.outcome === "ok") lastPoll = Math.max(lastPoll, operation.start);
+    for (const { key, value } of polled) unseen.get(key)?.delete(identityOf(value));
+  }
+  const sends = [...unseen.values()].flatMap((senders) => [...senders.values()]);
+  return sends.filter(({ by }) => by.outcome === "ok" && by.end < lastPoll).length;
 }
 
 /** Finds transactions that polled messages of one another, or messages that were sent only after the poll. */

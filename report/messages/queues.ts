@@ -32,6 +32,8 @@ export const queuesEnglish = {
     "Process {process} at {time:duration} polled {value} from key {key}, which nobody sent in this history. It is garbage, unless it was sent before: record from an empty log.",
   "unknown-log-unanswered":
     "No poll returned {lost:count} acknowledged messages, but polls without an answer may have returned them.",
+  "unknown-log-unseen":
+    "No poll returned {unseen:count} acknowledged messages at the end of their partitions, so they may be lost. End the history with polls that read every partition to its end.",
 
   "anomaly-unwritten-comment":
     "unexpected element: process {process} at {time:duration} read {value} from {key}, which no write can have put there by then",
@@ -83,6 +85,8 @@ export const queuesChinese: Readonly<Record<keyof typeof queuesEnglish, string>>
   "unknown-log-unsent":
     "进程 {process} 于 {time:duration} 从键 {key} 读到 {value}，而这段历史中无人发送过它。除非它在此之前就已发送，否则就是不存在的消息：请从空日志开始记录。",
   "unknown-log-unanswered": "有 {lost:count} 条已确认的消息没有被任何 poll 返回，但结果未知的 poll 可能返回过它们。",
+  "unknown-log-unseen":
+    "分区末尾有 {unseen:count} 条已确认的消息没有被任何 poll 返回，可能已经丢失。请在历史的最后用 poll 把每个分区读到末尾。",
 
   "anomaly-unwritten-comment":
     "意外的元素：进程 {process} 于 {time:duration} 从 {key} 读到 {value}，而此前没有任何可能生效的写入写过它",

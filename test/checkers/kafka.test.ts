@@ -56,6 +56,12 @@ describe("kafka", () => {
     expect([unanswered.verdict, unanswered.unknown?.id]).toEqual(["unknown", "unknown-log-unanswered"]);
   });
 
+  test("does not call a history valid whose last acknowledged messages no later poll reached", () => {
+    const { verdict, unknown } = check(send(0, "a0 b1 c2"), poll(1, "a0"));
+    expect([verdict, unknown]).toEqual(["unknown", { id: "unknown-log-unseen", params: { unseen: 2 } }]);
+    expect(check(send(0, "a0"), poll(1, "a0"), send(0, "b1")).verdict).toBe("valid");
+  });
+
   test("finds polls of messages that failed, that nobody sent, or that were not committed yet", () => {
     expect(kindsOf(send(0, "a", "fail"), poll(1, "a0"))).toEqual(["G1a"]);
     expect(kindsOf(send(0, "a0"), poll(1, "a0 b1"))).toEqual(["garbage-read"]);
