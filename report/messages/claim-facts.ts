@@ -15,7 +15,7 @@ export const claimFactsEnglish = {
     "In one rack, the shared disk with all safeguards against Raft: a write takes {careful_write_rack} against {raft_write_rack}, and a read {careful_read_rack} against {raft_read_rack}; throughput is {careful_throughput_rack} against {raft_throughput_rack}; the RTO of a lost machine is {careful_rto_rack} against {raft_rto_rack}; a month costs {careful_cost_rack} against {raft_cost_rack}.",
   "facts-RA-6":
     "With clients near the leader, a write takes {raft_write_rack_per_single} times as long as on a single node in one rack, {raft_write_zones_per_single} times in three zones, and {raft_write_regions_per_single} times in three regions.",
-  "facts-RA-8": "A library supplies: {raft_library}. Your own work: {raft_mechanisms}.",
+  "facts-RA-8": "What a library does for you: {raft_library}. What you must do: {raft_mechanisms}.",
   "facts-RA-10": "Four nodes tolerate the loss of one, as three do. To survive the loss of two, it takes five.",
   "facts-WS-1":
     "A write takes {async_write_rack} in one rack and {async_write_regions} in three regions, against {single_write_rack} on a single node.",

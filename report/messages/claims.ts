@@ -44,7 +44,7 @@ export const claimsEnglish = {
   "claim-literature": "literature: {verdict}",
   "claim-examine": "literature: {verdict}; the difference needs examining",
   "claim-correction": "it should have said: {text}",
-  "claim-facts": "the facts: {text}",
+  "claim-facts": "facts: {text}",
   "claim-remedy": "with remedies: {text}",
   "claim-expected": "expected: {verdict}",
   "claim-observed": "{condition}. {what}: {figure}",
