@@ -18,7 +18,7 @@ export const correctionsEnglish = {
   "correction-SD-20":
     "Deferred deletion and leases make failed reads rare, but a replica can still ask for a version that is gone.",
   "correction-SD-21":
-    "Polling keeps replicas fresh only if they also read the WAL and their mounts cache nothing. Watching the directory does not work through a network mount.",
+    "Polling keeps replicas fresh only if they also read the WAL and their mounts cache nothing. A retry can get the same outdated manifest from the cache. Watching the directory does not work through a network mount.",
   "correction-SD-22":
     "Notifications keep replicas fresh if the replica also refreshes its mount's cache, and polls in case a notification is lost.",
   "correction-SD-23": "With the other safeguards in place, all three optimizations can stay.",
@@ -76,7 +76,7 @@ export const correctionsChinese: Record<keyof typeof correctionsEnglish, string>
   "correction-SD-16": "共享磁盘故障后，从节点无法读取，写入也全部失败；主节点仍能读到内存中最近写入的数据。",
   "correction-SD-20": "延迟删除加租约能让读失败变得少见，但从节点仍可能请求一个已被回收的版本。",
   "correction-SD-21":
-    "只有当从节点同时读取 WAL，并且挂载点不缓存时，定期拉取才能让它读到新数据。通过网络挂载监听目录不起作用。",
+    "只有当从节点同时读取 WAL，并且挂载点不缓存时，定期拉取才能让它读到新数据。重试仍可能从缓存中拿到同一份旧 Manifest。通过网络挂载监听目录不起作用。",
   "correction-SD-22": "主节点的通知能让从节点读到新数据，前提是从节点随即刷新挂载点的缓存，并定期拉取，以防通知丢失。",
   "correction-SD-23": "其他措施补齐后，三项优化都可以保留。",
   "correction-SD-25": "SSTable 已经打开时，只有通过网络挂载读取才会失败；在本地文件系统上，已打开的文件删除后仍可读。",

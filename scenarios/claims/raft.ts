@@ -51,7 +51,7 @@ function readScaling(replicas: number, times: number): Observation {
     condition: condition("reads-of", { replicas }),
     scenario: readScalingOf(replicas),
     topology: READ_INDEX,
-    seeds: SCALING_SEEDS,
+    seeds: 24,
     measure: { of: "ratio", ratio: "read-throughput" },
     baseline: { topology: READ_INDEX, scenario: readScalingOf(1) },
     threshold: { is: "at-least", than: { times } },

@@ -26,7 +26,7 @@ function scaling(replicas: number, times: number): Observation {
     condition: condition("replicas", { replicas }),
     scenario: readScalingOf(replicas),
     topology: ASYNC,
-    seeds: 6,
+    seeds: 24,
     measure: { of: "ratio", ratio: "read-throughput" },
     baseline: { topology: ASYNC, scenario: readScalingOf(1) },
     threshold: { is: "at-least", than: { times } },

@@ -20,7 +20,8 @@ export const givenUp: Scenario = {
     ["shared-disk:as-written+pinned-descriptors", expectFinding("table-stale", "SD-25", 400)],
     // About one run in twenty: a table is deleted before the replica has linked it.
     ["shared-disk:as-written+hard-links", expectFinding("read-refused", "SD-20", 100)],
-    ["shared-disk:as-written+retry", { kind: "holds" }],
+    // About one run in three hundred: every attempt gets the same outdated manifest from the mount's cache.
+    ["shared-disk:as-written+retry", expectFinding("table-vanished", "SD-2", 300)],
     ["shared-disk:as-written+no-concurrent-background", expectFinding("table-vanished", "SD-2", 40)],
     [
       "shared-disk:as-written+mapped-reads",

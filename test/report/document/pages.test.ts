@@ -55,6 +55,9 @@ describe("the findings", () => {
       // Only asynchronous writes are clearly faster than Raft's.
       expect(unsafe).toBeLessThan(0.8);
       expect(safe).toBeGreaterThan(0.8);
+      expect(figure(system, "wal-stream:semi", "throughput")).toBeGreaterThan(
+        figure(system, "raft:read-index", "throughput"),
+      );
     }
     expect(figure("three-zones", "wal-stream:async", "rpo")).toBeGreaterThan(0);
     expect(figure("three-zones", "raft:read-index", "rpo")).toBe(0);
