@@ -66,9 +66,15 @@ describe("the systems to choose from", () => {
   const rack = SHIPPED["one-rack"];
   const own = { ...rack, system: { ...rack.system, prices: { ...rack.system.prices, machineMonth: 9 } } };
 
-  test("begin with the report's own measurements only if they are complete", () => {
+  test("begin with the report's own measurements if shipped ones can fill their gaps", () => {
     expect(systemsOf({ measurements: own }).usual).toBe("report");
-    const partial = systemsOf({ measurements: { ...own, batches: own.batches.slice(0, 1) } });
+    expect(systemsOf({ measurements: { ...own, batches: own.batches.slice(0, 1) } }).usual).toBe("report");
+  });
+
+  test("begin with the report's own measurements of another system only if they are complete", () => {
+    const other = { ...rack, system: { ...rack.system, machines: { ...rack.system.machines, requestCost: 1 } } };
+    expect(systemsOf({ measurements: other }).usual).toBe("report");
+    const partial = systemsOf({ measurements: { ...other, batches: other.batches.slice(0, 1) } });
     expect([partial.usual, partial.all.has("report")]).toEqual(["one-rack", true]);
   });
 
