@@ -26,6 +26,9 @@ export function ClaimItem({
   const statement = claimStatement(claim, language);
   // In Chinese, the statement often repeats the document's words.
   const repeated = statement.replaceAll(" ", "") === claim.words.replaceAll(" ", "");
+  // Corrections and remedies speak of results, which a claim that has not been run does not have.
+  const isRun = claim.observations.every(({ reason }) => reason !== "not-run");
+  const sentences = claimSentences(claim, language).filter(({ kind }) => isRun || kind === "facts");
   const source = judged ? "claim-judged-here" : "claim-recorded";
   return (
     <li class="claim">
@@ -42,7 +45,7 @@ export function ClaimItem({
             “{claim.words}”
           </blockquote>
         )}
-        {claimSentences(claim, language).map((sentence) => (
+        {sentences.map((sentence) => (
           <p key={sentence.kind} class="claim-sentence">
             {labelledSentence(sentence, language)}
           </p>

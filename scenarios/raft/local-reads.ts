@@ -14,8 +14,9 @@ export const localReads: Scenario = {
     ...hold(...CAREFUL),
     ["raft:as-written", violates("nonlinearizable", "RA-2", 20)],
     ...hold("sharded:read-index"),
-    ["sharded:read-index+any-replica", violates("nonlinearizable", "SH-10", 20)],
-    ["sharded:as-written", violates("nonlinearizable", "SH-11", 20)],
+    // About one run in fifteen.
+    ["sharded:read-index+any-replica", violates("nonlinearizable", "SH-10", 100)],
+    ["sharded:as-written", violates("nonlinearizable", "SH-11", 100)],
   ]),
 
   plan(random) {
