@@ -10,6 +10,7 @@ import { shardedClaims } from "./claims/sharded.ts";
 import { walStreamClaims } from "./claims/wal-stream.ts";
 import { suiteCases } from "./kept-cases.ts";
 import type { Scenario } from "../runs/scenario.ts";
+import { shardBalance } from "./sharded/shard-balance.ts";
 import { shardLoads } from "./sharded/shard-load.ts";
 import { ablation, ablationTable } from "./shared-disk/ablation.ts";
 import { sharedDiskScenarios } from "./shared-disk/all.ts";
@@ -311,6 +312,7 @@ const sharded: Suite = {
       })),
       { scenario: "local-reads", topologies: ["sharded:read-index"], seeds: 20 },
       ...everyMode(shardLoads, 3),
+      ...everyMode(shardBalance, 3),
       ...everyMode(calmChanges, 10),
       ...everyMode(upgradeToShards, 5),
     ],

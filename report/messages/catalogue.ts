@@ -170,6 +170,8 @@ const SCENARIOS: ReadonlyMap<string, string> = new Map([
   ["chosen-sync", "一个客户端为每次写入选择要等待多少从节点确认"],
   ["read-scaling-", "读客户端压满 {rest} 个从节点，另有一个写客户端"],
   ["write-scaling-", "写客户端压满 {rest} 个节点"],
+  ["shard-balance-uniform", "客户端写入九个分片，每个分片独占一个节点，各键的访问频率相同"],
+  ["shard-balance-zipfian", "客户端写入九个分片，每个分片独占一个节点，有少数热点键"],
   ["shard-load-uniform-", "客户端不停地写入九个节点，各键的访问频率相同；分片数：{rest}"],
   ["shard-load-zipfian-", "客户端不停地写入九个节点，有少数热点键；分片数：{rest}"],
   ["replication-lag-calm", "每秒数百次写入，同时读取从节点"],

@@ -14,9 +14,9 @@ export const shardedEnglish = {
   "claim-SH-12": "writes go to the shard's primary",
   "claim-SH-13": "there is one coordinator",
 
-  "condition-shards-uniform": "{shards} shards on nine nodes, all keys equally popular",
+  "condition-shards-uniform": "{shards} shards with a node each, all keys equally popular",
   "condition-shards-zipfian":
-    "{shards} shards on nine nodes without rebalancing, a few keys very popular (YCSB's Zipfian)",
+    "{shards} shards with a node each and no rebalancing, a few keys very popular (YCSB's Zipfian)",
   "condition-stored-against-raft": "data stored on nine nodes, compared with a single Raft group",
   "condition-one-shard-lost": "one of eight shards is lost: writes to all shards",
   "condition-read-key-by-key": "accounts of several shards are read one after the other during transfers",
@@ -77,8 +77,8 @@ export const shardedChinese: Readonly<Record<keyof typeof shardedEnglish, string
   "claim-SH-12": "写入发给分片的 primary",
   "claim-SH-13": "整个集群只有一个 Coordinator",
 
-  "condition-shards-uniform": "九个节点、{shards} 个分片，各键热度相同",
-  "condition-shards-zipfian": "九个节点、{shards} 个分片，不做再均衡，有少数热点键（YCSB 的 Zipf 分布）",
+  "condition-shards-uniform": "{shards} 个分片各占一个节点，各键热度相同",
+  "condition-shards-zipfian": "{shards} 个分片各占一个节点，不做再均衡，有少数热点键（YCSB 的 Zipf 分布）",
   "condition-stored-against-raft": "九个节点上存储的数据量，对比单个 Raft 组",
   "condition-one-shard-lost": "八个分片中有一个宕机：对所有分片的写入",
   "condition-read-key-by-key": "转账期间逐个读取多个分片上的账户",

@@ -1,5 +1,6 @@
 import { calmChangeOf } from "../sharded/calm-moves.ts";
-import { type Popularity, shardLoadOf } from "../sharded/shard-load.ts";
+import { BALANCED_SHARDS, shardBalanceOf } from "../sharded/shard-balance.ts";
+import type { Popularity } from "../sharded/shard-load.ts";
 import { aside, condition, ever, found, never, NEVER_RUNS, total, type Claim, type Observation } from "./claim.ts";
 import { compared } from "./compared.ts";
 import { SHARED_RUNS } from "./shared-runs.ts";
@@ -8,7 +9,7 @@ const CAREFUL = "sharded:read-index";
 const AS_WRITTEN = "sharded:as-written";
 const RAFT = "raft:read-index";
 const SEEDS = 20;
-const BALANCE_SEEDS = 6;
+const BALANCE_SEEDS = 12;
 /** Without faults, few reads fall into the moment in which a replica lags. */
 const CALM_READ_SEEDS = 100;
 
@@ -18,15 +19,15 @@ const SCALING = 0.75;
 const NONLINEARIZABLE = found("nonlinearizable");
 const HASHED = [calmChangeOf("move-shard"), `${CAREFUL}+hash-over-ranges`] as const;
 
-/** Tests that none of nine nodes with 16 shards gets more than one and a half times its fair share of the writes. */
+/** Tests that no shard gets more than one and a half times its fair share of the writes. */
 function balanced(popularity: Popularity): Observation {
   return {
-    condition: condition(`shards-${popularity}`, { shards: 16 }),
-    scenario: shardLoadOf(popularity, 16),
+    condition: condition(`shards-${popularity}`, { shards: BALANCED_SHARDS }),
+    scenario: shardBalanceOf(popularity),
     topology: CAREFUL,
     seeds: BALANCE_SEEDS,
     measure: { of: "ratio", ratio: "busiest-node-share" },
-    threshold: { is: "at-most", than: { value: 1.5 / 9 } },
+    threshold: { is: "at-most", than: { value: 1.5 / BALANCED_SHARDS } },
   };
 }
 

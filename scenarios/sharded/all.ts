@@ -11,6 +11,7 @@ import { nineNodes } from "./nine-nodes.ts";
 import { settledReplicas } from "./settled-replicas.ts";
 import { skewedLoad } from "./skewed-load.ts";
 import { slowReplicas } from "./slow-replicas.ts";
+import { shardBalance } from "./shard-balance.ts";
 import { shardChaos } from "./shard-chaos.ts";
 import { shardLoads } from "./shard-load.ts";
 import { stuckMoves } from "./stuck-moves.ts";
@@ -37,5 +38,6 @@ export const shardedScenarios: readonly Scenario[] = [
   ...lostShards,
   nineNodes,
   ...shardLoads,
+  ...shardBalance,
   ...upgradeToShards,
 ];

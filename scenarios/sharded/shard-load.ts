@@ -1,4 +1,6 @@
+import type { RandomStream } from "../../host/random.ts";
 import { SECOND } from "../../host/time.ts";
+import type { ClientPlan } from "../../runs/plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { hold } from "../expectations.ts";
 import { machines } from "../machines.ts";
@@ -7,13 +9,19 @@ import { keyChooser } from "../workloads/key-chooser.ts";
 
 /** The numbers of shards to compare, always on nine nodes. */
 const SHARD_COUNTS = [1, 4, 16] as const;
-const POPULARITIES = ["uniform", "zipfian"] as const;
+export const POPULARITIES = ["uniform", "zipfian"] as const;
 
 export type Popularity = (typeof POPULARITIES)[number];
 
 /** The name of the scenario for a number of shards. */
-export function shardLoadOf(popularity: Popularity, shards: number): string {
+function shardLoadOf(popularity: Popularity, shards: number): string {
   return `shard-load-${popularity}-${shards}`;
+}
+
+/** Creates writers that never pause. Popular keys are spread over all shards. */
+export function shardWriters(random: (purpose: string) => RandomStream, popularity: Popularity): ClientPlan[] {
+  const distribution = popularity === "uniform" ? "uniform" : "scrambled";
+  return writingCrowd(random, 64, keyChooser(distribution, CROWD_KEYS, random("popular keys")));
 }
 
 /** Measures how evenly nine nodes share the writes of clients that never pause. */
@@ -21,15 +29,14 @@ export const shardLoads: readonly Scenario[] = POPULARITIES.flatMap((popularity)
   SHARD_COUNTS.map((shards) => ({
     name: shardLoadOf(popularity, shards),
     summary: `writers that never pause on nine nodes, ${popularity} keys, number of shards: ${shards}`,
-    claims: ["SH-1", "SH-4"],
+    claims: [],
     expectations: new Map(hold("sharded:read-index")),
 
     plan(random) {
-      const keys = keyChooser(popularity === "uniform" ? "uniform" : "scrambled", CROWD_KEYS, random("popular keys"));
       return {
         cluster: { replicas: 8, engine: {}, settings: { shards } },
         ...machines("nvme"),
-        clients: writingCrowd(random, 64, keys),
+        clients: shardWriters(random, popularity),
         limit: 100 * SECOND,
       };
     },
