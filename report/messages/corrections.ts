@@ -21,7 +21,8 @@ export const correctionsEnglish = {
     "Polling keeps replicas fresh only if they also read the WAL and their mounts cache nothing. A retry can get the same outdated manifest from the cache. Watching the directory does not work through a network mount.",
   "correction-SD-22":
     "Notifications keep replicas fresh if the replica also refreshes its mount's cache, and polls in case a notification is lost.",
-  "correction-SD-23": "With the other safeguards in place, all three optimizations can stay.",
+  "correction-SD-23":
+    "With the other safeguards in place, direct I/O and concurrent background work can stay. Only mmap must go: a replica that pauses beyond its lease dies of SIGBUS.",
   "correction-SD-25":
     "Reading from an SSTable that is already open fails only through a network mount; a local file system keeps open files readable.",
   "correction-SD-28": "Read-only replicas take no lock, so nobody has to disable locks to share a disk.",
@@ -78,7 +79,8 @@ export const correctionsChinese: Record<keyof typeof correctionsEnglish, string>
   "correction-SD-21":
     "只有当从节点同时读取 WAL，并且挂载点不缓存时，定期拉取才能让它读到新数据。重试仍可能从缓存中拿到同一份旧 Manifest。通过网络挂载监听目录不起作用。",
   "correction-SD-22": "主节点的通知能让从节点读到新数据，前提是从节点随即刷新挂载点的缓存，并定期拉取，以防通知丢失。",
-  "correction-SD-23": "其他措施补齐后，三项优化都可以保留。",
+  "correction-SD-23":
+    "其他措施补齐后，Direct I/O 和后台并发都可以保留。只有 mmap 必须放弃：从节点暂停超过租约后，会因 SIGBUS 崩溃。",
   "correction-SD-25": "SSTable 已经打开时，只有通过网络挂载读取才会失败；在本地文件系统上，已打开的文件删除后仍可读。",
   "correction-SD-28": "只读的从节点不加锁，因此共享磁盘不需要禁用文件锁。",
 

@@ -12,7 +12,7 @@ import { expectFinding } from "./expectations.ts";
 export const pausedReplica: Scenario = {
   name: "paused-replica",
   summary: "replicas pause for longer than obsolete files are kept, while the primary compacts",
-  claims: ["SD-20"],
+  claims: ["SD-20", "SD-23"],
   expectations: new Map<string, Expectation>([
     ["shared-disk:as-written", expectFinding("table-vanished", "SD-2", 40)],
     ["shared-disk:as-written+deferred-deletion", expectFinding("table-stale", "SD-25", 40)],
@@ -24,7 +24,11 @@ export const pausedReplica: Scenario = {
     // About one run in twenty.
     ["shared-disk:as-written+deferred-deletion+leases", expectFinding("read-refused", "SD-20", 100)],
     ["shared-disk:careful", { kind: "holds" }],
-    ["shared-disk:careful+mapped-reads", { kind: "holds" }],
+    // About one run in forty: a mapped table is deleted after the lease has ended, and SIGBUS leaves nothing to retry.
+    [
+      "shared-disk:careful+mapped-reads",
+      { kind: "violates", finding: "node-crashed", claim: "SD-23", withinSeeds: 300, also: [] },
+    ],
     ["shared-disk:careful+direct-io", { kind: "holds" }],
   ]),
   plan: (random) => ({
