@@ -6,12 +6,36 @@ import { savedJudgement } from "../../../report/judge-claims.ts";
 import { chinese } from "../../../report/messages/chinese.ts";
 import { english } from "../../../report/messages/english.ts";
 import { languages, render } from "../../../report/messages/render.ts";
+import { isCompared } from "../../../scenarios/claims/claim.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { documentSections } from "../../../scenarios/claims/sections.ts";
 
 const claims = [...ledger.values()];
 
 describe("every claim", () => {
+  test("has a result for each of its observations", () => {
+    for (const claim of claims) {
+      const reasons = savedJudgement(claim)?.observations.map(({ reason }) => reason) ?? ["not-recorded"];
+      expect(
+        reasons.filter((reason) => reason !== null && reason !== "near-threshold"),
+        claim.id,
+      ).toEqual([]);
+    }
+  });
+
+  test("is corrected exactly where runs show that it is wrong, and has facts where it gets no verdict", () => {
+    for (const claim of claims) {
+      const kinds = claimSentences(claim, "en").map(({ kind }) => kind);
+      const { observations = [] } = savedJudgement(claim) ?? {};
+      // New measurements may change an outcome at any time, so no correction may rest on them.
+      const isWrong = observations.some(
+        (each) => !isCompared(each) && each.aside !== true && each.outcome === "contradicts",
+      );
+      expect(kinds.includes("correction"), claim.id).toBe(isWrong);
+      if (claim.kind !== undefined) expect(kinds, claim.id).toContain("facts");
+    }
+  });
+
   test("finds each figure that it quotes in the shipped measurements", () => {
     for (const language of languages) {
       const missing = render({ id: "figure-unmeasured", params: {} }, language);
