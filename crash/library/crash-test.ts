@@ -87,6 +87,8 @@ export function runTest<T>(options: CrashTestOptions<T>): Promise<Passed> {
     throw explained([[msg`crashTest runs on Linux and macOS, not on ${process.platform}; on Windows, use WSL`]]);
   }
   const result = previous.then(async () => {
+    // Vitest puts its own process.exit back for each test file. A library that calls it would then end the worker.
+    replaceProcess();
     const stopCatching = catchUnhandled();
     try {
       return await test(settings);

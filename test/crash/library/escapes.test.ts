@@ -5,7 +5,7 @@ import { mkdir, watch, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { crashTest } from "../../../crash/library/index.ts";
 import { failureOf, messageOf, storeThat, textOf, ways } from "./support/stores.ts";
 
@@ -113,6 +113,10 @@ test.skipIf(sqlite === undefined)("the author is told that node:sqlite is native
 });
 
 test("a library that ends its process on damaged data has failed, and the test goes on", async () => {
+  // As a test runner does between two files, after the library has been loaded.
+  const { exit } = Object.getOwnPropertyDescriptors(process);
+  onTestFinished(() => void Object.defineProperty(process, "exit", exit));
+  process.exit = () => expect.unreachable("the runner's process.exit was called");
   const store = storeThat(ways.writesInPlace);
   const { message } = await failureOf({
     ...store,
