@@ -168,6 +168,7 @@ function fieldsOf(message: Buffer): Map<number, Buffer> {
   for (const reader = new ByteReader(message, 0, message.length); !reader.done;) {
     const tag = reader.varint();
     const isBytes = (tag & 7) === 2;
+    // A number ends with its first byte below 0x80. Skipping nothing returns where the reader stands.
     const length = isBytes ? reader.varint() : message.subarray(reader.skip(0)).findIndex((byte) => byte < 0x80) + 1;
     const start = reader.skip(length);
     fields.set(tag >>> 3, message.subarray(start, start + length));

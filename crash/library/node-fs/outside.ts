@@ -38,7 +38,7 @@ export function refuseOutside(name: string, args: readonly unknown[]): void {
   }
 }
 
-/** Returns what a function appends to its path. */
+/** Returns what a function appends to its path: `mkdtemp` adds six random characters, which its template writes as X. */
 export function suffixOf(name: string): string {
   return name.startsWith("mkdtemp") ? "XXXXXX" : "";
 }
