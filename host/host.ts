@@ -85,6 +85,16 @@ export interface LocalHost {
 
   /** Reports an event to the observers of the run. This never changes how the run continues. */
   trace(event: TraceEvent): void;
+
+  /** Defined only while a run is recorded for people, so that details cost nothing in other runs. */
+  readonly recorder?: Recorder | undefined;
+}
+
+/** Takes details that explanations and pictures need. They are in no fingerprint or digest, and no checker reads them. */
+export interface Recorder {
+  trace(event: TraceEvent): void;
+  /** Reports that a database now shows this value for a key. @param value undefined for a deletion */
+  stored(event: TraceEvent, key: Uint8Array, value: Uint8Array | undefined): void;
 }
 
 /** The machine that a node runs on. */

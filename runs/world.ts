@@ -7,6 +7,7 @@ import type { StepLog } from "../sim/step-log.ts";
 import type { TraceRecord, TraceSink } from "../sim/trace.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { runClient } from "./client.ts";
+import { storedDescriber } from "./describe-stored.ts";
 import { linkProfile } from "./hardware.ts";
 import { Cluster, PlanError } from "./cluster.ts";
 import { EffectWatch } from "./effect-watch.ts";
@@ -78,6 +79,7 @@ export function buildWorld(topology: Topology, planned: Plan, options: WorldOpti
     seed: plan.salt === undefined ? `${plan.seed}` : `${plan.seed}/${plan.salt}`,
     network: (kernel) => new SimulatedNetwork(kernel, { profile: linkProfile(plan.network) }),
     trace: isWatched ? new TraceWatch(trace, observe) : trace,
+    describeStored: storedDescriber(plan),
     steps,
     priorities: plan.priorities === true,
     branches: plan.branch !== undefined,

@@ -19,6 +19,12 @@ import type { StepLog } from "./step-log.ts";
 import type { Task } from "./task.ts";
 import type { TraceSink } from "./trace.ts";
 
+/** Converts a stored key and its value to fields of a trace event; undefined if the key is not worth tracing. */
+export type DescribeStored = (
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+) => Readonly<Record<string, TraceValue>> | undefined;
+
 export interface KernelOptions {
   /** The seed from which every random stream is derived. */
   readonly seed: string;
@@ -29,6 +35,8 @@ export interface KernelOptions {
   /** The magnitude of the delays that the default scheduler adds. By default, each seed draws one. */
   readonly delays?: Duration | undefined;
   readonly trace?: TraceSink | undefined;
+  /** Without it, the trace does not show what databases store. */
+  readonly describeStored?: DescribeStored | undefined;
   /** Records a hash for each event, to compare two runs. */
   readonly steps?: StepLog | undefined;
   /** Whether {@link Kernel.branch} will be called. */
@@ -83,6 +91,7 @@ export class Kernel {
     this.seed = options.seed;
     this.trace = options.trace;
     this.tracing = options.trace?.world ?? false;
+    this.describeStored = options.describeStored;
     this.steps = options.steps;
     this.streams = options.branches === true ? [] : undefined;
     this.scheduler = options.scheduler ?? this.defaultScheduler(options);
@@ -96,6 +105,7 @@ export class Kernel {
 
   /** Whether the trace includes events of devices and the world. If not, they need not create them. */
   readonly tracing: boolean;
+  readonly describeStored: DescribeStored | undefined;
 
   /** The number of pending events, including cancelled ones that are still in the queue. */
   get pending(): number {

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../host/clock.ts";
 import type { FileSystem } from "../host/file-system.ts";
-import { UnknownMountError, type Host, type StopSignal, type Task } from "../host/host.ts";
+import { UnknownMountError, type Host, type Recorder, type StopSignal, type Task } from "../host/host.ts";
 import type { Network } from "../host/network.ts";
 import type { RandomStream } from "../host/random.ts";
 import type { Duration, MonotonicTime, WallTime } from "../host/time.ts";
@@ -31,6 +31,7 @@ export class SimulatedHost implements Host {
   readonly clock: Clock;
   readonly stop: StopSignal;
   readonly net: Network;
+  readonly recorder: Recorder | undefined;
   private readonly parts: MachineParts;
   private readonly current: Incarnation;
   private readonly streams = new Map<string, RandomStream>();
@@ -46,6 +47,7 @@ export class SimulatedHost implements Host {
     this.stopSignal = new SimulatedStopSignal();
     this.stop = this.stopSignal;
     this.net = parts.network.attach(incarnation, this, parts.processor);
+    this.recorder = parts.kernel.tracing ? recorderOf(parts.kernel, incarnation) : undefined;
   }
 
   cpu(nanoseconds: number): Promise<void> {
@@ -108,6 +110,20 @@ export class SimulatedHost implements Host {
   requestStop(): void {
     this.stopSignal.request();
   }
+}
+
+/** Details count as events of the world: a node's events make invariants run, and recording must not change a verdict. */
+function recorderOf(kernel: Kernel, incarnation: Incarnation): Recorder {
+  const trace = (event: TraceEvent): void => {
+    if (incarnation.alive) kernel.traceWorld(incarnation.host, event);
+  };
+  return {
+    trace,
+    stored(event, key, value) {
+      const described = kernel.describeStored?.(key, value);
+      if (described !== undefined) trace({ ...event, ...described });
+    },
+  };
 }
 
 /** Runs the function of a task. If it fails, the node crashes. */

@@ -1,6 +1,6 @@
 import type { Clock } from "../host/clock.ts";
 import type { FileSystem } from "../host/file-system.ts";
-import type { Host, StopSignal, Task } from "../host/host.ts";
+import type { Host, Recorder, StopSignal, Task } from "../host/host.ts";
 import type { Network } from "../host/network.ts";
 import type { RandomStream } from "../host/random.ts";
 import type { TraceEvent } from "../host/trace.ts";
@@ -31,6 +31,10 @@ export class ForwardingHost implements Host {
 
   get net(): Network {
     return this.host.net;
+  }
+
+  get recorder(): Recorder | undefined {
+    return this.host.recorder;
   }
 
   cpu(nanoseconds: number): Promise<void> {

@@ -1,5 +1,5 @@
 import type { FileHandle, FileLock, FileStat, FileSystem, FileSystemStat, Watcher } from "../host/file-system.ts";
-import type { Host, Task } from "../host/host.ts";
+import type { Host, Recorder, Task } from "../host/host.ts";
 import type {
   Connection,
   DatagramSocket,
@@ -45,6 +45,16 @@ export class ScopedHost extends ForwardingHost {
 
   override get net(): Network {
     return this.network;
+  }
+
+  override get recorder(): Recorder | undefined {
+    const { recorder } = this.host;
+    if (recorder === undefined) return undefined;
+    const { label } = this.scope;
+    return {
+      trace: (event) => recorder.trace({ ...event, ...label }),
+      stored: (event, key, value) => recorder.stored({ ...event, ...label }, key, value),
+    };
   }
 
   override random(purpose: string): RandomStream {

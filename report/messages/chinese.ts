@@ -30,6 +30,7 @@ import { metricsChinese } from "./metrics.ts";
 import { pageChinese } from "./page.ts";
 import { planChinese } from "./plan.ts";
 import { runScreensChinese } from "./run-screens.ts";
+import { storedChinese } from "./stored.ts";
 import { tableClaimsChinese } from "./table-claims.ts";
 import { testedChinese } from "./tested.ts";
 import { traceChinese } from "./trace.ts";
@@ -218,6 +219,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...pageChinese,
   ...planChinese,
   ...runScreensChinese,
+  ...storedChinese,
   ...testedChinese,
   ...traceChinese,
   ...tracesChinese,

@@ -29,6 +29,7 @@ import { metricsEnglish } from "./metrics.ts";
 import { pageEnglish } from "./page.ts";
 import { planEnglish } from "./plan.ts";
 import { runScreensEnglish } from "./run-screens.ts";
+import { storedEnglish } from "./stored.ts";
 import { tableClaimsEnglish } from "./table-claims.ts";
 import { testedEnglish } from "./tested.ts";
 import { traceEnglish } from "./trace.ts";
@@ -233,6 +234,7 @@ const messages = {
   ...pageEnglish,
   ...planEnglish,
   ...runScreensEnglish,
+  ...storedEnglish,
   ...testedEnglish,
   ...traceEnglish,
   ...tracesEnglish,

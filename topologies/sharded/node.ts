@@ -261,7 +261,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
 
   private partsOf(group: number): RaftParts {
     const { raft, ShardMachine: Machine } = this.parts;
-    const seat = seatOf(this.settings, group);
+    const seat = { ...seatOf(this.settings, group), recorder: new ScopedHost(this.host, groupScope(group)).recorder };
     return {
       ...raft,
       StateMachine: class extends Machine {

@@ -1,5 +1,6 @@
 import { compareBytes } from "../../../engine/index.ts";
 import { Codec } from "../../../host/codec.ts";
+import type { Recorder } from "../../../host/host.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
 import type { Change } from "../../effect.ts";
 import type { Sessions } from "../../raft/group/sessions.ts";
@@ -29,6 +30,8 @@ export interface ShardSeat {
   readonly sessions: number;
   /** The size in bytes of the parts in which a range moves to another group. */
   readonly partBytes: number;
+  /** Is told each command and its outcome, in runs that are recorded. */
+  readonly recorder?: Recorder | undefined;
 }
 
 /** A group has data that it does not own: the data may be old, and would come back with its range. */

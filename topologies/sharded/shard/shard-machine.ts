@@ -23,6 +23,7 @@ import {
   type ShardCommand,
   type StoredTexts,
 } from "../command.ts";
+import { commandEvent } from "./command-event.ts";
 import { serves } from "./ownership.ts";
 import { positionIn, refused, type ShardOutcome } from "../outcome.ts";
 import { ProcedureMachine } from "./procedure-machine.ts";
@@ -78,7 +79,10 @@ export class ShardMachine extends ProcedureMachine {
     const command = decodeShardCommand(mapOf(this.rows.decode(payload)));
     if (command === undefined) throw new MalformedCommandError(index, "no known command of a shard");
     this.index = index;
-    return { index, term, outcome: await this.comeTo(command, changes, overlay) };
+    const before = changes.length;
+    const outcome = await this.comeTo(command, changes, overlay);
+    this.seat.recorder?.trace(commandEvent(command, outcome, changes.slice(before), index));
+    return { index, term, outcome };
   }
 
   private async comeTo(command: ShardCommand, changes: StoredChange[], overlay: Overlay): Promise<ShardOutcome> {

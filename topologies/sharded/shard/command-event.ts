@@ -1,0 +1,48 @@
+import type { TraceEvent } from "../../../host/trace.ts";
+import type { StoredChange } from "../../replication/stored-changes.ts";
+import { nameOfStored } from "../../stored-values.ts";
+import { ownKeys, type ShardCommand } from "../command.ts";
+import type { ShardOutcome } from "../outcome.ts";
+
+/**
+ * Describes what a group has made of a command, for explanations: locks, decisions and the steps of moves show in no other
+ * event. `change` is the session and the number of a client's command, such as "5.12".
+ */
+export function commandEvent(
+  command: ShardCommand,
+  outcome: ShardOutcome,
+  changes: readonly StoredChange[],
+  entry: number,
+): TraceEvent {
+  const changed = changes.flatMap(({ key }) => nameOfStored(key)?.key ?? []);
+  const id = "change" in command ? command.change : "origin" in command ? command.origin : undefined;
+  // Asking for the result of a change ends it only if it had none.
+  const givenUp = command.do === "settle" && outcome.ok && outcome.told?.ok === false;
+  return {
+    kind: outcome.ok ? `shard-${givenUp ? "give-up" : command.do}` : "shard-refused",
+    command: command.do,
+    entry,
+    keys: [...new Set([...keysNamed(command), ...changed])].join(" "),
+    ...(id === undefined ? {} : { change: `${id.session}.${id.sequence}` }),
+    ...("procedure" in command ? { procedure: command.procedure } : {}),
+    ...("part" in command ? { part: command.part } : {}),
+    ...(outcome.ok ? {} : { code: outcome.code }),
+  };
+}
+
+function keysNamed(command: ShardCommand): readonly string[] {
+  switch (command.do) {
+    case "change":
+    case "lock":
+      return ownKeys(command);
+    case "release":
+      return command.keys;
+    case "settle":
+    case "forget":
+      return [command.change.home];
+    case "fill":
+      return command.rows.flatMap(([key]) => nameOfStored(key)?.key ?? []);
+    default:
+      return [];
+  }
+}
