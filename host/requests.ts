@@ -14,7 +14,7 @@ import {
 import { partOf } from "./slab.ts";
 
 /** Size of the header of each message in both directions: a request id (32 bits, little-endian). */
-const HEADER = 4;
+export const HEADER = 4;
 
 /** The part of the network that requests need. */
 export type RequestTransport = Pick<Network, "listen" | "connect">;
@@ -312,7 +312,8 @@ class FrameBuffer {
   }
 }
 
-function frameId(frame: Uint8Array): number {
+/** Returns the id of the request that a frame carries or answers. */
+export function frameId(frame: Uint8Array): number {
   return (
     ((frame[0] as number) |
       ((frame[1] as number) << 8) |

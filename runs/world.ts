@@ -77,7 +77,11 @@ export function buildWorld(topology: Topology, planned: Plan, options: WorldOpti
   const isWatched = ambushes || plan.faults.some(({ duringChange }) => duringChange !== undefined);
   const simulation = new Simulation({
     seed: plan.salt === undefined ? `${plan.seed}` : `${plan.seed}/${plan.salt}`,
-    network: (kernel) => new SimulatedNetwork(kernel, { profile: linkProfile(plan.network) }),
+    network: (kernel) =>
+      new SimulatedNetwork(kernel, {
+        profile: linkProfile(plan.network),
+        nameMessage: (message) => topology.nameMessage?.(message),
+      }),
     trace: isWatched ? new TraceWatch(trace, observe) : trace,
     describeStored: storedDescriber(plan),
     steps,

@@ -1,4 +1,5 @@
 import type { FileSystem } from "../host/file-system.ts";
+import type { MessageName } from "../host/message-name.ts";
 import type { Network } from "../host/network.ts";
 import type { LocalHost } from "../host/host.ts";
 import type { IncarnationEnded, Incarnation } from "./incarnation.ts";
@@ -56,6 +57,8 @@ export interface PacketCarrier {
   /**
    * Sends a packet of the given size. `arrive` is called as an event of the world for each copy that arrives: not at
    * all if the packet is lost, twice if it is duplicated.
+   *
+   * @param name what a trace of the world calls the packet
    */
-  carry(from: string, to: string, bytes: number, arrive: () => void): void;
+  carry(from: string, to: string, bytes: number, arrive: () => void, name?: MessageName): void;
 }

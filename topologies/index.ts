@@ -12,6 +12,7 @@ export { Codec, CodecError } from "../host/codec.ts";
 export type { Host, Task } from "../host/host.ts";
 export { isFileSystemError } from "../host/file-system-error.ts";
 export type { Connection, Endpoint, Listener, Network, RequestHandler, Service } from "../host/network.ts";
+export type { MessageName, SentMessage } from "../host/message-name.ts";
 export { isNetworkError } from "../host/network-error.ts";
 export { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
 export type { TraceEvent } from "../host/trace.ts";

@@ -1,5 +1,6 @@
 import type { EngineOptions } from "../engine/base/options.ts";
 import type { Host } from "../host/host.ts";
+import type { MessageName, SentMessage } from "../host/message-name.ts";
 import type { Duration } from "../host/time.ts";
 import type { TraceEvent, TraceValue } from "../host/trace.ts";
 import type { FaultModel } from "./fault-model.ts";
@@ -344,4 +345,10 @@ export interface Topology {
    * not promise that, for example because it renews leases.
    */
   idlePackets?(config: ClusterConfig): number | undefined;
+
+  /**
+   * Names a message for timelines. Called only in runs whose trace is kept. If this is missing or returns undefined, a
+   * message is named by its `type`, `kind`, `method` or `op` and its `key`, and a reply by its request.
+   */
+  nameMessage?(message: SentMessage): MessageName | undefined;
 }

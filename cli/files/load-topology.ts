@@ -172,6 +172,7 @@ const topologySchema = v.object(
     cores: method,
     startNode: method,
     connect: method,
+    nameMessage: v.optional(method),
   },
   required("topology-object"),
 );

@@ -22,6 +22,7 @@ import { helpChinese } from "./help.ts";
 import { lessonStepsChinese } from "./lesson-steps.ts";
 import { lessonsChinese } from "./lessons.ts";
 import { linearizabilityChinese } from "./linearizability.ts";
+import { messageNamesChinese } from "./message-names.ts";
 import { sharedDiskClaimsChinese } from "./shared-disk-claims.ts";
 import { sharedDiskChinese } from "./shared-disk.ts";
 import { sharingPriceClaimsChinese } from "./sharing-price-claims.ts";
@@ -230,6 +231,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...scenarioFilesChinese,
   ...walStreamChinese,
   ...wordsChinese,
+  ...messageNamesChinese,
 };
 
 /** All messages of the terminal and the page in Simplified Chinese. */

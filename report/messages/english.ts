@@ -21,6 +21,7 @@ import { helpEnglish } from "./help.ts";
 import { lessonStepsEnglish } from "./lesson-steps.ts";
 import { lessonsEnglish } from "./lessons.ts";
 import { linearizabilityEnglish } from "./linearizability.ts";
+import { messageNamesEnglish } from "./message-names.ts";
 import { sharedDiskClaimsEnglish } from "./shared-disk-claims.ts";
 import { sharedDiskEnglish } from "./shared-disk.ts";
 import { sharingPriceClaimsEnglish } from "./sharing-price-claims.ts";
@@ -245,6 +246,7 @@ const messages = {
   ...scenarioFilesEnglish,
   ...walStreamEnglish,
   ...wordsEnglish,
+  ...messageNamesEnglish,
 } as const;
 
 export type MessageId = Exclude<keyof typeof messages, "__proto__">;

@@ -63,6 +63,11 @@ export class SimulatedConnection implements Connection {
     host.connections.add(this);
   }
 
+  /** Whether a listener accepted this end. The other one connected. */
+  get accepted(): boolean {
+    return this.listener !== undefined;
+  }
+
   send(message: Uint8Array): Promise<void> {
     if (!this.incarnation.alive) return never();
     if (this.state === "failed") return Promise.reject(this.error("send"));

@@ -43,7 +43,10 @@ export class SimulatedDatagramSocket implements DatagramSocket {
     if (!this.open) throw this.closedError("send");
     if (bytes.length > MAX_DATAGRAM_BYTES) throw new NetworkError("EMSGSIZE", "send", formatEndpoint(to));
     this.host.handleMessage();
-    this.host.linkTo(to.host).transmit(new DatagramPacket(this.host, to, this.local, new Uint8Array(bytes)));
+    const packet = new DatagramPacket(this.host, to, this.local, new Uint8Array(bytes));
+    const { names } = this.host.fabric;
+    if (names !== undefined) packet.label = names.ofDatagram(to.port, bytes);
+    packet.link.transmit(packet);
   }
 
   /** @throws NetworkError ECONNABORTED if the node closes the socket before a datagram arrives */

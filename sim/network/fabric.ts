@@ -1,8 +1,10 @@
+import type { MessageNamer } from "../../host/message-name.ts";
 import type { Duration } from "../../host/time.ts";
 import type { Kernel } from "../kernel.ts";
 import { Link } from "./link.ts";
 import { LinkCounters } from "./link-counters.ts";
 import { selects, type LinkSelector } from "./link-selector.ts";
+import { MessageNames } from "./message-names.ts";
 import { checkProfile, type LinkProfile } from "./profile.ts";
 import { RuleChain, type Guard } from "./rule.ts";
 
@@ -25,6 +27,8 @@ interface Override {
 export class Fabric {
   readonly kernel: Kernel;
   readonly rules = new RuleChain();
+  /** Undefined unless the world is traced. */
+  readonly names: MessageNames | undefined;
   private readonly base: LinkProfile;
   private readonly cardBandwidth: number;
   private readonly links = new Map<string, Map<string, Link>>();
@@ -37,11 +41,12 @@ export class Fabric {
    * @param profile the properties of every link without an override
    * @param cardBandwidth the outgoing bandwidth of each host, in bytes per second
    */
-  constructor(kernel: Kernel, profile: LinkProfile, cardBandwidth: number) {
+  constructor(kernel: Kernel, profile: LinkProfile, cardBandwidth: number, namer?: MessageNamer) {
     if (!Number.isSafeInteger(cardBandwidth) || cardBandwidth < 1) {
       throw new RangeError(`a host's bandwidth must be whole and positive, got ${cardBandwidth}`);
     }
     this.kernel = kernel;
+    this.names = kernel.tracing ? new MessageNames(namer) : undefined;
     this.base = checkProfile(profile);
     this.cardBandwidth = cardBandwidth;
   }

@@ -2,6 +2,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import type { Fabric, NetworkCard } from "./fabric.ts";
 import { LinkCounters, type DropCause } from "./link-counters.ts";
+import { nameFields } from "./message-names.ts";
 import type { NetworkTraceEvent } from "./network-events.ts";
 import type { Packet, PacketKind } from "./packet.ts";
 import { loopbackProfile, type LinkProfile } from "./profile.ts";
@@ -107,6 +108,7 @@ export class Link {
         number,
         bytes: size,
         cause,
+        ...nameFields(packet.label),
       };
       fabric.kernel.traceWorld(host, event);
     }
@@ -182,6 +184,7 @@ export class Link {
       const again = drawLongTailed(this.random("duplication"), 2 * this.typicalDelay);
       const copy = packet.copy() ?? packet;
       copy.number = packet.number;
+      if (fabric.names !== undefined) copy.label = packet.label;
       this.counters.duplicated++;
       this.arriveAfter(copy, departure - now + profile.latency + again, Fate.REPEATED);
     }
@@ -226,7 +229,7 @@ export class Link {
   private trace(host: string, kind: "message-sent" | "message-held" | "message-delivered", packet: Packet): void {
     const { from, to } = this;
     const event: NetworkTraceEvent = { kind, from, to, packet: packet.kind, number: packet.number, bytes: packet.size };
-    this.fabric.kernel.traceWorld(host, event);
+    this.fabric.kernel.traceWorld(host, { ...event, ...nameFields(packet.label) });
   }
 
   private random(purpose: string): RandomStream {

@@ -1,9 +1,10 @@
+import type { MessageName } from "../../host/message-name.ts";
 import type { DropCause } from "./link-counters.ts";
 import type { PacketKind } from "./packet.ts";
 
 /** The trace events of the simulated network, reported on the host where they happened. */
 export type NetworkTraceEvent =
-  | {
+  | (Partial<MessageName> & {
       readonly kind: "message-sent" | "message-held" | "message-delivered";
       readonly from: string;
       readonly to: string;
@@ -11,8 +12,8 @@ export type NetworkTraceEvent =
       /** The number of the packet, which is the same in all its events. */
       readonly number: number;
       readonly bytes: number;
-    }
-  | {
+    })
+  | (Partial<MessageName> & {
       readonly kind: "message-dropped";
       readonly from: string;
       readonly to: string;
@@ -20,7 +21,7 @@ export type NetworkTraceEvent =
       readonly number: number;
       readonly bytes: number;
       readonly cause: DropCause;
-    }
+    })
   | {
       readonly kind: "connection-opened" | "connection-closed" | "connection-reset" | "connection-timed-out";
       readonly local: string;

@@ -6,6 +6,7 @@
  * TCP: a handshake, retransmission, order and resets (`connection.ts`). Nodes reach it through `node-network.ts`.
  */
 import type { LocalHost } from "../../host/host.ts";
+import type { MessageName, MessageNamer } from "../../host/message-name.ts";
 import type { Network } from "../../host/network.ts";
 import type { NetworkDevice, PacketCarrier, Wait } from "../device.ts";
 import { EventKind } from "../event-kind.ts";
@@ -33,6 +34,8 @@ export interface NetworkOptions {
   readonly hostBandwidth?: number;
   /** The receive buffer of a datagram socket in bytes. Datagrams that do not fit are dropped. Default: 256 KiB. */
   readonly datagramBuffer?: number;
+  /** Names the messages of programs in a trace of the world. */
+  readonly nameMessage?: MessageNamer | undefined;
 }
 
 /**
@@ -54,6 +57,7 @@ export class SimulatedNetwork implements NetworkDevice, PacketCarrier {
       kernel,
       typeof profile === "string" ? networkProfiles[profile] : profile,
       options.hostBandwidth ?? 1_250_000_000,
+      options.nameMessage,
     );
     this.options = checkConnectionOptions({ ...defaultConnectionOptions, ...options.connections });
     this.datagramBuffer = options.datagramBuffer ?? 256 * 1024;
@@ -94,9 +98,11 @@ export class SimulatedNetwork implements NetworkDevice, PacketCarrier {
     return [...this.stacks.values()].flatMap((stack) => stack.waits());
   }
 
-  carry(from: string, to: string, bytes: number, arrive: () => void): void {
+  carry(from: string, to: string, bytes: number, arrive: () => void, label?: MessageName): void {
     const link = this.fabric.link(from, to);
-    link.transmit(new RawPacket(link, bytes, arrive));
+    const packet = new RawPacket(link, bytes, arrive);
+    if (label !== undefined) packet.label = label;
+    link.transmit(packet);
   }
 
   /** Adds a rule after the existing ones. It applies until its guard is removed. */

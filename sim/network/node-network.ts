@@ -38,7 +38,9 @@ export class NodeNetwork implements Network {
   }
 
   listen(port: number): Listener {
-    return this.host.listen(this.incarnation, port);
+    const listener = this.host.listen(this.incarnation, port);
+    this.host.fabric.names?.listening(this.hostName, listener.local.port, false);
+    return listener;
   }
 
   connect(to: Endpoint): Promise<Connection> {
@@ -66,7 +68,7 @@ export class NodeNetwork implements Network {
   }
 
   serve(port: number, handler: RequestHandler): Service {
-    return this.requests.serve(port, (request, from) => {
+    const service = this.requests.serve(port, (request, from) => {
       const arrived = { since: this.host.kernel.now };
       const answered = (): void => void this.open.delete(arrived);
       this.open.add(arrived);
@@ -74,6 +76,8 @@ export class NodeNetwork implements Network {
       reply.then(answered, answered);
       return reply;
     });
+    this.host.fabric.names?.listening(this.hostName, service.local.port, true);
+    return service;
   }
 
   /** Returns how many requests the node has received before a moment and not answered. */

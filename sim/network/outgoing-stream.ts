@@ -159,6 +159,8 @@ export class OutgoingStream {
     if (this.over) return;
     const { event } = this.kernel;
     const segment = new Segment(this.link, this, kind, this.nextSequence++, bytes, event);
+    const { names } = this.connection.host.fabric;
+    if (names !== undefined && bytes !== undefined) segment.label = names.ofSegment(this.connection, bytes);
     if (this.unsent.length === 0 && this.mayTransmit()) {
       this.transmit(segment);
     } else {

@@ -1,3 +1,4 @@
+import type { MessageName } from "../../host/message-name.ts";
 import type { EventAction } from "../event-queue.ts";
 import type { Link } from "./link.ts";
 
@@ -22,6 +23,8 @@ export abstract class Packet implements EventAction {
   declare readonly eventKind: number;
   /** The number of the last transmission of this packet, which connects its records in the trace. */
   declare number: number;
+  /** What the trace calls the message. Only set in runs that trace the world. */
+  declare label: MessageName | undefined;
 
   constructor(link: Link, kind: PacketKind, size: number, eventKind: number) {
     this.link = link;

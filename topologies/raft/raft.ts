@@ -17,6 +17,7 @@ import { RaftCaller } from "./group/control-protocol.ts";
 import { raftInvariants } from "./checks/invariants.ts";
 import { raftLeftovers } from "./checks/leftovers.ts";
 import { electorates, majorities } from "./checks/majorities.ts";
+import { nameRaftMessage } from "./message-names.ts";
 import { RaftNode } from "./node.ts";
 import { raftActions } from "./operator.ts";
 import { defaultRaftParts, type RaftParts } from "./group/parts.ts";
@@ -81,6 +82,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
       { role: "disk", holders: () => [], whenVacant: "leader" },
     ],
     tracesChanges: true,
+    nameMessage: nameRaftMessage,
     invariants: [...raftInvariants, contentsAgree],
     actions: raftActions,
     place: (config) => onLocalDisks(nodeNames(config)),

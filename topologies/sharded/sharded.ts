@@ -20,6 +20,7 @@ import { shardedLeftovers } from "./checks/leftovers.ts";
 import { cores, electorates } from "./checks/majorities.ts";
 import { COORDINATOR, copiesOf } from "./layout.ts";
 import type { ShardedNodeState } from "./inspection.ts";
+import { nameShardedMessage } from "./message-names.ts";
 import { ShardedNode } from "./node.ts";
 import { shardedActions } from "./operator.ts";
 import { defaultShardedParts, type ShardedParts } from "./parts.ts";
@@ -97,6 +98,7 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
       { role: "disk", holders: () => [], whenVacant: "leader" },
     ],
     tracesChanges: true,
+    nameMessage: nameShardedMessage,
     invariants: [
       ...[...raftInvariants, contentsAgree].map(inEachGroup),
       ...shardInvariants,

@@ -25,6 +25,7 @@ import {
   successorsArePromoted,
 } from "./checks/invariants.ts";
 import { epochsOf, groupedClient, groupsOf, type NodeGroup } from "./groups.ts";
+import { nameSharedDiskMessage } from "./message-names.ts";
 import { NodeContext } from "./node-context.ts";
 import { diskLeftovers } from "./checks/leftovers.ts";
 import { SharedDiskNode } from "./node.ts";
@@ -128,6 +129,7 @@ export function sharedDisk(
         : { role: "disk", holders: () => [DISK], whenVacant: "nobody" },
     ],
     tracesChanges: true,
+    nameMessage: nameSharedDiskMessage,
     invariants: [
       ...(switches.epochs
         ? [positionsRiseWithinEpoch, onePrimaryAnEpoch, successorsArePromoted, replicasAreFresh]

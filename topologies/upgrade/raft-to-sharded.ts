@@ -7,6 +7,7 @@ import { raftReadIndex } from "../raft/raft.ts";
 import { ScopedHost } from "../scoped-host.ts";
 import type { ShardedNodeState } from "../sharded/inspection.ts";
 import { shardedLeftovers } from "../sharded/checks/leftovers.ts";
+import { nameShardedMessage } from "../sharded/message-names.ts";
 import { settingsOf } from "../sharded/settings.ts";
 import { shardedReadIndex } from "../sharded/sharded.ts";
 import {
@@ -153,6 +154,7 @@ export const raftToSharded: Topology = {
   faultModel: tolerates(...COMMON_AND_FOREIGN),
   roles: shardedReadIndex.roles,
   tracesChanges: true,
+  nameMessage: nameShardedMessage,
   invariants: [...shardedReadIndex.invariants, shardsHaveData],
   actions: [
     {

@@ -5,6 +5,7 @@ import { LAST_EPOCH, positionOf } from "../position.ts";
 import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { raftInvariants } from "../raft/checks/invariants.ts";
 import { raftLeftovers } from "../raft/checks/leftovers.ts";
+import { nameRaftMessage } from "../raft/message-names.ts";
 import { raftReadIndex } from "../raft/raft.ts";
 import { toleratesLostDisks, nodeNames, type SurveyAnswer, surveyed } from "../replication/local-disks.ts";
 import { holding } from "../roles.ts";
@@ -21,6 +22,7 @@ import type {
 import { StreamCaller } from "../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { DATA as STREAM } from "../wal-stream/local-copy.ts";
+import { nameStreamMessage } from "../wal-stream/message-names.ts";
 import { walStreamAsync, walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { alsoRefused } from "./also-refused.ts";
 import { bootstrapInvariants } from "./checks/bootstrap-invariants.ts";
@@ -94,6 +96,7 @@ export function walStreamToRaft({ id, summary, sync, begins, parts = defaultUpgr
     ],
     // Each invariant uses fields that the nodes of one protocol report, or those of both.
     tracesChanges: true,
+    nameMessage: (message) => nameStreamMessage(message) ?? nameRaftMessage(message),
     invariants: [...begins.invariants, ...raftInvariants, oneProtocolTakesChanges, ...bootstrapInvariants],
     actions: [
       ...begins.actions.map((action) => alsoRefused(action, ...(REFUSALS_BY_RAFT.get(action.name) ?? []))),

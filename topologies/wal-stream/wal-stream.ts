@@ -34,6 +34,7 @@ import {
   rolesOf,
 } from "./checks/invariants.ts";
 import { streamLeftovers } from "./checks/leftovers.ts";
+import { nameStreamMessage } from "./message-names.ts";
 import { WalStreamNode } from "./node.ts";
 import { onCall } from "./on-call.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "./parts.ts";
@@ -121,6 +122,7 @@ export function walStream({
       { role: "disk", holders: () => [], whenVacant: "primary" },
     ],
     tracesChanges: true,
+    nameMessage: nameStreamMessage,
     invariants: [
       positionsNeverRegress,
       contentsAgree,

@@ -5,6 +5,7 @@ import { never, type Incarnation } from "../../incarnation.ts";
 import type { EventToken, Kernel } from "../../kernel.ts";
 import { traceDisk } from "../disk-events.ts";
 import type { DiskCall } from "../disk-fault.ts";
+import { requestName } from "./call-names.ts";
 import { requestBytes, type Operation, type Reply, type Request } from "./shared-protocol.ts";
 import type { SharedServer } from "./shared-server.ts";
 
@@ -115,11 +116,13 @@ export class RemoteCalls {
 
   private send(request: Request, attempt: number): EventToken {
     const { kernel } = this;
-    this.carrier.carry(this.host, this.server.host, requestBytes(request), () => {
+    const arrive = (): void => {
       this.server.receive(request, (reply) => {
         this.answered(request.id, reply);
       });
-    });
+    };
+    const name = kernel.tracing ? requestName(request) : undefined;
+    this.carrier.carry(this.host, this.server.host, requestBytes(request), arrive, name);
     const { timeout, maxTimeout } = this.options;
     let wait = timeout;
     for (let doubled = 1; doubled < attempt && wait < maxTimeout; doubled++) wait *= 2;

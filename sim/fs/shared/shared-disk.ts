@@ -238,11 +238,12 @@ export class SharedDisk implements MountableDisk {
     const { kernel, carrier, server } = this;
     const { host } = client.parts;
     let answered = false;
-    carrier.carry(server.host, host, NOTICE_BYTES, () => {
+    const arrive = (): void => {
       if (client.dead) return;
       client.locks.reclaimAll();
-      carrier.carry(host, server.host, NOTICE_BYTES, () => (answered = true));
-    });
+      carrier.carry(host, server.host, NOTICE_BYTES, () => (answered = true), { name: "SM_NOTIFY", outcome: "ok" });
+    };
+    carrier.carry(server.host, host, NOTICE_BYTES, arrive, { name: "SM_NOTIFY" });
     const again = (): void => {
       if (answered || client.dead || kernel.now >= until) return;
       this.announceRestart(client, until, Math.min(wait * 2, LONGEST_NOTICE_WAIT));

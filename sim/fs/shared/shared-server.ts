@@ -11,6 +11,7 @@ import type { ActiveFault, DiskFaults, FaultTarget } from "../disk-faults.ts";
 import { Errno, errnoNumber } from "../errno.ts";
 import { LockTable } from "../lock-table.ts";
 import { pathOfInode } from "../path-of.ts";
+import { replyName } from "./call-names.ts";
 import { attributesOf, ServerOperations } from "./server-operations.ts";
 import { replyBytes, type LockOwner, type Operation, type Reply, type Request } from "./shared-protocol.ts";
 import type { StallGate } from "../stall-gate.ts";
@@ -365,9 +366,9 @@ export class SharedServer {
   }
 
   private send(request: Request, reply: Reply, answer: Answer): void {
-    this.parts.carrier.carry(this.host, request.client, replyBytes(reply), () => {
-      answer(reply);
-    });
+    const { carrier, kernel } = this.parts;
+    const name = kernel.tracing ? replyName(request, reply) : undefined;
+    carrier.carry(this.host, request.client, replyBytes(reply), () => answer(reply), name);
   }
 }
 

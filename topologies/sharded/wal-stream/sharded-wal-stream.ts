@@ -7,6 +7,7 @@ import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
 import { holding } from "../../roles.ts";
 import { ScopedHost } from "../../scoped-host.ts";
+import { nameStreamMessage } from "../../wal-stream/message-names.ts";
 import { groupsIn } from "../checks/group-views.ts";
 import { inEachGroup } from "../checks/invariants.ts";
 import { reportsOf, type ReplicaSurvey } from "../survey.ts";
@@ -80,6 +81,7 @@ export const shardedWalStream: Topology = {
     { role: "disk", holders: () => [], whenVacant: "primary" },
   ],
   tracesChanges: true,
+  nameMessage: nameStreamMessage,
   invariants: walStreamSupervised.invariants.map(inEachGroup),
   actions: streamActions,
   complexity: complexity(),

@@ -7,6 +7,13 @@ import { RoutedClient } from "../../routed-client.ts";
 import type { Topology } from "../../topology.ts";
 import { COMMON_AND_FOREIGN, tolerates } from "../../fault-model.ts";
 import { DrawnNode, SURVEY_PORT } from "./node.ts";
+import { WAL_PORT } from "./wal-sender.ts";
+
+/** The messages do not say what they are, but each port has only one kind. */
+const MESSAGE_NAMES: ReadonlyMap<number, { readonly name: string }> = new Map([
+  [WAL_PORT, { name: "WAL entry" }],
+  [SURVEY_PORT, { name: "survey" }],
+]);
 
 const SURVEY_TIMEOUT = 5 * SECOND;
 
@@ -32,6 +39,7 @@ export const walStreamAsWritten: Topology = {
     { role: "disk", holders: () => [], whenVacant: "primary" },
   ],
   tracesChanges: true,
+  nameMessage: ({ port, request }) => (request === undefined ? MESSAGE_NAMES.get(port) : undefined),
   invariants: [],
   actions: [],
   // Requests, replies and entries; primary and replica.

@@ -1,6 +1,7 @@
 import { SECOND } from "../../../host/time.ts";
 import { complexityOf as complexityOfRaft } from "../../raft/checks/complexity.ts";
 import type { ModePromise } from "../../promises.ts";
+import { nameRaftMessage } from "../../raft/message-names.ts";
 import type { Complexity, Topology } from "../../topology.ts";
 import { complexityOf } from "../checks/complexity.ts";
 import { walStream, walStreamSemi } from "../wal-stream.ts";
@@ -53,6 +54,7 @@ export function supervised(id: string, parts?: SupervisorParts): Topology {
     complexity: supervisedComplexity(),
     // The lease is read and renewed all the time.
     idlePackets: () => undefined,
+    nameMessage: (message) => design.nameMessage?.(message) ?? nameRaftMessage(message),
     startNode: (host, config) =>
       new SupervisedNode(host, config, SETTINGS, new AutomaticFailover(host, config, SETTINGS.sync), parts),
   };

@@ -1,0 +1,77 @@
+import { Codec, CodecError } from "./codec.ts";
+import { decodeUtf8 } from "./utf8.ts";
+
+/** What a trace calls a message of the network. */
+export interface MessageName {
+  /** Short, with the number or key that tells it from its neighbours: "AppendEntries 12", "write k03". */
+  readonly name: string;
+  /** How the message answers what `name` stands for. People read this in their language. */
+  readonly outcome?: "ok" | "granted" | "refused" | "reply";
+  /** The value that an answer carries, or the code of a refusal. */
+  readonly detail?: string;
+  /** Whether such messages also flow while nothing happens, such as heartbeats and polls. Views fold or dim them. */
+  readonly routine?: boolean;
+}
+
+/** A message that a program has passed to the network. */
+export interface SentMessage {
+  /** The port that was listened on, also for messages from that side. For a datagram, the port that it goes to. */
+  readonly port: number;
+  readonly bytes: Uint8Array;
+  /** The decoded bytes if they are MessagePack, as `Codec` writes it, or JSON; otherwise undefined. */
+  readonly value: unknown;
+  /** For the reply to a `request`, the name of that request. */
+  readonly request: MessageName | undefined;
+}
+
+/** Names a message. Undefined leaves it to {@link defaultName}. */
+export type MessageNamer = (message: SentMessage) => MessageName | undefined;
+
+/** The fields in which protocols commonly say what a message is. */
+const KIND_FIELDS = ["type", "kind", "method", "op", "ask", "do", "cmd", "command"];
+const ROUTINE = /^(heartbeat|ping|pong|keep-?alive|poll|status)/i;
+
+/** Returns the fields of a decoded message; none if it is no map. */
+export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
+  const isMap = typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
+  return isMap ? (value as Readonly<Record<string, unknown>>) : {};
+}
+
+/** Decodes MessagePack or JSON. Returns undefined for other bytes. */
+export function decodedValue(bytes: Uint8Array): unknown {
+  try {
+    return new Codec().decode(bytes);
+  } catch (error) {
+    if (!(error instanceof CodecError)) throw error;
+  }
+  if (bytes[0] !== 0x7b && bytes[0] !== 0x5b) return undefined;
+  try {
+    return JSON.parse(decodeUtf8(bytes));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Names a message by its kind and key, and a reply by its request. Undefined if the message shows neither. */
+export function defaultName({ value, request }: Pick<SentMessage, "value" | "request">): MessageName | undefined {
+  const fields = fieldsOf(value);
+  if (request !== undefined) return { ...request, ...outcomeOf(fields) };
+  const candidates: unknown[] = Array.isArray(value) ? [value[0]] : [value, ...KIND_FIELDS.map((name) => fields[name])];
+  const kind = candidates.find((each) => typeof each === "string");
+  if (kind === undefined) return undefined;
+  const { key } = fields;
+  return { name: typeof key === "string" && key !== "" ? `${kind} ${key}` : kind, routine: ROUTINE.test(kind) };
+}
+
+function outcomeOf({ ok, done, kind, code, value }: Readonly<Record<string, unknown>>): Omit<MessageName, "name"> {
+  if (ok === false || done === false || kind === "refused") {
+    return typeof code === "string" && code !== "" ? { outcome: "refused", detail: code } : { outcome: "refused" };
+  }
+  if (typeof value === "string" || typeof value === "number") return { outcome: "ok", detail: String(value) };
+  return { outcome: ok === true || done === true || kind === "done" ? "ok" : "reply" };
+}
+
+/** Writes the numbers of consecutive entries: "12" or "12-14". */
+export function entryRange(first: number, count: number): string {
+  return count === 1 ? `${first}` : `${first}-${first + count - 1}`;
+}

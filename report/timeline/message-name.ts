@@ -1,0 +1,39 @@
+import type { Message } from "../../checkers/message.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { isMessageId } from "../messages/english.ts";
+import { render, type Language } from "../messages/render.ts";
+
+/** What people call a message of the network. */
+export interface NamedMessage {
+  /** "AppendEntries 12", "vote refused", "LOOKUP 000012.sst". */
+  readonly name: string;
+  /** Whether it also flows while nothing happens: a heartbeat, a poll, or a packet that opens or closes a connection. */
+  readonly routine: boolean;
+}
+
+/** The packets of TCP itself. A reset is not routine: it is how a node learns that its peer is gone. */
+const HANDSHAKE: ReadonlySet<unknown> = new Set(["syn", "syn-ack", "ack", "fin"]);
+
+/** Names the message of a "message-sent", "-held", "-delivered" or "-dropped" record. Each of them has the name. */
+export function messageName(record: Pick<TraceRecord, "data">, language: Language = "en"): NamedMessage {
+  return { name: render(nameMessageOf(record.data), language), routine: isRoutineMessage(record) };
+}
+
+/** Returns whether a record is about a routine message; see {@link NamedMessage.routine}. */
+export function isRoutineMessage({ data }: Pick<TraceRecord, "data">): boolean {
+  return data.kind.startsWith("message-") && (data["routine"] === true || HANDSHAKE.has(data["packet"]));
+}
+
+function nameMessageOf({ name, outcome, detail, packet = "data", bytes }: TraceRecord["data"]): Message {
+  if (name === undefined) {
+    const isControl = HANDSHAKE.has(packet) || packet === "rst";
+    const size = bytes === undefined ? "" : ` ${String(bytes)} B`;
+    return {
+      id: "message-name",
+      params: { name: isControl ? String(packet).toUpperCase() : `${String(packet)}${size}` },
+    };
+  }
+  const plain = `message-name-${String(outcome)}`;
+  const id = [...(detail === undefined ? [] : [`${plain}-detail`]), plain].find(isMessageId) ?? "message-name";
+  return { id, params: { name: String(name), detail: String(detail ?? "") } };
+}

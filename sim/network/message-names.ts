@@ -1,0 +1,79 @@
+import { decodedValue, defaultName, type MessageName, type MessageNamer } from "../../host/message-name.ts";
+import { frameId, HEADER } from "../../host/requests.ts";
+import type { SimulatedConnection } from "./connection.ts";
+
+/** A name has to fit next to an arrow. */
+const MAX_LENGTH = 48;
+
+/** Names the messages of a network for its trace. Exists only in runs that trace the world. */
+export class MessageNames {
+  private readonly namer: MessageNamer | undefined;
+  /** The "host:port" of each listener whose connections carry requests and replies, which begin with an id. */
+  private readonly services = new Set<string>();
+  /** The names of the requests without a reply, by the connecting end and the id. */
+  private readonly requests = new WeakMap<SimulatedConnection, Map<number, MessageName>>();
+
+  constructor(namer: MessageNamer | undefined) {
+    this.namer = namer;
+  }
+
+  listening(host: string, port: number, servesRequests: boolean): void {
+    if (servesRequests) this.services.add(`${host}:${port}`);
+    else this.services.delete(`${host}:${port}`);
+  }
+
+  ofDatagram(port: number, bytes: Uint8Array): MessageName | undefined {
+    return this.named(port, bytes, undefined);
+  }
+
+  /** @param sender the end that sends the message */
+  ofSegment(sender: SimulatedConnection, bytes: Uint8Array): MessageName | undefined {
+    const client = sender.accepted ? sender.other : sender;
+    const { host, port } = client.peer;
+    if (!this.services.has(`${host}:${port}`) || bytes.length < HEADER) return this.named(port, bytes, undefined);
+    const open = this.requests.get(client) ?? new Map<number, MessageName>();
+    this.requests.set(client, open);
+    const id = frameId(bytes);
+    const payload = bytes.subarray(HEADER);
+    if (sender === client) {
+      const name = this.named(port, payload, undefined) ?? { name: `request :${port}` };
+      open.set(id, name);
+      return name;
+    }
+    const request = open.get(id);
+    open.delete(id);
+    return this.named(port, payload, request);
+  }
+
+  /** A traced run must equal one without a trace, so a namer gets a copy of the bytes, and its errors stop nothing. */
+  private named(port: number, sent: Uint8Array, request: MessageName | undefined): MessageName | undefined {
+    const bytes = new Uint8Array(sent);
+    const message = { port, bytes, value: decodedValue(bytes), request };
+    try {
+      const found = this.namer?.(message) ?? defaultName(message);
+      if (found === undefined) return undefined;
+      if (typeof found.name !== "string" || typeof (found.detail ?? "") !== "string")
+        throw new TypeError("name and detail must be strings");
+      const { name, detail } = found;
+      return { ...found, name: cut(name), ...(detail === undefined ? {} : { detail: cut(detail) }) };
+    } catch (error) {
+      return { name: `nameMessage failed: ${error instanceof Error ? error.message : String(error)}` };
+    }
+  }
+}
+
+function cut(text: string): string {
+  return text.length <= MAX_LENGTH ? text : `${text.slice(0, MAX_LENGTH - 1)}…`;
+}
+
+/** Returns the fields with which a trace event carries a name. */
+export function nameFields(label: MessageName | undefined): Partial<MessageName> {
+  if (label === undefined) return {};
+  const { name, outcome, detail, routine } = label;
+  return {
+    name,
+    ...(outcome === undefined ? {} : { outcome }),
+    ...(detail === undefined ? {} : { detail }),
+    ...(routine === true ? { routine } : {}),
+  };
+}

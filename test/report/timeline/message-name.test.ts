@@ -1,0 +1,61 @@
+import { describe, expect, test } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { messageName } from "../../../report/timeline/message-name.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import { runPlanOn } from "../../../runs/run.ts";
+import { topologyNamed } from "../../../scenarios/catalogue.ts";
+import { register } from "../../../scenarios/register.ts";
+import { RetainedTrace } from "../../../sim/trace.ts";
+import type { Topology } from "../../../topologies/topology.ts";
+
+const drain = new NodeDrain();
+
+/** Runs a few operations without faults, and names each message that was sent. */
+async function sentBy(id: string, changes: Partial<Topology> = {}) {
+  const topology = { ...(topologyNamed(id) as Topology), ...changes };
+  const drawn = drawPlan(register, id, 1);
+  const clients = drawn.clients.map((client) => ({ ...client, steps: client.steps.slice(0, 6) }));
+  const plan = { ...drawn, cluster: { ...drawn.cluster, replicas: 2 }, clients, faults: [] };
+  const trace = new RetainedTrace();
+  const traced = await runPlanOn(topology, plan, { drain, trace });
+  const untraced = await runPlanOn(topology, plan, { drain });
+  expect(traced.fingerprint).toBe(untraced.fingerprint);
+  const sent = trace.records.filter(({ data }) => data.kind === "message-sent");
+  return sent.map((record) => messageName(record));
+}
+
+describe("the messages of a run", () => {
+  test.each([
+    ["single", [/^write k\d+$/, /^write k\d+ ok$/]],
+    ["shared-disk:as-written", [/^LOOKUP \S+$/, /^LOOKUP \S+ refused: ENOENT$/, /^WRITE \d+\.log ok$/]],
+    ["wal-stream:semi", [/^hello LSN \d+$/, /^WAL \d+/, /^ack \d+$/]],
+    ["wal-stream:async:as-written", [/^WAL entry$/]],
+    ["raft:read-index", [/^RequestVote term 1$/, /^vote granted$/, /^AppendEntries \d+/, /^ack \d+$/]],
+    ["sharded:read-index", [/^AppendEntries \d+ g\d+$/, /^write k\d+ g\d+$/]],
+  ])("of %s all have names", async (id, patterns) => {
+    const names = await sentBy(id);
+    const notable = names.filter(({ routine }) => !routine).map(({ name }) => name);
+    for (const pattern of patterns) expect(notable).toContainEqual(expect.stringMatching(pattern));
+    expect(names.filter(({ name }) => /^(data|datagram|raw|request) /.test(name))).toEqual([]);
+    expect(notable.filter((name) => /^(heartbeat|SYN|ACK)/.test(name))).toEqual([]);
+  });
+
+  test("have the names that a design gives them, and it cannot change the run by naming them", async () => {
+    const names = await sentBy("single", {
+      nameMessage: ({ bytes, request }) => {
+        bytes.fill(0);
+        if (request !== undefined) throw new Error("no replies");
+        return { name: "Put" };
+      },
+    });
+    expect(names).toContainEqual({ name: "Put", routine: false });
+    expect(names).toContainEqual({ name: "nameMessage failed: no replies", routine: false });
+  });
+});
+
+test("the words of a name are translated, and a protocol's names are not", () => {
+  const inChinese = (fields: object): string =>
+    messageName({ data: { kind: "message-sent", ...fields } }, "zh-CN").name;
+  expect(inChinese({ name: "vote", outcome: "refused" })).toBe("投票被拒绝");
+  expect(inChinese({ name: "AppendEntries 12" })).toBe("AppendEntries 12");
+});

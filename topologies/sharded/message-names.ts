@@ -1,0 +1,34 @@
+import { ByteReader, MalformedBytesError } from "../../engine/index.ts";
+import { defaultName, fieldsOf, type MessageName, type SentMessage } from "../../host/message-name.ts";
+import { encodedName, frameName, nameRaftMessage } from "../raft/message-names.ts";
+
+/** The requests to a group that have no field for their kind, but one named after it. */
+const READS = ["join", "load", "copy", "changes", "middle", "scan"];
+
+/** Names the messages of Raft groups that share a connection, and the requests to a group. "g2" is group 2. */
+export function nameShardedMessage(message: SentMessage): MessageName | undefined {
+  if (message.request !== undefined) return undefined;
+  return requestName(fieldsOf(message.value)) ?? frameName(message.bytes, groupName) ?? nameRaftMessage(message);
+}
+
+function requestName(fields: Readonly<Record<string, unknown>>): MessageName | undefined {
+  const { group, read, operation, do: command } = fields;
+  if (typeof group !== "number") return undefined;
+  const asked = defaultName({ value: read ?? operation, request: undefined })?.name;
+  const kind = typeof command === "string" && command !== "change" ? command : READS.find((name) => name in fields);
+  const name = [kind, asked, `g${group}`].filter((part) => part !== undefined).join(" ");
+  // The balancer polls the load of every group.
+  return { name, routine: kind === "load" };
+}
+
+function groupName(bytes: Uint8Array): MessageName | undefined {
+  const reader = new ByteReader(bytes);
+  try {
+    const group = reader.varint();
+    const named = encodedName(bytes.subarray(reader.position));
+    return named === undefined || named.routine === true ? named : { ...named, name: `${named.name} g${group}` };
+  } catch (error) {
+    if (error instanceof MalformedBytesError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,44 @@
+import { entryRange, type MessageName, type SentMessage } from "../../host/message-name.ts";
+import { FrameError } from "./frames.ts";
+import { decodeMessage, isHeartbeat, type StreamMessage } from "./stream-protocol.ts";
+
+/** Names the frames between a primary and its replicas. */
+export function nameStreamMessage({ bytes }: SentMessage): MessageName | undefined {
+  try {
+    return streamName(decodeMessage(bytes).message);
+  } catch (error) {
+    if (error instanceof FrameError) return undefined;
+    throw error;
+  }
+}
+
+function streamName(message: StreamMessage): MessageName {
+  switch (message.kind) {
+    case "entries": {
+      const { previous, entries } = message;
+      if (entries.length === 0) return { name: "heartbeat", routine: true };
+      return { name: `WAL ${entryRange(previous.lsn + 1, entries.length)}` };
+    }
+    case "ack":
+      if (isHeartbeat(message) || message.ping) return { name: "heartbeat", routine: true };
+      return { name: `ack ${message.flushed}` };
+    case "hello":
+      return { name: `hello LSN ${message.last}` };
+    case "welcome":
+      return { name: `welcome epoch ${message.epoch}` };
+    case "diverged":
+      return { name: `diverged LSN ${message.ancestor}` };
+    case "refused":
+      return { name: "hello", outcome: "refused", detail: message.code };
+    case "fetch":
+      return { name: "fetch" };
+    case "fetched":
+      return { name: "fetch", outcome: "ok" };
+    case "snapshot":
+      return { name: `snapshot ${message.applied.lsn}` };
+    case "chunk":
+      return { name: "snapshot chunk" };
+    case "snapshot-end":
+      return { name: "snapshot end" };
+  }
+}
