@@ -52,15 +52,21 @@ export function decodedValue(bytes: Uint8Array): unknown {
   }
 }
 
-/** Names a message by its kind and key, and a reply by its request. Undefined if the message shows neither. */
+/** Names a message by its kind and key, and a reply by its request. Undefined if its bytes show nothing. */
 export function defaultName({ value, request }: Pick<SentMessage, "value" | "request">): MessageName | undefined {
   const fields = fieldsOf(value);
   if (request !== undefined) return { ...request, ...outcomeOf(fields) };
   const candidates: unknown[] = Array.isArray(value) ? [value[0]] : [value, ...KIND_FIELDS.map((name) => fields[name])];
-  const kind = candidates.find((each) => typeof each === "string");
+  const kind = candidates.find((each) => typeof each === "string") ?? shapeOf(fields);
   if (kind === undefined) return undefined;
   const { key } = fields;
   return { name: typeof key === "string" && key !== "" ? `${kind} ${key}` : kind, routine: ROUTINE.test(kind) };
+}
+
+/** Messages without a field for their kind differ in which fields they have. */
+function shapeOf(fields: Readonly<Record<string, unknown>>): string | undefined {
+  const names = Object.keys(fields);
+  return names.length === 0 ? undefined : `{${names.join(",")}}`;
 }
 
 function outcomeOf({ ok, done, kind, code, value }: Readonly<Record<string, unknown>>): Omit<MessageName, "name"> {

@@ -2,7 +2,8 @@ import type { Topology } from "../topologies/topology.ts";
 import { msg } from "../checkers/translatable.ts";
 import { PlanError } from "./cluster.ts";
 import { LOAD_CLIENTS } from "./load/load.ts";
-import { clientsByMachine, type Plan } from "./plan.ts";
+import type { RecordedOperation } from "./operation-log.ts";
+import { clientsByMachine, WORKLOAD_KINDS, type ClientPlan, type Plan } from "./plan.ts";
 
 /** The machine on which the verifier runs. */
 export const VERIFIER = "verifier";
@@ -28,6 +29,20 @@ export function clientsOf(plan: Plan): string[] {
     ...(plan.healing === undefined ? [] : [VERIFIER]),
     ...(plan.onCall === undefined ? [] : [OPERATOR]),
   ];
+}
+
+/** The process under which a load's prepared values are recorded. Those of its clients follow it, in turns. */
+export const PREPARATION_PROCESS = LOAD_CLIENTS.length + WORKLOAD_KINDS.length;
+
+/**
+ * Returns the name of the client that carried out an operation in a run of a plan. This is the name of its machine, or
+ * "client@machine" if it runs on the machine of another.
+ */
+export function clientNameOf({ process, by }: Pick<RecordedOperation, "process" | "by">, plan: Plan): string {
+  if (by !== "client") return by === "verifier" ? VERIFIER : by;
+  if (plan.load !== undefined) return LOAD_CLIENTS[(process - PREPARATION_PROCESS - 1) % LOAD_CLIENTS.length] as string;
+  const { name, machine = name } = plan.clients[process] as ClientPlan;
+  return machine === name ? name : `${name}@${machine}`;
 }
 
 /** @throws PlanError when a client has the name of one of the topology's machines */

@@ -23,6 +23,7 @@ import type { FaultReport } from "./faults/fault-report.ts";
 import { definitionOf } from "./faults/fault-table.ts";
 import { EffectWatch } from "./effect-watch.ts";
 import { InvariantWatch } from "./invariant-watch.ts";
+import { withNamedClients } from "./judge/client-names.ts";
 import { judge, OBSERVED_KINDS } from "./judge/judge.ts";
 import type { CheckBudget } from "./judge/order.ts";
 import { completionsOf, undisturbedSteps } from "./judge/refused-steps.ts";
@@ -264,7 +265,8 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
   const verdict = findings.length > 0 ? "violated" : undecided.length > 0 ? "unknown" : "holds";
   const metrics = options.unmeasured === true ? [] : measureRun(remains);
   const tested = testedBy({ topology, plan, promises, operations, faults });
-  return { verdict, findings, undecided, failure, ...common, tested, metrics };
+  const named = withNamedClients(findings, operations, plan);
+  return { verdict, findings: named, undecided, failure, ...common, tested, metrics };
 }
 
 /** True time at which the first of these faults struck; Infinity if none did. */

@@ -1,3 +1,4 @@
+import { folded } from "../../report/timeline/fold.ts";
 import { signOf } from "../../report/timeline/glyph.ts";
 import type { Timeline, TimelineRow } from "../../report/timeline/timeline.ts";
 import { formatMoment } from "../../report/format.ts";
@@ -16,16 +17,17 @@ const NAMES_GROUP: ReadonlySet<string> = new Set(["event-replica-began", "event-
 
 /**
  * Prints a timeline with one column for each machine, within the maximum width. If there are more machines than columns, those that
- * matter least share the first column, in which each text begins with the machine's name.
+ * matter least share the first column, in which each text begins with the machine's name. Similar rows are folded.
  */
-export function printTimeline(out: Terminal, shown: Timeline, lanes: readonly string[]): void {
-  const moments = shown.rows.map((row) => formatMoment(row.time));
+export function printTimeline(out: Terminal, timeline: Timeline, lanes: readonly string[]): void {
+  const rows = folded(timeline.rows.filter(({ implied }) => implied !== true));
+  const moments = rows.map((row) => formatMoment(row.time));
   const momentWidth = Math.max(4, ...moments.map((moment) => moment.length)) + GAP;
   const room = out.width - momentWidth;
-  const used = new Set(shown.rows.map((row) => row.host));
+  const used = new Set(rows.map((row) => row.host));
   const machines = [...new Set([...lanes.filter((lane) => used.has(lane)), ...used])];
   const max = 1 + Math.max(1, Math.floor((room - LAST_LANE) / (NARROWEST_LANE + GAP)));
-  const own = machines.length <= max ? machines : chosen(shown.rows, machines, max - 1);
+  const own = machines.length <= max ? machines : chosen(rows, machines, max - 1);
   const shared = own.length < machines.length ? [out.say("replay-others")] : [];
   const columns = [...shared, ...own];
   const even = Math.floor(room / Math.max(1, columns.length));
@@ -36,7 +38,7 @@ export function printTimeline(out: Terminal, shown: Timeline, lanes: readonly st
   out.write(
     out.bold(`${" ".repeat(Math.max(0, momentWidth - displayWidth(time)))}${time}  ${header}`.trimEnd()) + "\n",
   );
-  shown.rows.forEach((row, index) => {
+  rows.forEach((row, index) => {
     const lane = own.indexOf(row.host);
     // A machine without a column of its own has the index -1, which leads to the shared column before the others.
     const indent = " ".repeat((lane + shared.length) * (width + GAP));
@@ -67,8 +69,8 @@ function chosen(rows: readonly TimelineRow[], machines: readonly string[], count
     const before = worth.get(String(machine));
     if (before !== undefined) worth.set(String(machine), before + points);
   };
-  for (const { host, message, violation, label } of near) {
-    const { weight } = signOf(message.id.replace("event-", ""));
+  for (const { host, event, message, violation, label } of near) {
+    const { weight } = signOf(event?.kind ?? message.id.replace("event-", ""));
     add(host, weight > 0 ? rows.length : 1);
     if (!violation && label === undefined) continue;
     for (const machine of [host, ...Object.values(message.params)]) add(machine, rows.length ** 2);

@@ -1,6 +1,7 @@
 import type { Message } from "../../checkers/message.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, type Language } from "../../report/messages/render.ts";
+import { escaped, INVISIBLE, printable } from "../../report/printable.ts";
 
 /** An output stream with the language of its reader. It has colours only if a person reads it. */
 export interface Terminal {
@@ -39,21 +40,7 @@ const MIN_WIDTH = 50;
 /** Longer lines are hard to read. */
 const MAX_WIDTH = 160;
 
-/** Control characters, characters that change the direction of text, and halves of characters. */
-const INVISIBLE = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/gu;
-
-/**
- * Makes users' text safe to print: what would move the terminal's cursor or end the line becomes an escape sequence, as
- * in JSON. Continuous integration takes "##[" for the beginning of a command, wherever it stands in a line.
- */
-export function printable(text: string): string {
-  return text.replaceAll(INVISIBLE, escaped).replaceAll("##[", "#\\#[");
-}
-
-function escaped(character: string): string {
-  const inJson = JSON.stringify(character).slice(1, -1);
-  return inJson.length > 1 ? inJson : `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-}
+export { printable };
 
 /** Moves the cursor to the beginning of a line that is drawn again, and clears the line. */
 export const CLEAR_LINE = "\r\u001b[K";

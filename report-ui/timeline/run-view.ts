@@ -2,7 +2,6 @@ import { batch, computed, effect, signal, type ReadonlySignal, type Signal } fro
 import type { Message } from "../../checkers/message.ts";
 import { Weight } from "../../report/timeline/glyph.ts";
 import type { LaneKind } from "../../report/timeline/lanes.ts";
-import { operationText } from "../../report/timeline/operation-text.ts";
 import { messageOf } from "../../report/timeline/record-message.ts";
 import { Moments } from "../../report/timeline/moments.ts";
 import type { MessageId } from "../../report/messages/english.ts";
@@ -248,8 +247,7 @@ export class RunView {
 
   /** Returns the sentence of a record in the language of the page. */
   sentence(record: TraceRecord): string {
-    const language = this.language.value;
-    return operationText(record, language) ?? render(messageOf(record.data), language);
+    return render(messageOf(record.data), this.language.value);
   }
 
   hasStatus(record: TraceRecord, status: Status): boolean {

@@ -171,7 +171,15 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "event-epoch-began": "开始 epoch {epoch}，接在第 {after} 条之后",
 
   "event-client-invoked": "{op} {key}",
-  "event-client-answered": "{op} {key} 成功",
+  "event-client-writes": "{op} {key} = {value}",
+  "event-client-invoked-with": "{op} {key} {value}",
+  "event-client-answered": "{op} {key} ✔",
+  "event-client-found": "{op} {key} → {value:value}，来自 {node}",
+  "event-client-wrote": "{op} {key} = {value} ✔ 由 {node} 确认",
+  "event-client-changed": "{op} {key} ✔ 由 {node} 确认",
+  "event-client-changed-with": "{op} {key} {value} ✔ 由 {node} 确认",
+  "event-client-unsure": "{op} {key}：{code}，结果未知",
+  "event-client-refused-by": "{op} {key}：{node} 返回 {code}",
   "event-client-refused": "{op} {key}：{code}",
 
   "event-open-failed": "打开 {path:name}：{code}",

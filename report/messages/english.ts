@@ -186,7 +186,15 @@ const messages = {
   "event-epoch-began": "begins epoch {epoch} after entry {after}",
 
   "event-client-invoked": "{op} {key}",
-  "event-client-answered": "{op} {key} ok",
+  "event-client-writes": "{op} {key} = {value}",
+  "event-client-invoked-with": "{op} {key} {value}",
+  "event-client-answered": "{op} {key} ✔",
+  "event-client-found": "{op} {key} → {value:value} from {node}",
+  "event-client-wrote": "{op} {key} = {value} ✔ by {node}",
+  "event-client-changed": "{op} {key} ✔ by {node}",
+  "event-client-changed-with": "{op} {key} {value} ✔ by {node}",
+  "event-client-unsure": "{op} {key}: {code}, outcome unknown",
+  "event-client-refused-by": "{op} {key}: {code} from {node}",
   "event-client-refused": "{op} {key}: {code}",
 
   "event-open-failed": "opens {path:name}: {code}",

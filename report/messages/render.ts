@@ -1,7 +1,8 @@
 import type { Message } from "../../checkers/message.ts";
-import { formatCount, formatDuration } from "../format.ts";
+import { formatCount, formatDuration, formatMoment } from "../format.ts";
 import { chinese } from "./chinese.ts";
 import { english, isMessageId, type Catalogue } from "./english.ts";
+import { withClientNames } from "./named-clients.ts";
 
 export type Language = "en" | "zh-CN";
 
@@ -28,9 +29,12 @@ export function render(message: Message, language: Language = "en", others?: For
     return [id, ...fields].join(" ");
   }
   let text = "";
-  for (const part of template.split(/(\{[^}]*\})/)) {
+  for (const part of withClientNames(template, params).split(/(\{[^}]*\})/)) {
     const [, name, format] = /^\{(\w+)(?::(\w+))?\}$/.exec(part) ?? [];
-    text = joined(text, name === undefined ? part : shown(name, params[name], format, language, others));
+    if (name === undefined) text = joined(text, part);
+    // The parameter is the id of a template for a part of the sentence, which has the same parameters.
+    else if (format === "nested") text = joined(text, render({ id: String(params[name]), params }, language, others));
+    else text = joined(text, shown(name, params[name], format, language, others));
   }
   return text;
 }
@@ -84,6 +88,7 @@ export function wordFor(
 
 const formats: Formats = new Map([
   ["duration", (value) => formatDuration(Number(value))],
+  ["moment", (value) => formatMoment(Number(value))],
   ["count", (value) => formatCount(Number(value))],
   // The last part of a path, or of each path in a list.
   [

@@ -33,9 +33,6 @@ export const runScreensEnglish = {
 
   "timeline-hint-touch": "Drag to pan · pinch to zoom · tap an event",
 
-  "operation-changes": "{op} {key} = {value}",
-  "operation-changed": "{op} {key} = {value} ok",
-  "operation-found": "{op} {key} → {value:value}",
   "key-history": "What clients saw of {key}",
   "calm-title": "What clients noticed",
   "calm-lost": "acknowledged writes lost: {count:count}",
@@ -192,9 +189,6 @@ export const runScreensChinese: Readonly<Record<keyof typeof runScreensEnglish, 
 
   "timeline-hint-touch": "拖动平移 · 双指缩放 · 轻点事件",
 
-  "operation-changes": "{op} {key} = {value}",
-  "operation-changed": "{op} {key} = {value} 成功",
-  "operation-found": "{op} {key} → {value:value}",
   "key-history": "客户端看到的 {key}",
   "calm-title": "客户端受到的影响",
   "calm-lost": "丢失 {count:count} 条已确认的写入",

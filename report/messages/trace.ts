@@ -1,12 +1,16 @@
 /**
- * Routine and minor events of machines, nodes and the network, in English. The page lists every event of a run; the terminal's
- * timeline leaves these out.
+ * Routine and minor events of machines, nodes and the network, in English. A whole run shows them; the events that
+ * explain a finding leave them out.
  */
 export const traceEnglish = {
-  "trace-message-sent": "sends {packet} to {to}, {bytes} bytes",
-  "trace-message-delivered": "receives {packet} from {from}, {bytes} bytes",
-  "trace-message-held": "{packet} to {to} is delayed",
-  "trace-message-dropped": "{packet} from {from} to {to} is lost: {cause}",
+  "trace-as-traced": "{text}",
+  "timeline-repeated": "{repeated:nested} ({repeats:count} times until {until:moment})",
+  "timeline-similar": "{repeated:nested} (and {repeats:count} more like it)",
+
+  "trace-message-sent": "sends {message:nested} to {to}",
+  "trace-message-delivered": "receives {message:nested} from {from}",
+  "trace-message-held": "{message:nested} to {to} is delayed",
+  "trace-message-dropped": "{message:nested} from {from} to {to} is lost: {cause}",
   "trace-message-ignored": "ignores a message from {from}: {reason}",
   "trace-frame-dropped": "drops a frame from {from}: {fault}",
   "trace-connection-opened": "connects to {peer}",
@@ -87,10 +91,14 @@ export const traceEnglish = {
 
 /** The same in Simplified Chinese. */
 export const traceChinese: Readonly<Record<keyof typeof traceEnglish, string>> = {
-  "trace-message-sent": "向 {to} 发送 {packet}，{bytes} 字节",
-  "trace-message-delivered": "收到来自 {from} 的 {packet}，{bytes} 字节",
-  "trace-message-held": "发往 {to} 的 {packet} 被延迟投递",
-  "trace-message-dropped": "从 {from} 发往 {to} 的 {packet} 丢失：{cause}",
+  "trace-as-traced": "{text}",
+  "timeline-repeated": "{repeated:nested}（至 {until:moment} 共 {repeats:count} 次）",
+  "timeline-similar": "{repeated:nested}（另有 {repeats:count} 条类似事件）",
+
+  "trace-message-sent": "向 {to} 发送 {message:nested}",
+  "trace-message-delivered": "收到来自 {from} 的 {message:nested}",
+  "trace-message-held": "发往 {to} 的 {message:nested} 被延迟投递",
+  "trace-message-dropped": "从 {from} 发往 {to} 的 {message:nested} 丢失：{cause}",
   "trace-message-ignored": "忽略来自 {from} 的消息：{reason}",
   "trace-frame-dropped": "丢弃来自 {from} 的帧：{fault}",
   "trace-connection-opened": "连接 {peer}",

@@ -54,6 +54,7 @@ export const walStreamEnglish = {
     "{host} had applied its log only up to entry {own} and answered {f}({key}) with {value:value}. But {age:duration} earlier {what} on {other} had already shown entry {newer} ({found:value}): {host} returned outdated data.",
 
   "event-applied": "applies up to entry {lsn}",
+  "event-applied-run": "applies entries {first} to {last}",
   "event-epoch-promised": "promises to follow no primary of an epoch before {epoch}",
   "event-became-primary": "becomes primary of epoch {epoch}, log up to entry {last}",
   "event-stepped-down": "steps down: epoch {later} has begun",
@@ -212,6 +213,7 @@ export const walStreamChinese: Readonly<Record<keyof typeof walStreamEnglish, st
     "{host} 只应用到日志第 {own} 条，{f}({key}) 返回 {value:value}；而 {age:duration} 之前，客户端在 {other} 上的 {what} 已反映第 {newer} 条（{found:value}）：{host} 返回了旧数据。",
 
   "event-applied": "应用到第 {lsn} 条",
+  "event-applied-run": "应用第 {first} 至 {last} 条",
   "event-epoch-promised": "承诺不再跟随 epoch {epoch} 之前的主节点",
   "event-became-primary": "成为 epoch {epoch} 的主节点，日志到第 {last} 条",
   "event-stepped-down": "主动退位：epoch {later} 已开始",

@@ -1,6 +1,7 @@
 import type { TraceRecord } from "../../sim/trace.ts";
-import { faultName, type Language } from "../messages/render.ts";
-import { operationText } from "./operation-text.ts";
+import { faultName, render, type Language } from "../messages/render.ts";
+import { messageName } from "./message-name.ts";
+import { messageOf } from "./record-message.ts";
 
 /**
  * Returns a short label for the bar that a record begins, such as a key, a number or the name of a fault, or "".
@@ -15,7 +16,11 @@ export function glyphLabel(begin: TraceRecord, language: Language, end = begin):
   };
   switch (data.kind) {
     case "client-invoked":
-      return operationText(end, language) ?? operationText(begin, language) ?? `${field("op")} ${field("key")}`.trim();
+      return render(messageOf(end.data.kind === "client-answered" ? end.data : data), language);
+    case "message-sent":
+    case "message-held":
+    case "message-dropped":
+      return "packet" in data ? messageName(begin, language).name : "";
     case "fault-began":
       return `${faultName(field("fault"), language)} · ${host}`;
     case "flush-started":

@@ -14,6 +14,9 @@ export interface NamedMessage {
 /** The packets of TCP itself. A reset is not routine: it is how a node learns that its peer is gone. */
 const HANDSHAKE: ReadonlySet<unknown> = new Set(["syn", "syn-ack", "ack", "fin"]);
 
+/** What clients append to the label of a value: its size, and filler (runs/plan.ts). */
+const PADDING = /\|\d+\|[.…]*$/;
+
 /** Names the message of a "message-sent", "-held", "-delivered" or "-dropped" record. Each of them has the name. */
 export function messageName(record: Pick<TraceRecord, "data">, language: Language = "en"): NamedMessage {
   return { name: render(nameMessageOf(record.data), language), routine: isRoutineMessage(record) };
@@ -24,7 +27,13 @@ export function isRoutineMessage({ data }: Pick<TraceRecord, "data">): boolean {
   return data.kind.startsWith("message-") && (data["routine"] === true || HANDSHAKE.has(data["packet"]));
 }
 
-function nameMessageOf({ name, outcome, detail, packet = "data", bytes }: TraceRecord["data"]): Message {
+/** Returns whether an event is about a packet that opens or closes a connection. */
+export function isHandshake(event: TraceRecord["data"]): boolean {
+  return event.kind.startsWith("message-") && HANDSHAKE.has(event["packet"]);
+}
+
+/** Returns the name of a network event's message, in no language yet. */
+export function nameMessageOf({ name, outcome, detail, packet = "data", bytes }: TraceRecord["data"]): Message {
   if (name === undefined) {
     const isControl = HANDSHAKE.has(packet) || packet === "rst";
     const size = bytes === undefined ? "" : ` ${String(bytes)} B`;
@@ -35,5 +44,5 @@ function nameMessageOf({ name, outcome, detail, packet = "data", bytes }: TraceR
   }
   const plain = `message-name-${String(outcome)}`;
   const id = [...(detail === undefined ? [] : [`${plain}-detail`]), plain].find(isMessageId) ?? "message-name";
-  return { id, params: { name: String(name), detail: String(detail ?? "") } };
+  return { id, params: { name: String(name), detail: String(detail ?? "").replace(PADDING, "") } };
 }

@@ -1,6 +1,10 @@
 import { MICROSECOND } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Lanes } from "./lanes.ts";
+import { isHandshake } from "./message-name.ts";
+
+/** The thread of a machine that shows the messages that it sends. Its rows are numbered from 1. */
+const MESSAGES = 0;
 
 /** An event in the trace event format, which Perfetto and chrome://tracing open. Times are in microseconds. */
 export type PerfettoEvent =
@@ -49,6 +53,14 @@ export function perfettoTrace(
         args: { ...begin.data, ...end.data },
       });
     }
+  }
+  for (const record of records) {
+    const { host, time, data } = record;
+    if (data.kind !== "message-sent" || isHandshake(data)) continue;
+    // The first lane of a machine is its main one.
+    const pid = lanes.findIndex((lane) => lane.host === host) + 1;
+    const event = { name: label(record, record), cat: data.kind, pid, tid: MESSAGES, ts: time / MICROSECOND };
+    if (pid > 0) traceEvents.push({ ...event, ph: "i", s: "t", args: data });
   }
   return { traceEvents };
 }

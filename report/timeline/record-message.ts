@@ -1,9 +1,68 @@
 import type { TraceEvent } from "../../host/trace.ts";
 import type { Message } from "../../checkers/message.ts";
-import { isMessageId } from "../messages/english.ts";
+import { shortened } from "../format.ts";
+import { english, isMessageId } from "../messages/english.ts";
+import { printable } from "../printable.ts";
+import { isRead } from "./glyph.ts";
+import { nameMessageOf } from "./message-name.ts";
+
+/** The id of the message for an event that has no template, such as one of a user's design. */
+export const AS_TRACED = "trace-as-traced";
+
+/** Converts a trace event to a message for people. Without a template that fits, it shows its kind and fields. */
+export function messageOf(event: TraceEvent): Message {
+  const params = paramsOf(event);
+  const fitting = candidatesFor(event, params).find(
+    (message) => isMessageId(message.id) && shownParams(message.id).every(({ name }) => name in message.params),
+  );
+  return fitting ?? { id: AS_TRACED, params: { text: asTraced(event) } };
+}
+
+/** Returns the parameters that a template shows, each with the name of its format or "". */
+export function shownParams(id: string): { readonly name: string; readonly format: string }[] {
+  const template = isMessageId(id) ? english[id] : "";
+  return [...template.matchAll(/\{(\w+):?(\w*)\}/g)].map(([, name = "", format = ""]) => ({ name, format }));
+}
+
+/** Returns the messages that may describe an event, the best first. A user's event may have the kind of one of ours. */
+function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] {
+  const { kind } = event;
+  const plain = [`event-${kind}`, `trace-${kind}`].map((id) => ({ id, params }));
+  if (kind.startsWith("client-")) return [...operationMessages(kind, params), ...plain];
+  if (kind.startsWith("message-") && "packet" in params) {
+    const name = nameMessageOf(event);
+    return [{ id: `trace-${kind}`, params: { ...params, ...name.params, message: name.id } }];
+  }
+  // The network did not lose this one: a node ignored it.
+  if (kind === "message-dropped") return [{ id: "trace-message-ignored", params }];
+  // The shared disk's operator calls a step an action.
+  if (kind === "operator-step" && params["action"] !== undefined) {
+    return [{ id: "event-operator-step", params: { ...params, step: params["action"] } }];
+  }
+  // A call on a disk that failed. Failed operations of nodes have their own templates.
+  if ("injected" in params && kind.endsWith("-failed")) {
+    const call = { id: "trace-call-failed", params: { ...params, call: kind.slice(0, -"-failed".length) } };
+    return [...plain.filter(({ id }) => id !== "event-close-failed"), call];
+  }
+  return plain;
+}
+
+/** Describes what a client asked for or was told, with the value and the node where the event has them. */
+function operationMessages(kind: string, fields: Message["params"]): Message[] {
+  const { op, value, outcome } = fields;
+  // Transactions and scans can be very long.
+  const shown = value === undefined ? {} : { value: shortened(String(value)) };
+  const params = { ...fields, ...shown };
+  const among = (...ids: string[]): Message[] => ids.map((id) => ({ id: `event-client-${id}`, params }));
+  if (kind === "client-invoked") return among(op === "write" ? "writes" : "invoked-with");
+  if (kind === "client-refused") return outcome === "unknown" && !isRead(op) ? among("unsure") : among("refused-by");
+  if (kind !== "client-answered") return [];
+  if (!isRead(op) && op !== "txn") return among(op === "write" ? "wrote" : "changed-with", "changed");
+  return [{ id: "event-client-found", params: { value: "nothing", ...params } }];
+}
 
 /** Converts the fields of a trace event to parameters of a template. Booleans become words. */
-export function paramsOf(event: TraceEvent): Message["params"] {
+function paramsOf(event: TraceEvent): Message["params"] {
   const params: Record<string, string | number> = {};
   for (const [name, value] of Object.entries(event)) {
     if (typeof value === "string" || typeof value === "number") params[name] = value;
@@ -12,22 +71,19 @@ export function paramsOf(event: TraceEvent): Message["params"] {
   return params;
 }
 
-/** Converts a trace event to a message. If there is no template for it, the message shows its kind and fields. */
-export function messageOf(event: TraceEvent): Message {
-  const params = paramsOf(event);
-  const { kind } = event;
-  // The shared disk's operator calls a step an action.
-  if (kind === "operator-step" && params["action"] !== undefined) {
-    return { id: "event-operator-step", params: { ...params, step: params["action"] } };
+function asTraced({ kind, ...fields }: TraceEvent): string {
+  const pairs = Object.entries(fields).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name}=${fieldText(value)}`],
+  );
+  return printable([kind, ...pairs].join(" "));
+}
+
+/** A design in plain JavaScript can trace any value. */
+function fieldText(value: unknown): string {
+  if (typeof value === "string") return /^[^\s"]+$/.test(value) ? value : JSON.stringify(value);
+  try {
+    return typeof value === "number" || typeof value === "bigint" ? String(value) : JSON.stringify(value);
+  } catch {
+    return "…";
   }
-  // A call on a disk that failed. Failed operations of nodes have their own templates.
-  if (event["injected"] !== undefined && kind.endsWith("-failed") && !isMessageId(`trace-${kind}`)) {
-    return { id: "trace-call-failed", params: { ...params, call: kind.slice(0, -"-failed".length) } };
-  }
-  if (isMessageId(`event-${kind}`)) return { id: `event-${kind}`, params };
-  // Without a number, a node ignored the message; with one, the network lost it.
-  if (kind === "message-dropped" && event["number"] === undefined) return { id: "trace-message-ignored", params };
-  if (isMessageId(`trace-${kind}`)) return { id: `trace-${kind}`, params };
-  const { kind: id = kind, ...rest } = params;
-  return { id: String(id), params: rest };
 }

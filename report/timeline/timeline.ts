@@ -1,14 +1,20 @@
 import type { Duration } from "../../host/time.ts";
+import type { TraceEvent } from "../../host/trace.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Message } from "../../checkers/message.ts";
-import { isMessageId } from "../messages/english.ts";
-import { paramsOf } from "./record-message.ts";
+import { folded } from "./fold.ts";
+import { isHandshake } from "./message-name.ts";
+import { AS_TRACED, messageOf } from "./record-message.ts";
 
 /** A line of a timeline: one event on one machine. */
 export interface TimelineRow {
   readonly time: Duration;
   readonly host: string;
   readonly message: Message;
+  /** What was traced. A row without it is never folded into another. */
+  readonly event?: TraceEvent;
+  /** Whether other rows imply this one. Programs get it, but it is not printed. */
+  readonly implied?: boolean;
   /** Whether this line shows the violation. */
   readonly violation: boolean;
   /** The name that the document gives to this moment. */
@@ -34,7 +40,7 @@ export interface TimelineOptions {
   readonly pastViolation?: boolean;
   readonly from?: Duration;
   readonly to?: Duration;
-  /** The maximum number of rows. The last ones are kept. */
+  /** The maximum number of rows, after similar ones are folded. The last ones are kept. */
   readonly limit?: number;
 }
 
@@ -44,8 +50,19 @@ export interface Timeline {
   readonly omitted: number;
 }
 
-/** Events that are too minor for a line of their own. */
-const NEVER_SHOWN: ReadonlySet<string> = new Set(["flush-started", "node-ready", "database-closed", "table-missing"]);
+/** Bookkeeping, and events whose result has an event of its own. */
+const IMPLIED: ReadonlySet<string> = new Set([
+  "connection-closed",
+  "connection-opened",
+  "database-closed",
+  "directory-created",
+  "directory-synced",
+  "file-delete-started",
+  "flush-started",
+  "lock-released",
+  "node-ready",
+  "table-missing",
+]);
 
 /** Disk events that repeat what the node itself reports. Show them only in the lane of a separate disk. */
 const DISKS_OWN: ReadonlySet<string> = new Set(["file-created", "file-unlinked", "file-renamed"]);
@@ -65,14 +82,7 @@ const ROUTINE: ReadonlySet<string> = new Set([
 /** Events to leave out before a violation, because the next line says the same more clearly. */
 const REPEATED: ReadonlySet<string> = new Set(["open-failed"]);
 
-/** Messages that are merged into one line when they follow each other on a machine, and the field that lists their files. */
-const GATHERED: ReadonlyMap<string, string> = new Map([
-  ["event-file-deleted", "file"],
-  ["event-file-created", "path"],
-  ["event-file-unlinked", "path"],
-]);
-
-/** Converts a trace to readable lines. Events without a message in the catalogue are left out. */
+/** Converts a trace to readable lines: one for each event, or with `within`, for each that helps to explain. */
 export function timeline(records: readonly TraceRecord[], options: TimelineOptions): Timeline {
   const { within, violation, labels, from = 0, to = Infinity, limit = Infinity } = options;
   const context = new Set(options.context);
@@ -83,27 +93,40 @@ export function timeline(records: readonly TraceRecord[], options: TimelineOptio
   for (const record of records) {
     const shown = record === violation;
     if (!hosts.has(record.host) || record.time < from || record.time > to) continue;
-    if (DISKS_OWN.has(record.data.kind) && !disks.has(record.host)) continue;
     const certain = shown || context.has(record);
     if (!certain && within !== undefined && !belongs(record, within, violation, began)) continue;
-    const message = describe(record);
-    if (message === undefined) continue;
+    const message = messageOf(record.data);
+    const implied = !shown && isImplied(record, hosts, disks);
+    if (within !== undefined && (implied || isMinor(record, message))) continue;
     const label = labels?.get(record);
-    const row: TimelineRow = {
+    rows.push({
       time: record.time,
       host: record.host,
       message,
+      event: record.data,
+      ...(implied ? { implied } : {}),
       violation: shown && options.harmless !== true,
       ...(label === undefined ? {} : { label }),
-    };
-    const last = rows.at(-1);
-    const gathered = last === undefined ? undefined : gather(last, row);
-    if (gathered === undefined) rows.push(row);
-    else rows[rows.length - 1] = gathered;
+    });
     if (shown && options.pastViolation !== true) break;
   }
-  const kept = rows.slice(Math.max(0, rows.length - limit));
-  return { rows: kept, omitted: rows.length - kept.length };
+  const lines = limit === Infinity ? rows : folded(rows);
+  const kept = lines.slice(Math.max(0, lines.length - limit));
+  return { rows: kept, omitted: lines.length - kept.length };
+}
+
+function isImplied({ host, data }: TraceRecord, hosts: ReadonlySet<string>, disks: ReadonlySet<string>): boolean {
+  if (DISKS_OWN.has(data.kind)) return !disks.has(host);
+  if (data.kind === "message-delivered" && hosts.has(String(data["from"]))) return true;
+  return IMPLIED.has(data.kind) || (isHandshake(data) && data.kind !== "message-dropped");
+}
+
+/**
+ * Returns whether an event is too minor for an explanation, as are those of report/messages/trace.ts. The events of a
+ * user's design never are. They have no template, but unlike those of the simulator they belong to an incarnation.
+ */
+function isMinor({ incarnation }: TraceRecord, { id }: Message): boolean {
+  return id === AS_TRACED ? incarnation === 0 : !id.startsWith("event-");
 }
 
 /** Returns whether a record helps to explain the violation. @param began when the failed read began */
@@ -128,19 +151,4 @@ function beginningOf(violation: TraceRecord | undefined, records: readonly Trace
       time <= violation.time,
   );
   return began?.time ?? 0;
-}
-
-/** Converts a trace event to a message. Returns undefined if the event has none, or is too minor to show. */
-function describe({ data }: TraceRecord): Message | undefined {
-  const id = `event-${data.kind}`;
-  if (NEVER_SHOWN.has(data.kind) || !isMessageId(id)) return undefined;
-  return { id, params: paramsOf(data) };
-}
-
-function gather(last: TimelineRow, next: TimelineRow): TimelineRow | undefined {
-  const field = GATHERED.get(next.message.id);
-  if (field === undefined || last.host !== next.host || last.message.id !== next.message.id) return undefined;
-  if (last.violation || next.violation || last.label !== undefined || next.label !== undefined) return undefined;
-  const list = `${last.message.params[field] ?? ""}, ${next.message.params[field] ?? ""}`;
-  return { ...last, message: { id: last.message.id, params: { ...last.message.params, [field]: list } } };
 }

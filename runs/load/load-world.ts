@@ -6,7 +6,8 @@ import type { Recorder } from "../client.ts";
 import type { Cluster } from "../cluster.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
 import { linkProfile } from "../hardware.ts";
-import { WORKLOAD_KINDS, type Plan } from "../plan.ts";
+import { PREPARATION_PROCESS } from "../machine-names.ts";
+import { type Plan } from "../plan.ts";
 import type { UsedKeys } from "../verifier.ts";
 import { runLoadClient } from "./load-client.ts";
 import { attemptTime, fullLoad, heldUpTime, LOAD_CLIENTS, type FullLoad, type Load } from "./load.ts";
@@ -45,7 +46,7 @@ export class LoadWorld {
       now: () => simulation.kernel.now,
       recorded: new Set<string>(),
       // The verifier has the numbers before this one.
-      process: LOAD_CLIENTS.length + WORKLOAD_KINDS.length,
+      process: PREPARATION_PROCESS,
       recovery: load.recovery && new RecoveryWatch(load.recovery, heldUpTime(this.load)),
     };
     this.clients = LOAD_CLIENTS.map((name) => {

@@ -8,7 +8,27 @@ import { traceOf } from "../support/trace-of.ts";
 describe("the description of an event", () => {
   test.each([
     [{ kind: "flush-finished", file: 7 }, "flush → 000007.sst"],
-    [{ kind: "message-sent", packet: "data", to: "n1", bytes: 92 }, "sends data to n1, 92 bytes"],
+    [{ kind: "message-sent", packet: "data", to: "n1", bytes: 92 }, "sends data 92 B to n1"],
+    [{ kind: "message-sent", packet: "data", to: "n1", name: "vote", outcome: "refused" }, "sends vote refused to n1"],
+    [
+      { kind: "message-delivered", packet: "data", from: "n1", name: "read k", outcome: "ok", detail: "a-4|20|....." },
+      "receives read k → a-4 from n1",
+    ],
+    [{ kind: "client-invoked", op: "write", key: "k03", value: "a-5" }, "write k03 = a-5"],
+    [{ kind: "client-answered", op: "write", key: "k03", value: "a-5", node: "n1" }, "write k03 = a-5 ✔ by n1"],
+    [{ kind: "client-answered", op: "delete", key: "k03", node: "n1" }, "delete k03 ✔ by n1"],
+    [{ kind: "client-answered", op: "read", key: "k00", value: "a-4", node: "n2" }, "read k00 → a-4 from n2"],
+    [{ kind: "client-answered", op: "read", key: "k00", node: "n2" }, "read k00 → nothing from n2"],
+    [
+      { kind: "client-refused", op: "write", key: "k", outcome: "failed", code: "not-primary", node: "n2" },
+      "write k: not-primary from n2",
+    ],
+    [
+      { kind: "client-refused", op: "write", key: "k", outcome: "unknown", code: "timeout" },
+      "write k: timeout, outcome unknown",
+    ],
+    [{ kind: "applied", change: 4 }, "applied change=4"],
+    [{ kind: "odd\u001b[2J", text: "two\nlines" }, String.raw`odd\u001b[2J text="two\nlines"`],
     [
       { kind: "message-dropped", packet: "data", from: "n1", to: "n2", number: 3, cause: "rule" },
       "data from n1 to n2 is lost: rule",

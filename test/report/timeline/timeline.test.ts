@@ -44,6 +44,7 @@ describe("a timeline", () => {
       "      time  primary                       replica-1                     disk",
       "  0.000 ms  flush → 000007.sst",
       "  1.000 ms                                loads version 9: 4,5,6,7",
+      "  2.000 ms  something-nobody-has-words-for",
       "  3.000 ms  deletes 000004.sst, 000005.sst",
       "  5.000 ms                                                              −000004.sst",
       "  6.000 ms                                cannot read 000005.sst: ENOENT ✘",
@@ -63,7 +64,7 @@ describe("a timeline", () => {
     expect(shown({ violation: VIOLATION, pastViolation: true }).at(-1)).toBe("event-wal-created");
     const last = timeline(RECORDS, { hosts: HOSTS, disks: DISKS, limit: 2 });
     expect(last.rows).toHaveLength(2);
-    expect(last.omitted).toBe(4);
+    expect(last.omitted).toBe(5);
   });
 
   test("fits the terminal in both languages, however long the texts are", () => {
@@ -78,7 +79,7 @@ describe("a timeline", () => {
   test("gives columns to the machines that matter if there are too many, and lets the others share one", () => {
     const nodes = Array.from({ length: 9 }, (_, index) => `node-${index + 1}`);
     const records = [
-      ...nodes.map((node, index) => record(index, node, { kind: "applied", position: 1, group: index % 3 })),
+      ...nodes.map((node, index) => record(index, node, { kind: "applied", lsn: 1, group: index % 3 })),
       record(9, "node-4", { kind: "wal-created", log: 12 }),
       record(10, "node-8", { kind: "became-leader", term: 2, last: 1, group: 2 }),
       record(11, "client", { kind: "client-answered", op: "read", key: "k", node: "node-6" }),
@@ -90,6 +91,47 @@ describe("a timeline", () => {
     const columnOf = (line: string | undefined, text: string): number | undefined => line?.indexOf(text);
     expect(columnOf(lines[11], "group 2: ")).toBe(columnOf(lines[0], "node-8"));
     expect(lines).toHaveLength(1 + records.length);
+  });
+
+  test("folds runs of similar events when it is printed, and keeps each of them for programs", () => {
+    const sent = (name: string, to: string, routine = false) => ({
+      kind: "message-sent",
+      packet: "data",
+      from: "primary",
+      to,
+      name,
+      routine,
+    });
+    const events: [string, TraceRecord["data"]][] = [
+      ["primary", sent("WAL 5", "replica-1")],
+      ["primary", sent("WAL 5", "replica-2")],
+      ["replica-1", { ...sent("WAL 5", "replica-1"), kind: "message-delivered" }],
+      ["primary", { kind: "applied", lsn: 5 }],
+      ["primary", sent("heartbeat", "replica-1", true)],
+      ["primary", { kind: "applied", lsn: 19 }],
+      ["primary", sent("heartbeat", "replica-1", true)],
+      ["primary", { kind: "host-paused" }],
+      ["primary", { kind: "applied", lsn: 20 }],
+      ...[1, 2, 3, 4, 5].map((step): [string, TraceRecord["data"]] => ["primary", { kind: "mine", step }]),
+    ];
+    const shown = timeline(
+      events.map(([host, data], index) => record(index, host, data)),
+      { hosts: HOSTS },
+    );
+    expect(shown.rows).toHaveLength(events.length);
+    expect(
+      printed(shown)
+        .slice(1)
+        .map((line) => line.trim()),
+    ).toEqual([
+      "0.000 ms  sends WAL 5 to replica-1, replica-2",
+      "3.000 ms  applies entries 5 to 19",
+      "4.000 ms  sends heartbeat to replica-1 (2 times until 6.000 ms)",
+      "7.000 ms  paused",
+      "8.000 ms  applies up to entry 20",
+      "9.000 ms  mine step=1 (and 3 more like it)",
+      "13.000 ms  mine step=5",
+    ]);
   });
 
   test("counts wide characters as two columns", () => {

@@ -110,7 +110,7 @@ test.each([
   expectTold(shown, shown.message.id);
   expect(shown.claim).toBe(claim);
   const lines = linesOf(shown);
-  expect(lines).toContain("writer: event-client-answered");
+  expect(lines).toContain("writer: event-client-wrote");
   expect(lines.at(-1)).toMatch(/^replica-\d: event-get-served$/);
 });
 

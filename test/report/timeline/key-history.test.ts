@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { keyHistory } from "../../../report/timeline/key-history.ts";
-import { operationText } from "../../../report/timeline/operation-text.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import { traceOf } from "../support/trace-of.ts";
 
@@ -14,20 +13,6 @@ const records = traceOf([
   ["carol", "client-invoked", { process: 4, op: "read", key: "k1" }],
   ["carol", "client-answered", { process: 4, op: "read", key: "k1", value: "new" }],
 ]);
-
-test("operations are described with the values that clients wrote and read", () => {
-  const text = (record: TraceRecord) => operationText(record, "en");
-  expect(records.map(text)).toEqual([
-    "write k1 = new",
-    undefined,
-    "write k1 = new ok",
-    undefined,
-    "read k1 → nothing",
-    undefined,
-    undefined,
-    "read k1 → new",
-  ]);
-});
 
 test("the history of a key ends with the operation in question, and leaves out other keys", () => {
   const ranks = (at: number, max = 9) =>
