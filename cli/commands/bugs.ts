@@ -11,7 +11,7 @@ import { displayWidth, highlighted, wrap, type Terminal } from "../terminal/term
 import { crashWorkerProgram } from "../workers/worker-program.ts";
 import { defineCommand, type CommandContext } from "../terminal/command.ts";
 import { WORKERS_OPTION } from "../terminal/syntax.ts";
-import { circumstances, problemText, replayCommand, writeIndented } from "../crash/crash-failure.ts";
+import { circumstances, problemText, replayCommand, unsyncedLines, writeIndented } from "../crash/crash-failure.ts";
 
 export const bugs = defineCommand({
   name: "bugs",
@@ -179,6 +179,7 @@ function print(
   const place = circumstances(out, failure).join(out.language === "zh-CN" ? "；" : "; ") || out.say("crash-no-fault");
   const { workload } = failure;
   printVerdict(out, out.say("bug-caught-by-case", { caught: out.say("bug-caught"), workload, place, tries }), true);
+  for (const line of unsyncedLines(out, failure)) writeIndented(out, line, INDENT);
   writeIndented(out, problemText(out, failure.problem), INDENT);
   out.write(`${" ".repeat(INDENT)}${out.cyan(replayCommand(failure, bug.id))}\n`);
 }

@@ -1,9 +1,14 @@
 import { outcomeText } from "../../crash/states/describe-outcome.ts";
 import type { CrashFailure, CrashSite } from "../../crash/engine/explore.ts";
 import type { Problem } from "../../crash/engine/problem.ts";
+import { outcomeTexts } from "../../crash/states/outcome-texts.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
 
 export const DEFAULT_SEED = 1;
+
+const STEP = "crash-problem-step";
+/** The command that repeats a failure lists all unsynced changes. */
+const MAX_CHANGES = 8;
 
 /** Prints a text in lines that begin at the column `indent`. */
 export function writeIndented(out: Terminal, text: string, indent: number): void {
@@ -13,7 +18,30 @@ export function writeIndented(out: Terminal, text: string, indent: number): void
 
 /** Formats a problem, from its circumstances to its cause. */
 export function problemText(out: Terminal, problem: Problem): string {
-  return problem.map(out.render).join(out.colon);
+  const chain = problem.filter(({ id }) => id !== STEP && !(id in outcomeTexts));
+  const lost = problem.filter(({ id }) => id in outcomeTexts);
+  return [
+    chain.map(out.render).join(out.colon),
+    ...problem.filter(({ id }) => id === STEP).map(out.render),
+    ...(lost.length === 0 ? [] : [out.say("crash-unsynced-later", { changes: changesText(out, lost) })]),
+  ].join(semicolon(out));
+}
+
+/** Says for each power loss of a failure what had not been synced, and what became of it. */
+export function unsyncedLines(out: Terminal, { deaths }: CrashFailure): string[] {
+  return deaths.flatMap(({ call, unsynced = [] }) =>
+    unsynced.length === 0 ? [] : [out.say("crash-unsynced", { call, changes: changesText(out, unsynced) })],
+  );
+}
+
+function changesText(out: Terminal, changes: Problem): string {
+  const more = changes.length - MAX_CHANGES;
+  const shown = changes.slice(0, MAX_CHANGES).map(out.render);
+  return [...shown, ...(more > 0 ? [out.say("event-more", { count: more })] : [])].join(semicolon(out));
+}
+
+function semicolon({ language }: Terminal): string {
+  return language === "zh-CN" ? "；" : "; ";
 }
 
 /** Formats a failure of a crash exploration for the terminal. */
@@ -21,7 +49,7 @@ export function printFailure(out: Terminal, failure: CrashFailure): void {
   const { workload, model, seed, problem } = failure;
   const about = [workload, model, out.say("replay-seed", { seed })].join(" · ");
   out.write(`\n  ${out.red(out.say("run-is-violated"))}  ${about}\n`);
-  for (const line of circumstances(out, failure)) writeIndented(out, line, 4);
+  for (const line of [...circumstances(out, failure), ...unsyncedLines(out, failure)]) writeIndented(out, line, 4);
   writeIndented(out, problemText(out, problem), 4);
 }
 

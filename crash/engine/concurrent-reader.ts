@@ -1,6 +1,7 @@
 import type { Database, KeyValue, Snapshot } from "../../engine/index.ts";
 import type { Host } from "../../host/host.ts";
 import { decodeEntries, decodeValue, encodeKey, releaseSnapshot } from "./database-content.ts";
+import { differenceOf } from "./differences.ts";
 import type { Ledger } from "./ledger.ts";
 import { problemOf, type Problem } from "./problem.ts";
 
@@ -49,7 +50,7 @@ export class ConcurrentReader {
       if (snapshot === undefined && entries.length === 1) await host.clock.sleep(PAUSE);
     }
     const content = decodeEntries(entries);
-    const wrong = ledger.judge(content, acknowledged, begun);
+    const wrong = ledger.judgeRead(content, acknowledged, begun);
     if (wrong !== undefined) this.complain([...problemOf("read"), ...wrong]);
     ledger.see(content, acknowledged);
     await Promise.all(this.keys.map((key) => this.lookUp(key)));
@@ -64,6 +65,6 @@ export class ConcurrentReader {
     for (let count = acknowledged; count <= begun; count++) {
       if (this.ledger.contentAfter(count).get(key) === value) return;
     }
-    this.complain(problemOf("get", { key }));
+    this.complain(problemOf("get", differenceOf(key, value, this.ledger.contentAfter(acknowledged).get(key))));
   }
 }

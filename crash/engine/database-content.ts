@@ -1,5 +1,6 @@
 import type { Database, DatabaseIterator, KeyValue, ReadOnlyDatabase, Snapshot } from "../../engine/index.ts";
 import { decodeUtf8 } from "../../host/utf8.ts";
+import { differenceOf, firstDifference } from "./differences.ts";
 import { problemOf, type Problem } from "./problem.ts";
 
 /** Encodes a workload's key. Each of its characters stands for a byte, so that keys can have every byte. */
@@ -54,8 +55,9 @@ export async function releaseSnapshot(
   keys: readonly string[],
 ): Promise<Problem | undefined> {
   const found = await contentOf(database, snapshot);
-  const isSame = found.size === content.size && [...found].every(([key, value]) => content.get(key) === value);
-  const wrong = isSame ? await disagreement(database, found, keys, snapshot) : [];
+  const difference = firstDifference(found, content);
+  const wrong =
+    difference === undefined ? await disagreement(database, found, keys, snapshot) : problemOf("value", difference);
   snapshot.release();
   return wrong === undefined ? undefined : [...problemOf("snapshot"), ...wrong];
 }
@@ -87,7 +89,8 @@ export async function disagreement(
   for await (const [key, value] of database.iterator({ ...options, reverse: true })) {
     const name = decodeKey(key);
     backwards.push(name);
-    if (content.get(name) !== decodeValue(value)) return problemOf("backward-value", { key: name });
+    const [found, wanted] = [decodeValue(value), content.get(name)];
+    if (found !== wanted) return problemOf("backward-value", differenceOf(name, found, wanted));
   }
   if (backwards.reverse().join() !== [...content.keys()].join()) {
     return problemOf("backward-keys", { backward: backwards.join(" "), forward: [...content.keys()].join(" ") });
@@ -95,9 +98,8 @@ export async function disagreement(
   for (const key of keys) {
     const found = database.lookup(encodeKey(key), options);
     const value = found instanceof Promise ? await found : found;
-    if ((value === undefined ? undefined : decodeValue(value)) !== content.get(key)) {
-      return problemOf("get", { key });
-    }
+    const text = value === undefined ? undefined : decodeValue(value);
+    if (text !== content.get(key)) return problemOf("get", differenceOf(key, text, content.get(key)));
   }
   return undefined;
 }

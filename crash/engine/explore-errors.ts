@@ -8,7 +8,7 @@ import { SlabPool } from "../../sim/fs/slab.ts";
 import { NamedStream } from "../../sim/random.ts";
 import { CrashStates, VariantCache } from "../states/crash-states.ts";
 import { callFault, strikesOf, type FaultName, type StruckCall } from "./call-faults.ts";
-import type { CrashFailure, ExploredModel, CrashSite } from "./explore.ts";
+import { siteOf, type CrashFailure, type ExploredModel, type CrashSite } from "./explore.ts";
 import { judgeAfterFault, judgeStruckRun } from "./judge-fault.ts";
 import type { Problem } from "./problem.ts";
 import { recordWorkload, type CrashPoint, type Recording } from "./record-workload.ts";
@@ -109,12 +109,13 @@ export class ErrorExplorer {
     if (!recording.struck) return report;
     report.errors++;
     this.countsOf(struck).struck++;
-    for (const problem of judgeStruckRun(claim, recording, options.mustReport !== false))
-      this.fail(struck, [], problem);
+    // A fault that is repeated from the command line has only its number.
+    const named = { ...struck, text: recording.calls[struck.call - 1]?.text ?? struck.text };
+    for (const problem of judgeStruckRun(claim, recording, options.mustReport !== false)) this.fail(named, [], problem);
     // Each fault has its own random stream, so that it leads to the same cases when tried alone.
     const random = this.streamOf(`${struck.call}:${struck.fault}`);
     const points = keptPoints(struck, recording.points, random);
-    for (const point of points) await this.line.run(this.incarnationsAfter(point, recording, struck, random));
+    for (const point of points) await this.line.run(this.incarnationsAfter(point, recording, named, random));
     return report;
   }
 
@@ -155,7 +156,7 @@ export class ErrorExplorer {
       return this.check.incarnation(copy, (recovered) => {
         this.report.recoveries++;
         const verdict = judgeAfterFault(claim, recovered, ledger, { promised, before, powerLost });
-        if (verdict.kind === "wrong") this.fail(struck, [{ call, text, outcome }], verdict.problem);
+        if (verdict.kind === "wrong") this.fail(struck, [siteOf({ call, text, volume, outcome })], verdict.problem);
         else this.countsOf(struck)[verdict.kind]++;
       });
     };

@@ -15,6 +15,8 @@ import { copyVolume } from "../../sim/fs/copy-volume.ts";
 import { SlabPool } from "../../sim/fs/slab.ts";
 import type { CrashModel, Volume } from "../../sim/fs/volume.ts";
 import { NamedStream } from "../../sim/random.ts";
+import { describeOutcome } from "../states/describe-outcome.ts";
+import type { OutcomeLine } from "../states/outcome-texts.ts";
 import type { Rot } from "./bit-rot.ts";
 import type { StruckCall } from "./call-faults.ts";
 import { CrashStates, VariantCache, type CrashState } from "../states/crash-states.ts";
@@ -71,6 +73,19 @@ export interface CrashSite {
   readonly text: string;
   /** Which unsynced changes survived the power loss; undefined for a process crash, which loses none. */
   readonly outcome: readonly number[] | undefined;
+  /** The same in words: one line for each change that was not synced. */
+  readonly unsynced?: readonly OutcomeLine[];
+}
+
+/** A crash with the disk as it was right before. */
+export interface Death extends CrashSite {
+  readonly volume: Volume;
+}
+
+/** Describes a crash for a failure, which outlives the disk. */
+export function siteOf({ volume, ...site }: Death): CrashSite {
+  const { outcome } = site;
+  return outcome === undefined ? site : { ...site, unsynced: describeOutcome(volume, crashChoices(volume), outcome) };
 }
 
 /** A state from which the engine did not recover as promised. */
@@ -141,19 +156,19 @@ export class Explorer {
   private *incarnationsOf(points: readonly CrashPoint[], cache: VariantCache): Generator<SimulatedProcess> {
     for (const point of points) {
       if (this.enough()) return;
-      const { call, text } = point;
+      const { call, text, volume } = point;
       if (this.options.onlyCall !== undefined && this.options.onlyCall !== call) continue;
       this.progress.points++;
-      yield* this.afterKill(point, { call, text, outcome: undefined });
+      yield* this.afterKill(point, { call, text, volume, outcome: undefined });
       const states = new CrashStates(point.volume, cache, this.random);
       for (const state of states.states(this.options.bound, this.random)) {
-        yield* this.afterPowerLoss(point, state, { call, text, outcome: state.outcome });
+        yield* this.afterPowerLoss(point, state, { call, text, volume, outcome: state.outcome });
         if (this.enough()) return;
       }
     }
   }
 
-  private *afterKill(point: CrashPoint, death: CrashSite): Generator<SimulatedProcess> {
+  private *afterKill(point: CrashPoint, death: Death): Generator<SimulatedProcess> {
     const { promised } = point;
     yield this.check.incarnation(copyVolume(point.volume, this.line.kernel), (recovered) => {
       this.judge([death], recovered, promised, promised.acknowledged);
@@ -164,7 +179,7 @@ export class Explorer {
     }
   }
 
-  private *afterPowerLoss(point: CrashPoint, state: CrashState, death: CrashSite): Generator<SimulatedProcess> {
+  private *afterPowerLoss(point: CrashPoint, state: CrashState, death: Death): Generator<SimulatedProcess> {
     const { promised } = point;
     const fresh = yield* this.settle(point.volume, state, [death], promised);
     const { nestedEvery } = this.options;
@@ -177,7 +192,7 @@ export class Explorer {
   private *settle(
     volume: Volume,
     state: CrashState,
-    deaths: readonly CrashSite[],
+    deaths: readonly Death[],
     promised: Promised,
   ): Generator<SimulatedProcess, boolean> {
     const { recovered, hashes, progress } = this;
@@ -200,7 +215,7 @@ export class Explorer {
   }
 
   /** Repeats a recovery, and crashes it after each of its disk calls. */
-  private *nested(point: CrashPoint, volume: Volume, first: CrashSite): Generator<SimulatedProcess> {
+  private *nested(point: CrashPoint, volume: Volume, first: Death): Generator<SimulatedProcess> {
     const inner: CrashPoint[] = [];
     const { promised } = point;
     const cache = new VariantCache(this.random);
@@ -218,7 +233,7 @@ export class Explorer {
       this.progress.nestedPoints++;
       const states = new CrashStates(at, cache, this.random);
       for (const state of states.states(this.options.nestedBound, this.random)) {
-        yield* this.settle(at, state, [first, { call, text, outcome: state.outcome }], promised);
+        yield* this.settle(at, state, [first, { call, text, volume: at, outcome: state.outcome }], promised);
         if (this.enough()) return;
       }
     }
@@ -230,13 +245,19 @@ export class Explorer {
     return copy;
   }
 
-  private judge(deaths: readonly CrashSite[], recovered: Recovered, promised: Promised, min: number): void {
+  private judge(deaths: readonly Death[], recovered: Recovered, promised: Promised, min: number): void {
     const problem = judge(recovered, this.ledger, promised, min);
     if (problem !== undefined) this.fail(deaths, problem);
   }
 
-  private fail(deaths: readonly CrashSite[], problem: Problem): void {
-    this.failures.push({ workload: this.workload.name, seed: this.options.seed, model: this.model, deaths, problem });
+  private fail(deaths: readonly Death[], problem: Problem): void {
+    this.failures.push({
+      workload: this.workload.name,
+      seed: this.options.seed,
+      model: this.model,
+      deaths: deaths.map(siteOf),
+      problem,
+    });
   }
 
   private enough(): boolean {

@@ -1,5 +1,6 @@
 import type { Database, DatabaseIterator } from "../../engine/index.ts";
 import { encodeKey, entryOf, inOrder, releaseSnapshot, type Held } from "./database-content.ts";
+import { firstDifference } from "./differences.ts";
 import type { OpenReaders } from "./housekeeping.ts";
 import { problemOf, type Problem } from "./problem.ts";
 import { encodeBounds, firstWrongPosition } from "./iterator-check.ts";
@@ -59,7 +60,7 @@ export class HeldReaders {
       await iterator.next();
     }
     iterator.close();
-    if (found.join("\n") !== rest.join("\n")) this.complain(problemOf("iterator"));
+    if (found.join("\n") !== rest.join("\n")) this.complain(wrongEntries(found, rest));
   }
 
   async seek(database: Database, content: ReadonlyMap<string, string>, key: string): Promise<void> {
@@ -71,9 +72,9 @@ export class HeldReaders {
       await iterator.seekForPrevious(encodeKey(key));
       const previous = entryOf(iterator);
       iterator.close();
-      const found = [next, previous].join("\n");
-      const wanted = [entries.find(([name]) => name >= key), entries.findLast(([name]) => name <= key)].join("\n");
-      if (found !== wanted) this.complain(problemOf("iterator"));
+      const found = [next, previous];
+      const wanted = [entries.find(([name]) => name >= key), entries.findLast(([name]) => name <= key)];
+      if (found.join("\n") !== wanted.join("\n")) this.complain(wrongEntries(found, wanted));
     }
   }
 
@@ -89,4 +90,13 @@ export class HeldReaders {
     // A loop that is left early closes the iterator like this.
     await iterator[Symbol.asyncIterator]().return?.();
   }
+}
+
+type Entries = readonly (readonly [string, string] | undefined)[];
+
+/** If only the order of the entries is wrong, there is no key to name. */
+function wrongEntries(found: Entries, wanted: Entries): Problem {
+  const mapOf = (entries: Entries): Map<string, string> => new Map(entries.filter((entry) => entry !== undefined));
+  const difference = firstDifference(mapOf(found), mapOf(wanted));
+  return [...problemOf("iterator"), ...(difference === undefined ? [] : problemOf("value", difference))];
 }

@@ -1,3 +1,4 @@
+import { differingKeys, firstDifference } from "./differences.ts";
 import { problemOf, type Problem } from "./problem.ts";
 
 /**
@@ -145,9 +146,30 @@ export class Ledger {
     const prefixes = this.prefixesWith(content);
     if (prefixes.some((count) => count >= min && count <= max)) return undefined;
     const found = prefixes[0];
-    if (found !== undefined && found < min) return problemOf("lost", { least: min, found: prefixes.at(-1) ?? found });
-    if (found !== undefined) return problemOf("surplus", { most: max, found });
-    return this.closest(content, min, max);
+    if (found === undefined) return this.closest(content, min, max);
+    if (found > max) return [...problemOf("surplus", { most: max, found }), ...this.wrongKey(content, max)];
+    return [...problemOf("lost", { least: min, found: prefixes.at(-1) ?? found }), ...this.wrongKey(content, min)];
+  }
+
+  /** Like {@link judge}, for a database that has not crashed: it has lost nothing, but shows a wrong value. */
+  judgeRead(content: ReadonlyMap<string, string>, min: number, max: number): Problem | undefined {
+    return this.judge(content, min, max)?.slice(1);
+  }
+
+  /** Names a key that differs from the content after `count` writes, and the writes that explain both of its values. */
+  private wrongKey(content: ReadonlyMap<string, string>, count: number): Problem {
+    const difference = firstDifference(content, this.contentAfter(count));
+    if (difference === undefined) return [];
+    const { key } = difference;
+    const lastWith = (test: (change: Change) => boolean): number =>
+      this.writes.slice(0, count).findLastIndex((changes) => changes.some(test)) + 1;
+    const last = lastWith((change) => touches(change, key));
+    const kind = this.writes[last - 1]?.findLast((change) => touches(change, key))?.kind;
+    const origin = lastWith(
+      (change) => change.kind === "put" && change.key === key && change.value === content.get(key),
+    );
+    if (kind === undefined) return problemOf("value", difference);
+    return problemOf(origin === 0 ? "value-after" : "value-returned", { ...difference, last, kind, origin });
   }
 
   private index(count: number): void {
@@ -163,12 +185,12 @@ export class Ledger {
     let nearest: string[] | undefined;
     let at = min;
     for (let count = min; count <= max; count++) {
-      const found = differences(content, this.contentAfter(count));
+      const found = differingKeys(content, this.contentAfter(count));
       if (nearest !== undefined && found.length >= nearest.length) continue;
       nearest = found;
       at = count;
     }
-    return problemOf("mixed", { count: at, differences: (nearest ?? []).slice(0, 3).join(", ") });
+    return [...problemOf("mixed", { count: at, keys: nearest?.length ?? 0 }), ...this.wrongKey(content, at)];
   }
 }
 
@@ -185,22 +207,13 @@ function apply(content: Map<string, string>, change: Change): void {
   }
 }
 
+function touches(change: Change, key: string): boolean {
+  return change.kind === "delete-range" ? key >= change.from && key < change.to : change.key === key;
+}
+
 function canonical(content: ReadonlyMap<string, string>): string {
   return [...content.keys()]
     .sort()
     .map((key) => `${key}=${content.get(key) ?? ""}`)
     .join("\n");
-}
-
-function differences(found: ReadonlyMap<string, string>, wanted: ReadonlyMap<string, string>): string[] {
-  const keys = [...new Set([...found.keys(), ...wanted.keys()])].sort();
-  return keys
-    .filter((key) => found.get(key) !== wanted.get(key))
-    .map((key) => `${key} ${short(found.get(key))} ≠ ${short(wanted.get(key))}`);
-}
-
-function short(value: string | undefined): string {
-  if (value === undefined) return "–";
-  const printable = value.replaceAll(/[^\x20-\x7e]/g, "·");
-  return printable.length > 16 ? `"${printable.slice(0, 15)}…"` : `"${printable}"`;
 }

@@ -6,7 +6,9 @@ import { applyCrash } from "../../sim/fs/crash.ts";
 import { crashChoices } from "../../sim/fs/crash-choice.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
 import { encodeUtf8 } from "../../host/utf8.ts";
+import { describeOutcome } from "../states/describe-outcome.ts";
 import { contentOf, disagreement, encodeKey } from "./database-content.ts";
+import { firstDifference } from "./differences.ts";
 import type { Ledger, Promised } from "./ledger.ts";
 import { problemOf, type Problem } from "./problem.ts";
 import type { CallListener } from "./recording-disk.ts";
@@ -100,12 +102,13 @@ export class RecoveryCheck {
       ended: (end) => {
         problem ??= failureOf(end);
         if (problem !== undefined) return conclude();
-        loseEverythingUnsynced(this.line.volume);
+        const unsynced = loseEverythingUnsynced(this.line.volume);
         return {
           volume: undefined,
           run: guarded("second-recovery", second),
           ended: (last) => {
             problem ??= failureOf(last);
+            if (problem !== undefined) problem = [...problem, ...unsynced];
             return conclude();
           },
         };
@@ -166,13 +169,13 @@ export function judge(recovered: Recovered, ledger: Ledger, promised: Promised, 
   return undefined;
 }
 
-function loseEverythingUnsynced(volume: Volume): void {
+/** @returns what was lost */
+function loseEverythingUnsynced(volume: Volume): Problem {
   const choices = crashChoices(volume);
-  applyCrash(
-    volume,
-    choices,
-    choices.map(() => 0),
-  );
+  const outcome = choices.map(() => 0);
+  const lost = describeOutcome(volume, choices, outcome);
+  applyCrash(volume, choices, outcome);
+  return lost;
 }
 
 function failureOf(end: ProcessEnd): Problem | undefined {
@@ -182,6 +185,6 @@ function failureOf(end: ProcessEnd): Problem | undefined {
 function secondDifference(before: ReadonlyMap<string, string>, after: Map<string, string>): Problem | undefined {
   if (after.get(NEW_KEY) !== NEW_VALUE) return problemOf("new-write-lost");
   after.delete(NEW_KEY);
-  if (after.size === before.size && [...after].every(([key, value]) => before.get(key) === value)) return undefined;
-  return problemOf("content-changed");
+  const difference = firstDifference(after, before);
+  return difference === undefined ? undefined : [...problemOf("content-changed"), ...problemOf("value", difference)];
 }

@@ -51,6 +51,8 @@ export class StepRunner {
   private readonly keys: readonly string[];
   private readonly second: SecondInstance;
   private database: Database | undefined;
+  /** Says which step is under way; empty before the first and after the last. */
+  private step: Problem = [];
   private puts = 0;
   private checkpoints = 0;
   private readonly readers: HeldReaders;
@@ -76,13 +78,18 @@ export class StepRunner {
   async run(): Promise<void> {
     try {
       this.database = await this.open();
-      for (const step of this.workload.steps) await this.attempt(step, this.database);
+      for (const [place, step] of this.workload.steps.entries()) {
+        const before = this.workload.steps[place - 1]?.do ?? "open";
+        this.step = problemOf("step", { step: place + 1, what: step.do, before });
+        await this.attempt(step, this.database);
+      }
     } catch (error) {
       this.broken = true;
       this.note(error);
       if (this.database === undefined) await this.openAgain();
       if (this.database !== undefined) await this.useAfterError(this.database);
     }
+    this.step = [];
     try {
       await this.close(this.database);
       if (this.errors.length === 0) this.ledger.settle();
@@ -160,7 +167,7 @@ export class StepRunner {
   }
 
   private complain(problem: Problem | undefined): void {
-    if (problem !== undefined) this.problems.push(problem);
+    if (problem !== undefined) this.problems.push([...problem, ...this.step]);
   }
 
   private note(error: unknown): void {
@@ -311,8 +318,8 @@ export class StepRunner {
     const { begun } = this.ledger.promised;
     const [found, wanted] = [database.lastSequence, this.ledger.positionAfter(begun)];
     if (found !== wanted) this.complain(problemOf("position", { found, wanted }));
-    const wrong = this.ledger.judge(content, begun, begun) ?? (await disagreement(database, content, this.keys));
-    if (wrong !== undefined) this.problems.push([...problemOf("read"), ...wrong]);
+    const wrong = this.ledger.judgeRead(content, begun, begun) ?? (await disagreement(database, content, this.keys));
+    if (wrong !== undefined) this.complain([...problemOf("read"), ...wrong]);
   }
 
   private async readBeside({ steps, copies }: Extract<Step, { do: "beside" }>, database: Database): Promise<void> {
@@ -338,7 +345,8 @@ export class StepRunner {
     try {
       this.database = await this.open();
     } catch (error) {
-      const isLeft = error instanceof DatabaseLockedError && !this.struckCall.startsWith("flock ");
+      // If the call that takes or releases the lock has failed, the engine cannot know whether it holds the lock.
+      const isLeft = error instanceof DatabaseLockedError && !/^(flock|unlock) /.test(this.struckCall);
       if (isLeft) this.complain(problemOf("still-locked"));
     }
   }
@@ -348,7 +356,7 @@ export class StepRunner {
     try {
       const content = await contentOf(database);
       const { acknowledged, begun } = this.ledger.promised;
-      const wrong = this.ledger.judge(content, acknowledged, begun);
+      const wrong = this.ledger.judgeRead(content, acknowledged, begun);
       if (wrong !== undefined) this.complain([...problemOf("read-after-error"), ...wrong]);
     } catch (error) {
       this.note(error);

@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { printFailure } from "../../../cli/crash/crash-failure.ts";
+import { textTerminal } from "../../../cli/terminal/terminal.ts";
 import { defaultEngineParts } from "../../../engine/index.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { excludedBugs, plantedBugs } from "../../../scenarios/bugs/catalogue.ts";
@@ -8,6 +10,7 @@ import { crashWorkloads } from "../../../crash/engine/workloads.ts";
 import { ErrorExplorer } from "../../../crash/engine/explore-errors.ts";
 import { RotExplorer } from "../../../crash/engine/explore-rot.ts";
 import type { CrashWorkload } from "../../../crash/engine/workload.ts";
+import type { PlantedBug } from "../../../scenarios/bugs/planted-bug.ts";
 
 describe("published bugs of storage engines", () => {
   it("are all planted, or listed as impossible here", () => {
@@ -43,6 +46,31 @@ describe("published bugs of storage engines", () => {
       }
     },
   );
+
+  const printed = async (id: string): Promise<string> => {
+    const { failure } = await hunt(plantedBugs.get(id) as PlantedBug, new NodeDrain());
+    const out = textTerminal("en");
+    if (failure !== undefined) printFailure(out, failure);
+    return out.text.replaceAll(/\s+/g, " ");
+  };
+
+  it("names the key, both values and the step of a wrong read", async () => {
+    expect(await printed("ST-22")).toMatch(
+      /wrong data: \S+ holds ".+ from write \d+, expected nothing after write \d+ \(delete\); in step \d+ \(\w+\)/,
+    );
+  });
+
+  it("names what a power loss found unsynced, also one after the recovery", async () => {
+    expect(await printed("ST-3")).toContain("lost: the name MANIFEST-000002");
+    expect(await printed("ST-4")).toMatch(/had not synced – .*CURRENT: 0 of 16 bytes/);
+  });
+
+  it("does not blame the engine for a lock that stays because the call that releases it has failed", async () => {
+    const options = { drain: new NodeDrain(), seed: 1, every: 1, bound: 1 };
+    const explorer = new ErrorExplorer(crashWorkloads.get("reopen") as CrashWorkload, options);
+    const { errors, failures } = await explorer.strike({ call: 22, text: "unlock /db/LOCK", fault: "EIO:before" });
+    expect({ errors, failures }).toEqual({ errors: 1, failures: [] });
+  });
 
   const hunts = new Map(
     [...plantedBugs.values()].flatMap((bug) => bug.hunts).map((each) => [JSON.stringify(each), each]),
