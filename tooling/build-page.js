@@ -11,6 +11,8 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 /** The first versions with DecompressionStream, which the page needs to unpack its data. */
 const TARGET = ["chrome105", "firefox113", "safari16.4"];
 
+export const JSX = /** @type {const} */ ({ runtime: "automatic", importSource: "preact" });
+
 /**
  * Bundles the report page into dist/page/report.html: a single file that contains its styles, program and worker, and a
  * placeholder for a report's data.
@@ -45,7 +47,7 @@ export async function buildPage() {
  * @param {string} hash the build's hash
  * @returns {Promise<Bundle>} one classic script and the style sheets that it imports
  */
-async function bundle(entry, hash) {
+export async function bundle(entry, hash) {
   const { build } = await import("vite");
   const built = await build({
     configFile: false,
@@ -55,7 +57,7 @@ async function bundle(entry, hash) {
       __FAULTLINE_BUILD__: JSON.stringify(hash),
       "process.env.NODE_ENV": JSON.stringify("production"),
     },
-    oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
+    oxc: { jsx: JSX },
     build: {
       write: false,
       target: TARGET,
@@ -111,7 +113,7 @@ export function readLessons() {
 }
 
 /** @param {string} text */
-function packed(text) {
+export function packed(text) {
   return deflateRawSync(text, { level: 9 }).toString("base64");
 }
 
