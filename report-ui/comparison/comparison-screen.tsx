@@ -1,25 +1,33 @@
 import { useMemo } from "preact/hooks";
+import { chooseDesign } from "../../evaluation/choice/choose.ts";
+import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { huntsOf } from "../../report/comparison/hunts.ts";
+import { designRows } from "../../report/designs/design-rows.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
+import { Candidates } from "../decision/candidates.tsx";
 import { Decision } from "../decision/decision.tsx";
-import { BrokenModes } from "../decision/hunt-results.tsx";
-import { chosenSystem, systemsOf } from "../decision/question.ts";
+import { chosenSystem, currentSettings, systemsOf, withNeeds } from "../decision/question.ts";
 import { usePage } from "../shell/page.ts";
 import { FigureTables } from "./figure-tables.tsx";
 import "./comparison.css";
 
-/** Answers which design to choose. Every figure comes from `evaluation/`; the report's runs add verdicts and seeds. */
-export function ComparisonScreen({ report }: { readonly report: SuiteReport }) {
+/** Answers which design to choose. Every figure comes from `evaluation/`; a report's runs add verdicts and seeds. */
+export function ComparisonScreen({ report }: { readonly report: SuiteReport | undefined }) {
   const page = usePage();
-  const systems = useMemo(() => systemsOf(report), [report]);
-  const hunts = useMemo(() => huntsOf(report), [report]);
-  const measured = systems.all.get(chosenSystem(systems, page.settings)) as Measurements;
+  const systems = useMemo(() => systemsOf(report ?? {}), [report]);
+  const hunts = useMemo(() => huntsOf(report ?? { entries: [] }), [report]);
+  const system = chosenSystem(systems, page.settings);
+  const measured = systems.all.get(system) as Measurements;
+  const [known, rows] = useMemo(() => [new KnownFigures(), designRows(measured)] as const, [measured]);
+  const measurements = { ...measured, system: withNeeds(measured.system, currentSettings(page.settings)) };
+  const choice = chooseDesign(MAIN_DESIGNS, measurements, { known });
   return (
     <article class="comparison">
-      <Decision systems={systems} measured={measured} hunts={hunts} />
-      <BrokenModes hunts={hunts} />
-      <FigureTables measurements={measured} />
+      <Decision systems={systems} measured={measured} rows={rows} choice={choice} hunts={hunts} />
+      <FigureTables system={system} measurements={measured} rows={rows} />
+      <Candidates choice={choice} measurements={measurements} hunts={hunts} />
     </article>
   );
 }

@@ -1,25 +1,44 @@
+import { Fragment, type ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { figuresCsv, figuresMarkdown } from "../../report/designs/copy-figures.ts";
-import { bestIn, designRows, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
+import { bestIn, figureIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/format-figure.ts";
 import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
+import type { SystemName } from "../decision/question.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { usePage } from "../shell/page.ts";
+import { DesignLabel } from "../shell/topology-name.tsx";
+import { FigureRuns } from "./figure-runs.tsx";
 
 /** Shows the figures of designs on the same system, like `faultline compare`. */
-export function FigureTables({ measurements }: { readonly measurements: Measurements }) {
+export function FigureTables({
+  system,
+  measurements,
+  rows,
+}: {
+  readonly system: SystemName;
+  readonly measurements: Measurements;
+  readonly rows: readonly DesignRow[];
+}) {
   const page = usePage();
-  const rows = useMemo(() => designRows(measurements), [measurements]);
   if (rows.length === 0) return null;
   const language = page.language.value;
+  const runsOf = (id: FigureId, design: string): ComponentChildren => {
+    const topology = topologyNamed(design);
+    return topology && <FigureRuns id={id} topology={topology} system={system} measurements={measurements} />;
+  };
   return (
     <section class="designs">
       <h2>{page.say("designs-title")}</h2>
-      <p class="compare-note">{systemText(measurements.system, language)}</p>
+      <p class="compare-note">
+        {systemText(measurements.system, language)}
+        <span class="screen-only"> · {page.say("runs-how")}</span>
+      </p>
       {tablesOf(rows).map(({ group, ids }) => (
-        <FigureTable key={group} title={page.say(`figures-${group}`)} ids={ids} rows={rows} />
+        <FigureTable key={group} title={page.say(`figures-${group}`)} ids={ids} rows={rows} runsOf={runsOf} />
       ))}
       <ul class="compare-note designs-notes">
         {notesOf(rows, measurements, language).map((note) => (
@@ -43,17 +62,22 @@ export function FigureTable({
   ids,
   rows,
   inWords = false,
+  runsOf,
 }: {
   readonly title: string;
   readonly ids: readonly FigureId[];
   readonly rows: readonly DesignRow[];
   /** Whether columns have their full titles. The short ones rely on the title of their group. */
   readonly inWords?: boolean;
+  /** Shows the runs of the figure that the address names. Without it, figures are plain text. */
+  readonly runsOf?: (id: FigureId, design: string) => ComponentChildren;
 }) {
   const page = usePage();
   const columns = useMemo(() => ids.map((id) => ({ id, best: bestIn(id, rows) })), [rows]);
+  const { figure, design } = page.settings;
+  const asked = runsOf && ids.find((id) => id === figure);
   return (
-    <>
+    <div class="figure-table">
       <h3>{title}</h3>
       <div class="table-frame" tabIndex={0} role="region" aria-label={title}>
         <table class="compare-table designs-table">
@@ -69,22 +93,41 @@ export function FigureTable({
           </thead>
           <tbody>
             {rows.map((row) => (
-              <tr key={row.design}>
-                <th scope="row">{row.design}</th>
-                {columns.map(({ id, best }) => {
-                  const { value, below } = cellText(row, id, page.language.value);
-                  return (
-                    <td key={id} class={best.has(row.design) ? "best" : ""}>
-                      {best.has(row.design) ? `${BEST}${value}` : value}
-                      {below !== "" && <span class="interval">{below}</span>}
-                    </td>
-                  );
-                })}
-              </tr>
+              <Fragment key={row.design}>
+                <tr>
+                  <th scope="row">
+                    <DesignLabel topology={row.design} />
+                  </th>
+                  {columns.map(({ id, best }) => {
+                    const { value, below } = cellText(row, id, page.language.value);
+                    const text = best.has(row.design) ? `${BEST}${value}` : value;
+                    const isOpen = id === asked && row.design === design;
+                    const toggle = (): void =>
+                      page.set(isOpen ? { figure: undefined, design: undefined } : { figure: id, design: row.design });
+                    return (
+                      <td key={id} class={best.has(row.design) ? "best" : ""}>
+                        {runsOf === undefined || figureIn(row, id) === undefined ? (
+                          text
+                        ) : (
+                          <button type="button" class="figure" aria-expanded={isOpen} onClick={toggle}>
+                            {text}
+                          </button>
+                        )}
+                        {below !== "" && <span class="interval">{below}</span>}
+                      </td>
+                    );
+                  })}
+                </tr>
+                {asked !== undefined && row.design === design && (
+                  <tr>
+                    <td colSpan={ids.length + 1}>{runsOf?.(asked, design)}</td>
+                  </tr>
+                )}
+              </Fragment>
             ))}
           </tbody>
         </table>
       </div>
-    </>
+    </div>
   );
 }

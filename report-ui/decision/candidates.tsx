@@ -1,12 +1,12 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
 import { missedBy, type Candidate, type Judgement } from "../../evaluation/choice/judge-needs.ts";
-import { EXPERIMENTS } from "../../evaluation/experiments.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { FAILURE_KINDS } from "../../evaluation/system.ts";
 import { factsOf, reasonText } from "../../report/choice/reason.ts";
 import type { Hunt } from "../../report/comparison/hunts.ts";
+import { playablePlan } from "../../report/designs/figure-runs.ts";
+import { planAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
-import { formatRoute } from "../shell/route.ts";
+import { DesignLabel } from "../shell/topology-name.tsx";
 import { HuntVerdict } from "./hunt-results.tsx";
 
 /** Lists every design with what it achieves, or with the needs that it misses. */
@@ -22,7 +22,9 @@ export function Candidates({
   const page = usePage();
   const row = (design: string, candidate: Candidate | undefined) => (
     <tr key={design} class={design === fitting[0]?.topology.id ? "chosen" : ""}>
-      <th scope="row">{design}</th>
+      <th scope="row">
+        <DesignLabel topology={design} />
+      </th>
       <td>
         {candidate === undefined ? (
           <span class="faint">{page.say("measured-untested")}</span>
@@ -37,7 +39,7 @@ export function Candidates({
     </tr>
   );
   return (
-    <>
+    <section class="candidates">
       <h2>{page.say("decide-all")}</h2>
       <table class="decision-designs">
         <thead>
@@ -53,7 +55,7 @@ export function Candidates({
         </tbody>
       </table>
       {measurements.size !== "burst" && <p class="compare-note">{page.say("decide-runs-about")}</p>}
-    </>
+    </section>
   );
 }
 
@@ -89,17 +91,8 @@ function Reasons({ candidate, measurements }: { readonly candidate: Candidate; r
   );
 }
 
-/**
- * Returns the address of the failure that shows a judgement. Runs under load have too many events for a timeline, and this
- * build cannot repeat the runs of older measurements.
- */
-function runAddress(
-  { topology }: Candidate,
-  { witness }: Judgement,
-  { system, size }: Measurements,
-): string | undefined {
-  const failure = FAILURE_KINDS.find((kind) => kind === witness?.experiment);
-  if (witness === undefined || failure === undefined || size === "burst") return undefined;
-  const plan = EXPERIMENTS[failure].plan({ system, topology, size, seed: witness.seed });
-  return formatRoute({ at: "open-run", screen: "timeline", run: { plan } });
+/** Returns the address of the run that shows a judgement, if the page can repeat it. */
+function runAddress({ topology }: Candidate, { witness }: Judgement, measurements: Measurements): string | undefined {
+  const plan = witness && playablePlan(topology, witness, measurements);
+  return plan && planAddress(plan);
 }

@@ -1,93 +1,100 @@
-import { useMemo } from "preact/hooks";
-import { chooseDesign, type Choice } from "../../evaluation/choice/choose.ts";
-import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
+import type { Choice } from "../../evaluation/choice/choose.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
-import type { System } from "../../evaluation/system.ts";
-import { caveatsOf, factsOf, recommendationText } from "../../report/choice/reason.ts";
+import { becauseText, caveatsOf } from "../../report/choice/reason.ts";
+import { headlineOf, verdictsOf } from "../../report/choice/verdicts.ts";
 import type { Hunt } from "../../report/comparison/hunts.ts";
-import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
-import { systemText } from "../../report/designs/notes.ts";
+import { chartsOf } from "../../report/designs/charts.ts";
+import { rowsFor, type DesignRow } from "../../report/designs/design-rows.ts";
+import { familyOf } from "../../report/designs/family.ts";
 import { usePage } from "../shell/page.ts";
-import { Candidates } from "./candidates.tsx";
+import { BarChart } from "./bar-chart.tsx";
+import { DesignCard } from "./design-card.tsx";
 import { BrokenLink } from "./hunt-results.tsx";
 import { NeedsForm } from "./needs-form.tsx";
-import { currentSettings, withNeeds, type Systems } from "./question.ts";
+import type { Systems } from "./question.ts";
 import "./decision.css";
 
-/** Answers which design to choose for the reader's needs, like `faultline compare --system`. */
+/** The first screen. It answers which design to choose for the reader's needs, like `faultline compare --system`. */
 export function Decision({
   systems,
   measured,
+  rows,
+  choice,
   hunts,
 }: {
   readonly systems: Systems;
-  /** Those of the chosen system. */
+  /** Those of the chosen system, with its own needs. */
   readonly measured: Measurements;
+  readonly rows: readonly DesignRow[];
+  readonly choice: Choice;
   readonly hunts: ReadonlyMap<string, Hunt>;
 }) {
   const page = usePage();
-  const known = useMemo(() => new KnownFigures(), [measured]);
-  const measurements = { ...measured, system: withNeeds(measured.system, currentSettings(page.settings)) };
-  const choice = chooseDesign(MAIN_DESIGNS, measurements, { known });
+  const language = page.language.value;
+  const verdicts = verdictsOf(choice, language);
+  // The modes of Raft differ only in their reads, so the charts have room for just the one on its card.
+  const raft = verdicts.find(({ family }) => family === "raft")?.best?.topology.id ?? "raft:read-index";
+  const charted = MAIN_DESIGNS.map(({ id }) => id).filter((id) => familyOf(id) !== "raft" || id === raft);
   return (
     <section class="decision">
-      <div class="decision-top">
-        <Answer choice={choice} system={measurements.system} hunts={hunts} />
-        <NeedsForm systems={systems} system={measured.system} />
-      </div>
-      <Candidates choice={choice} measurements={measurements} hunts={hunts} />
+      <p class="decision-tested">{page.say("decide-tested")}</p>
+      <Answer choice={choice} zones={measured.system.machines.zones} hunts={hunts} />
+      <NeedsForm systems={systems} system={measured.system} />
+      <ul class="design-cards">
+        {verdicts.map((verdict) => (
+          <DesignCard key={verdict.family} verdict={verdict} measured={measured} />
+        ))}
+      </ul>
+      <ul class="bar-charts">
+        {chartsOf(rowsFor(charted, rows), language).map((chart) => (
+          <BarChart key={chart.id} chart={chart} chosen={choice.fitting[0]?.topology.id} />
+        ))}
+      </ul>
     </section>
   );
 }
 
 function Answer({
   choice,
-  system,
+  zones,
   hunts,
 }: {
   readonly choice: Choice;
-  readonly system: System;
+  readonly zones: number;
   readonly hunts: ReadonlyMap<string, Hunt>;
 }) {
   const page = usePage();
   const language = page.language.value;
-  const [chosen] = choice.fitting;
-  const headline = recommendationText(choice, language);
-  const design = chosen?.topology.id ?? "";
-  const hunt = hunts.get(design);
+  const design = choice.fitting[0]?.topology.id;
+  const headline = headlineOf(choice, language);
+  const broken = hunts.get(design ?? "")?.broken;
   const seeds = Math.min(...[...choice.fitting, ...choice.others].map(({ cost }) => cost.seeds.length));
   const caveats = [
     ...(seeds < MIN_SEEDS ? [page.say("choice-sure-few", { seeds })] : []),
-    ...caveatsOf(choice, system.machines.zones, language),
+    ...caveatsOf(choice, zones, language),
   ];
+  const space = language === "zh-CN" ? "" : " ";
   return (
     <div class="decision-answer" aria-live="polite">
       <h1>{choice.unmeasured.length === 0 ? headline : page.say("choice-so-far", { headline })}</h1>
-      {hunt?.broken !== undefined && (
+      <p class="decision-reason">
+        {design === undefined ? (
+          page.say("decide-relax")
+        ) : (
+          <span class="decision-because">
+            <b data-design={familyOf(design)}>{design}</b>
+            {page.say("decide-because", { because: becauseText(choice, language) })}
+          </span>
+        )}
+        <span class="faint">{caveats.map((caveat) => space + caveat.charAt(0).toUpperCase() + caveat.slice(1))}</span>
+      </p>
+      {design !== undefined && broken !== undefined && (
         <p class="decision-warning">
-          <b>{page.say("decide-warning", { design })}</b> <BrokenLink broken={hunt.broken} />
+          <b>{page.say("decide-warning", { design })}</b> <BrokenLink broken={broken} />
         </p>
       )}
-      <p class="decision-system">{systemText(system, language)}</p>
-      {chosen !== undefined && (
-        <ul class="decision-facts">
-          {factsOf(chosen, language).map((fact) => (
-            <li key={fact}>{fact}</li>
-          ))}
-        </ul>
-      )}
-      <ul class="decision-notes">
-        {hunt?.held === true && (
-          <li>
-            {page.say("decide-kept", { runs: hunt.runs, kinds: hunt.kinds, share: zeroFailureUpperBound(hunt.runs) })}
-          </li>
-        )}
-        {caveats.map((caveat) => (
-          <li key={caveat}>{caveat}</li>
-        ))}
-      </ul>
     </div>
   );
 }

@@ -3,32 +3,6 @@ import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { SeedLink } from "../shell/seed-link.tsx";
 
-/** Lists the modes that broke a promise in the report, each with a seed. */
-export function BrokenModes({ hunts }: { readonly hunts: ReadonlyMap<string, Hunt> }) {
-  const page = usePage();
-  // Variants, such as planted bugs, can be hundreds. The verdicts list them.
-  const modes = [...hunts].flatMap(([id, { broken }]) => (broken === undefined || id.includes("+") ? [] : [broken]));
-  if (modes.length === 0) return null;
-  return (
-    <section class="broken-modes">
-      <h2>{page.say("decide-broken")}</h2>
-      <p class="compare-note">
-        {page.say("decide-broken-about")} <a href={page.linkTo("verdicts")}>{page.say("decide-verdicts")}</a>
-      </p>
-      <dl>
-        {modes.map((broken) => (
-          <div key={broken.entry.topology}>
-            <dt>{broken.entry.topology}</dt>
-            <dd>
-              <BrokenLink broken={broken} />
-            </dd>
-          </div>
-        ))}
-      </dl>
-    </section>
-  );
-}
-
 /** Says whether a mode kept its promises in the report. */
 export function HuntVerdict({ hunt }: { readonly hunt: Hunt | undefined }) {
   const page = usePage();

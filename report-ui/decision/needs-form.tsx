@@ -1,6 +1,6 @@
 import { valueOf, valueText } from "../../evaluation/choice/system-fields.ts";
 import type { System } from "../../evaluation/system.ts";
-import { format } from "../../report/designs/format-figure.ts";
+import { format, formatIn } from "../../report/designs/format-figure.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import {
   chosenSystem,
@@ -28,7 +28,6 @@ export function NeedsForm({ systems, system }: { readonly systems: Systems; read
   const { budget } = withNeeds(system, settings).needs;
   return (
     <form class="needs" aria-label={page.say("needs-title")} onSubmit={(event) => event.preventDefault()}>
-      <h2>{page.say("needs-title")}</h2>
       <label class="needs-system">
         {page.say("needs-system")}
         <select
@@ -100,7 +99,7 @@ function Limit({ name, system }: { readonly name: keyof typeof OFFERED; readonly
 function limitText(page: Page, name: NeedName, limit: number): string {
   if (name === "downtime") return page.say("needs-minutes", { minutes: format(limit, "minutes") });
   if (limit === 0) return page.say(name === "rpo" ? "needs-no-loss" : "needs-no-limit");
-  return format(limit, "ns");
+  return formatIn(limit, "ns", page.language.value);
 }
 
 /** Also replaces the words of an older address, which would bring back a need that the reader has just reset. */

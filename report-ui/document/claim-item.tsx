@@ -1,20 +1,24 @@
+import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import {
   ASIDE_MARK,
-  claimSentences,
   claimStatement,
   describeNeed,
   describeObservation,
+  evidenceCommand,
   labelledSentence,
+  measureTitle,
   OUTCOME_MARKS,
 } from "../../report/describe-claim.ts";
+import { proofOf, sentencesOf } from "../../report/document/claim-lead.ts";
 import { outcomeOf, type DocumentClaim } from "../../report/document/document-claims.ts";
 import type { JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
+import { claimAddress, figureAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { SeedLink } from "../shell/seed-link.tsx";
 
-/** Shows a claim: its verdict, the document's own words, and on request the figures and seeds behind it. */
+/** Shows a claim: what is true, what the document said, the proof, and on request all figures and seeds behind it. */
 export function ClaimItem({
-  item: { claim, verdict, judged },
+  item,
   sourced,
 }: {
   readonly item: DocumentClaim;
@@ -23,34 +27,52 @@ export function ClaimItem({
 }) {
   const page = usePage();
   const language = page.language.value;
+  const { claim, verdict, judged } = item;
+  const asked = page.settings["claim"] === claim.id;
   const statement = claimStatement(claim, language);
   // In Chinese, the statement often repeats the document's words.
   const repeated = statement.replaceAll(" ", "") === claim.words.replaceAll(" ", "");
-  // Corrections and remedies speak of results, which a claim that has not been run does not have.
-  const isRun = claim.observations.every(({ reason }) => reason !== "not-run");
-  const sentences = claimSentences(claim, language).filter(({ kind }) => isRun || kind === "facts");
+  const { lead, others } = sentencesOf(item, language);
+  const proof = proofOf(item);
   const source = judged ? "claim-judged-here" : "claim-recorded";
   return (
-    <li class="claim">
+    <li class={asked ? "claim asked" : "claim"} id={`claim-${claim.id}`}>
       <p class="claim-verdict">
         <b class={`claim-${verdict}`}>{page.say(`verdict-${verdict}`)}</b>
+        <a class="claim-id" href={claimAddress(claim.id)}>
+          {claim.id}
+        </a>
         {sourced && claim.kind === undefined && <span class="hint">{page.say(source)}</span>}
       </p>
       <div>
-        <h3>
-          <span class="claim-id">{claim.id}</span> {statement}
-        </h3>
+        {lead !== undefined && (
+          <p class={`claim-lead claim-${verdict}`}>
+            {page.say(lead.kind === "facts" ? "claim-lead-facts" : "claim-lead-correction")}
+          </p>
+        )}
+        <h3>{lead?.text ?? statement}</h3>
+        {lead !== undefined && <p class="claim-original">{page.say("claim-original", { statement })}</p>}
         {!repeated && (
           <blockquote lang="zh-CN" class="claim-words">
             “{claim.words}”
           </blockquote>
         )}
-        {sentences.map((sentence) => (
+        {others.map((sentence) => (
           <p key={sentence.kind} class="claim-sentence">
             {labelledSentence(sentence, language)}
           </p>
         ))}
-        <details open={judged} hidden={claim.observations.length === 0}>
+        {claim.repeats !== undefined && (
+          <p class="claim-proof">
+            <a href={claimAddress(claim.repeats)}>{page.say("claim-same-as", { claim: claim.repeats })}</a>
+          </p>
+        )}
+        {proof !== undefined && (
+          <p class="claim-proof">
+            <Proof observation={proof} />
+          </p>
+        )}
+        <details open={asked} hidden={claim.observations.length === 0}>
           <summary>{page.say("claim-tests", { count: claim.observations.length })}</summary>
           <ul class="claim-tests">
             {claim.observations.map((observation, place) => (
@@ -60,6 +82,33 @@ export function ClaimItem({
         </details>
       </div>
     </li>
+  );
+}
+
+/** Leads to the run or the figure that decided a verdict. */
+function Proof({ observation }: { readonly observation: JudgedObservation }) {
+  const page = usePage();
+  const { figure, measure, scenario, topology, seeds } = observation;
+  if (measure.of === "comparison") {
+    const address = figureAddress(measure.figure as FigureId, topology, { system: scenario });
+    return (
+      <a href={address}>
+        {page.say("claim-proof-figure", { figure: measureTitle(measure, page.language.value), topology })}
+      </a>
+    );
+  }
+  // No single run shows that something never happens.
+  if (figure === null || figure.value === 0) {
+    return (
+      <span class="faint">
+        {page.say("claim-proof-none", { seeds })} <code class="mono">npx faultline {evidenceCommand(observation)}</code>
+      </span>
+    );
+  }
+  return (
+    <SeedLink of={{ scenario, topology, seed: figure.seed }}>
+      <span aria-hidden="true">▶</span> {page.say("claim-proof-run", { seed: figure.seed, topology })}
+    </SeedLink>
   );
 }
 

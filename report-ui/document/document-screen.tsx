@@ -1,3 +1,4 @@
+import type { ComponentChildren } from "preact";
 import { useEffect, useMemo } from "preact/hooks";
 import { documentClaims, type DocumentClaim, type JudgedSection } from "../../report/document/document-claims.ts";
 import type { MessageId } from "../../report/messages/english.ts";
@@ -10,13 +11,16 @@ import { GradesTable } from "./grades-table.tsx";
 import "./document-screen.css";
 
 /** Shows what the runs say about each claim of the evaluated document, in the order of its sections. */
-export function DocumentScreen({ report }: { readonly report: SuiteReport }) {
+export function DocumentScreen({ report }: { readonly report: SuiteReport | undefined }) {
   const page = usePage();
-  const sections = useMemo(() => documentClaims(report), [report]);
-  const { section: asked, verdict: only } = page.settings;
+  const sections = useMemo(() => documentClaims(report ?? { claims: [] }), [report]);
+  const { section: asked, verdict: only, claim } = page.settings;
   useEffect(() => {
     if (asked !== undefined) scrollTo(asked);
   }, [asked]);
+  useEffect(() => {
+    document.getElementById(`claim-${claim}`)?.scrollIntoView();
+  }, [claim]);
   const all = sections.flatMap(({ items }) => items);
   const count = (verdict: string): number => all.filter((item) => item.verdict === verdict).length;
   const unjudged = count("assumptions") + count("judgement");
@@ -43,7 +47,7 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport }) {
                   type="radio"
                   name="document-verdict"
                   checked={only === verdict}
-                  onChange={() => page.set({ verdict, section: undefined })}
+                  onChange={() => page.set({ verdict, section: undefined, claim: undefined })}
                 />
                 {page.say(verdict === undefined ? "matrix-filter-all" : `verdict-${verdict}`)}
               </label>
@@ -66,9 +70,10 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport }) {
           </ul>
         </nav>
         <div>
-          {only === undefined && <GradesTable items={all} />}
           {shown.map((section) => (
-            <ClaimsOf key={section.id} section={section} sourced={judged > 0} />
+            <ClaimsOf key={section.id} section={section} sourced={judged > 0}>
+              {section.id === "table" && only === undefined && <GradesTable items={all} />}
+            </ClaimsOf>
           ))}
         </div>
       </div>
@@ -94,10 +99,12 @@ function Tally({ items }: { readonly items: readonly DocumentClaim[] }) {
 function ClaimsOf({
   section: { id, title, items },
   sourced,
+  children,
 }: {
   readonly section: JudgedSection;
   /** Whether verdicts come from different sources, so that each must name its own. */
   readonly sourced: boolean;
+  readonly children: ComponentChildren;
 }) {
   const page = usePage();
   return (
@@ -110,6 +117,7 @@ function ClaimsOf({
           </span>
         )}
       </h2>
+      {children}
       <ul>
         {items.map((item) => (
           <ClaimItem key={item.claim.id} item={item} sourced={sourced} />

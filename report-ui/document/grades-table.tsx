@@ -1,14 +1,14 @@
 import { GRADED_BY, GRADED_DESIGNS, gradesOf, type Grade } from "../../report/comparison/grades.ts";
-import { measureTitle } from "../../report/describe-claim.ts";
+import { designName } from "../../report/designs/names.ts";
 import type { DocumentClaim } from "../../report/document/document-claims.ts";
-import { roundFigure } from "../../report/document/round-figure.ts";
+import { claimAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import "./grades-table.css";
 
 /** Replaces the document's emoji by characters that every system font contains. */
 const MARKS: Readonly<Record<Grade["mark"], string>> = { "✅": "✔", "⚠️": "△", "❌": "✘", "⭐": "★" };
 
-/** Shows the document's comparison of the designs: each grade with its verdict and the figure that it rests on. */
+/** Shows the document's comparison of the designs: each grade with its verdict, which leads to the claim. */
 export function GradesTable({ items }: { readonly items: readonly DocumentClaim[] }) {
   const page = usePage();
   const claims = new Map(items.map((item) => [item.claim.id, item]));
@@ -17,8 +17,8 @@ export function GradesTable({ items }: { readonly items: readonly DocumentClaim[
   const title = page.say("grades-title", { agreed, checked: graded.length });
   return (
     <section class="grades">
-      <h2>{title}</h2>
-      <p class="hint">{page.say("grades-how", { section: page.say("section-table") })}</p>
+      <h3>{title}</h3>
+      <p class="hint">{page.say("grades-how")}</p>
       <div class="table-frame" tabIndex={0} role="region" aria-label={title}>
         <table>
           <thead>
@@ -34,7 +34,9 @@ export function GradesTable({ items }: { readonly items: readonly DocumentClaim[
           <tbody>
             {GRADED_DESIGNS.map((design) => (
               <tr key={design}>
-                <th scope="row">{design}</th>
+                <th scope="row" class="design-label" data-design={design}>
+                  {designName(design, page.language.value)}
+                </th>
                 {GRADED_BY.map((by) => (
                   <td key={by}>
                     <Document grade={gradesOf(design)?.[by]} />
@@ -64,15 +66,9 @@ function Verdict({ item }: { readonly item: DocumentClaim | undefined }) {
   const page = usePage();
   if (item === undefined) return null;
   const { claim, verdict } = item;
-  const main = claim.observations.find(({ aside }) => aside !== true);
   return (
-    <>
-      <b class={`claim-${verdict}`}>{page.say(`verdict-${verdict}`)}</b>
-      {main !== undefined && main.figure !== null && (
-        <span class="figures">
-          {measureTitle(main.measure, page.language.value)}: {roundFigure(main.figure.value, main.unit)}
-        </span>
-      )}
-    </>
+    <a class={`claim-${verdict}`} href={claimAddress(claim.id)}>
+      {page.say(`verdict-${verdict}`)}
+    </a>
   );
 }

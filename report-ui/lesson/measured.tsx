@@ -1,7 +1,7 @@
 import { useMemo } from "preact/hooks";
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
-import { designRows, type DesignRow } from "../../report/designs/design-rows.ts";
+import { designRows, rowsFor } from "../../report/designs/design-rows.ts";
 import { BEST, systemText } from "../../report/designs/notes.ts";
 import { FigureTable } from "../comparison/figure-tables.tsx";
 import { usePage } from "../shell/page.ts";
@@ -12,7 +12,7 @@ const SYSTEM = "one-rack";
 /** Compares the designs of a lesson by the same figures as the first screen. */
 export function Measured({ designs, ids }: { readonly designs: readonly string[]; readonly ids: readonly FigureId[] }) {
   const page = usePage();
-  const rows = useMemo(() => rowsOf(designs), [designs.join(" ")]);
+  const rows = useMemo(() => rowsFor(designs, designRows(SHIPPED[SYSTEM])), [designs.join(" ")]);
   return (
     <div class="lesson-measured">
       <FigureTable title={page.say("lesson-measured")} ids={ids} rows={rows} inWords />
@@ -25,20 +25,5 @@ export function Measured({ designs, ids }: { readonly designs: readonly string[]
         <a href={formatRoute({ at: "comparison", settings: { system: SYSTEM } })}>{page.say("lesson-measured-all")}</a>
       </p>
     </div>
-  );
-}
-
-/** A design without measurements has a row too, which says so. */
-function rowsOf(designs: readonly string[]): DesignRow[] {
-  const measured = designRows(SHIPPED[SYSTEM]);
-  return designs.map(
-    (design) =>
-      measured.find((row) => row.design === design) ?? {
-        design,
-        cells: new Map(),
-        mayLose: true,
-        untested: [],
-        unverified: [],
-      },
   );
 }

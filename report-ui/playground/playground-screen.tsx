@@ -2,6 +2,7 @@ import { useComputed, useSignal, type Signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { scenarioSummary, topologySummary } from "../../report/messages/catalogue.ts";
 import { isMessageId } from "../../report/messages/english.ts";
+import { grouped, scenarioGroupOf } from "../../report/scenario-groups.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
 import type { Expectation } from "../../runs/scenario.ts";
@@ -9,6 +10,7 @@ import { replayLine } from "../run/replay-line.ts";
 import type { OpenedRun } from "../run/run-session.ts";
 import { AskAnotherRun } from "../shell/ask-another-run.tsx";
 import { CopyButton } from "../shell/copy-button.tsx";
+import { keptRun } from "../shell/known-runs.ts";
 import { usePage } from "../shell/page.ts";
 import { FileRefusedError, LARGEST_FILE, openFile } from "./open-file.ts";
 import "./playground.css";
@@ -62,7 +64,17 @@ function SeedForm() {
       <h2>{page.say("playground-seed")}</h2>
       <label>
         {page.say("playground-scenario")}
-        <Select value={scenario} options={[...scenarios.keys()]} />
+        <select value={scenario.value} onChange={({ currentTarget }) => (scenario.value = currentTarget.value)}>
+          {grouped([...scenarios.keys()], scenarioGroupOf).map(({ group, members }) => (
+            <optgroup key={group} label={page.say(`scenario-group-${group}`)}>
+              {members.map((name) => (
+                <option key={name} value={name}>
+                  {name}
+                </option>
+              ))}
+            </optgroup>
+          ))}
+        </select>
       </label>
       <p class="hint">{about === undefined ? "" : scenarioSummary(about.name, about.summary, page.language.value)}</p>
       <label>
@@ -196,17 +208,13 @@ function Files() {
       )}
       <h3>{page.say("playground-kept")}</h3>
       <ul class="kept-cases">
-        {[...keptCases()].map(([path, { plan, build, fingerprint, shows }]) => (
+        {[...keptCases()].map(([path, kept]) => (
           <li key={path}>
-            <button
-              type="button"
-              class="link"
-              onClick={() => page.show({ file: path, subject: { plan }, known: { build, fingerprint } })}
-            >
+            <button type="button" class="link" onClick={() => page.show(keptRun(path, kept, page.build))}>
               {path.slice(path.lastIndexOf("/") + 1)}
             </button>{" "}
             <span class="hint">
-              {plan.topology} · {page.words({ id: `title-${shows.finding}`, params: {} })}
+              {kept.plan.topology} · {page.words({ id: `title-${kept.shows.finding}`, params: {} })}
             </span>
           </li>
         ))}

@@ -207,7 +207,7 @@ function Faced({ mode: { exposure } }: { readonly mode: ComparedMode }) {
 
 function Figure({
   topology,
-  cell: { column, value, spread },
+  cell: { column, value },
   chosen,
 }: {
   readonly topology: string;
@@ -218,7 +218,6 @@ function Figure({
   const lost = id === "lost-writes" && value !== undefined && value > 0;
   const charted = chosen.value.column === id;
   const explained = charted && chosen.value.topology === topology;
-  const [from, to] = (spread?.interval ?? []).map((end) => formatCell(end, id));
   return (
     <td class={charted ? "charted" : ""}>
       <button
@@ -230,11 +229,6 @@ function Figure({
         {lost && <span aria-hidden="true">✘ </span>}
         {value === undefined ? "–" : formatCell(value, id)}
       </button>
-      {from !== to && (
-        <span class="interval">
-          {from}–{to}
-        </span>
-      )}
     </td>
   );
 }

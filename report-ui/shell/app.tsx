@@ -50,9 +50,9 @@ function Screen() {
   const { report } = page;
   switch (route.at) {
     case "comparison":
-      return report === undefined ? <NoReport /> : <ComparisonScreen report={report} />;
+      return <ComparisonScreen report={report} />;
     case "document":
-      return report === undefined ? <NoReport /> : <DocumentScreen report={report} />;
+      return <DocumentScreen report={report} />;
     case "verdicts":
       return report === undefined ? <NoReport /> : <VerdictsScreen report={report} />;
     case "scenario":

@@ -1,6 +1,5 @@
 import type { Signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef } from "preact/hooks";
 import { languages, type Language } from "../../report/messages/render.ts";
 import { usePage } from "./page.ts";
 import { THEMES, type Theme } from "./preferences.ts";
@@ -43,12 +42,6 @@ export function Header() {
   const at = page.route.value.at;
   const inRun = at === "moment-code" || at === "open-run";
   const opened = page.run.opened.value;
-  const nav = useRef<HTMLElement>(null);
-  // On a phone, the link to the current screen may be beyond the edge.
-  useEffect(() => {
-    const current = nav.current?.querySelector<HTMLElement>("[aria-current]");
-    nav.current?.scrollTo({ left: (current?.offsetLeft ?? 0) - nav.current.clientWidth / 2 });
-  }, [at, opened]);
   return (
     <header class="page-head">
       <a class="page-name" href="#comparison">
@@ -57,9 +50,13 @@ export function Header() {
         </svg>
         Faultline
       </a>
-      <nav class="page-nav" aria-label={page.say("page-screens")} ref={nav}>
+      <nav class="page-nav" aria-label={page.say("page-screens")}>
         {SCREENS.map((screen) => (
-          <a key={screen} href={page.linkTo(screen)} aria-current={at === screen ? "page" : undefined}>
+          <a
+            key={screen}
+            href={page.linkTo(screen)}
+            aria-current={(at === "scenario" ? "verdicts" : at) === screen ? "page" : undefined}
+          >
             {page.say(`screen-${screen}`)}
           </a>
         ))}

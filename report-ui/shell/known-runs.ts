@@ -1,5 +1,14 @@
 import type { SuiteReport } from "../../report/suite-report.ts";
-import type { KnownRun } from "../run/run-session.ts";
+import type { Case } from "../../runs/case.ts";
+import type { KnownRun, OpenedRun } from "../run/run-session.ts";
+
+/**
+ * Returns the run of a case that the page contains. Tests keep its finding true, not its fingerprint, so one from an earlier
+ * build is no reason for a warning.
+ */
+export function keptRun(file: string, { plan, build, fingerprint }: Case, here: string): OpenedRun {
+  return { file, subject: { plan }, known: build === here ? { build, fingerprint } : undefined };
+}
 
 /** Returns the result that a report contains for a seed, or undefined if the report does not list it. */
 export function knownRunOf(

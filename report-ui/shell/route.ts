@@ -9,7 +9,7 @@ import {
 import { formatPlanAddress, parsePlanAddress, type PlanAddress } from "./plan-address.ts";
 
 /** The screens about the whole report. */
-export const SCREENS = ["comparison", "document", "verdicts", "playground", "lesson"] as const;
+export const SCREENS = ["comparison", "playground", "lesson", "document", "verdicts"] as const;
 
 /** "pair" shows two runs, and is reached from one of them. "scenario" is reached from the verdicts. */
 export type ScreenName = (typeof SCREENS)[number] | "pair" | "scenario";

@@ -1,8 +1,9 @@
 import { useMemo } from "preact/hooks";
+import { consistencyOf } from "../../report/comparison/compare.ts";
 import { designOf } from "../../report/comparison/grades.ts";
 import { testedText } from "../../report/describe-tested.ts";
 import { scenarioSummary } from "../../report/messages/catalogue.ts";
-import type { MessageId } from "../../report/messages/english.ts";
+import { grouped, scenarioGroupOf, type ScenarioGroup } from "../../report/scenario-groups.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import {
   buildMatrix,
@@ -16,10 +17,11 @@ import {
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
 import type { OpenedRun } from "../run/run-session.ts";
-import { knownRunOf } from "../shell/known-runs.ts";
+import { keptRun, knownRunOf } from "../shell/known-runs.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { ModeName, TopologyName } from "../shell/topology-name.tsx";
+import { ScenarioList } from "./scenario-list.tsx";
 import "./verdicts.css";
 
 const SIGNS: Readonly<Record<MatrixCell["verdict"], string>> = {
@@ -29,12 +31,6 @@ const SIGNS: Readonly<Record<MatrixCell["verdict"], string>> = {
   unknown: "?",
   failed: "!",
   "not-run": "–",
-};
-
-const AGREEMENTS: Readonly<Record<MatrixCell["entry"]["agreement"], MessageId>> = {
-  met: "matrix-met",
-  missed: "matrix-missed",
-  undecided: "matrix-undecided",
 };
 
 /** With more scenarios than this, each has a row and not a column. */
@@ -47,7 +43,6 @@ export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
   const filter: MatrixFilter = MATRIX_FILTERS.find((each) => each === show) ?? "all";
   const whole = useMemo(() => buildMatrix(report), [report]);
   const matrix = filterMatrix(whole, filter, text);
-  const begins = new Set(groupsOf(matrix.topologies).map(([first]) => first));
   const met = report.entries.filter(({ agreement }) => agreement === "met").length;
   const runs = report.entries.reduce((sum, { counts }) => sum + counts.seeds, 0);
   return (
@@ -82,30 +77,59 @@ export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
       {matrix.rows.length === 0 ? (
         <p class="faint">{page.say("matrix-nothing")}</p>
       ) : (
-        <div class="table-frame" tabIndex={0} role="region" aria-label={page.say("matrix-title")}>
-          {matrix.rows.length <= MAX_COLUMNS && matrix.rows.length < matrix.topologies.length ? (
-            <Turned matrix={matrix} begins={begins} />
-          ) : (
-            <table class="matrix">
-              <Heads topologies={matrix.topologies} />
-              <tbody>
-                {matrix.rows.map((row) => (
-                  <tr key={row.name}>
-                    <th scope="row">{titleOf(row)}</th>
-                    {matrix.topologies.map((topology) => (
-                      <td key={topology} class={begins.has(topology) ? "begins" : ""}>
-                        <Cell row={row} topology={topology} cell={row.cells.get(topology)} />
-                      </td>
-                    ))}
-                  </tr>
-                ))}
-              </tbody>
-            </table>
-          )}
-        </div>
+        <p class="matrix-key hint">{page.say("matrix-key")}</p>
       )}
-      <Key rows={matrix.rows} />
+      {grouped(matrix.rows, (row) => (row.isCase ? "cases" : scenarioGroupOf(row.scenario))).map(
+        ({ group, members }) => (
+          <Group
+            key={group}
+            group={group}
+            matrix={{
+              rows: members,
+              topologies: matrix.topologies.filter((id) => members.some(({ cells }) => cells.has(id))),
+            }}
+          />
+        ),
+      )}
+      <ScenarioList text={text} />
     </article>
+  );
+}
+
+/** Shows the results of a group of scenarios, with only the modes that they ran on. */
+function Group({ group, matrix }: { readonly group: ScenarioGroup; readonly matrix: VerdictMatrix }) {
+  const page = usePage();
+  const title = page.say(`scenario-group-${group}`);
+  const begins = new Set(groupsOf(matrix.topologies).map(([first]) => first));
+  return (
+    <section class="matrix-group">
+      <h2 class="design-label" data-design={group}>
+        {title}
+      </h2>
+      <div class="table-frame" tabIndex={0} role="region" aria-label={title}>
+        {matrix.rows.length <= MAX_COLUMNS && matrix.rows.length < matrix.topologies.length ? (
+          <Turned matrix={matrix} begins={begins} />
+        ) : (
+          <table class="matrix">
+            <Heads topologies={matrix.topologies} />
+            <tbody>
+              {matrix.rows.map((row) => (
+                <tr key={row.name}>
+                  <th scope="row">
+                    <Title row={row} />
+                  </th>
+                  {matrix.topologies.map((topology) => (
+                    <td key={topology} class={begins.has(topology) ? "begins" : ""}>
+                      <Cell row={row} topology={topology} cell={row.cells.get(topology)} />
+                    </td>
+                  ))}
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        )}
+      </div>
+    </section>
   );
 }
 
@@ -125,7 +149,7 @@ function Turned({
           <th scope="col">{page.say("matrix-mode")}</th>
           {rows.map((row) => (
             <th key={row.name} scope="col">
-              {titleOf(row)}
+              <Title row={row} />
             </th>
           ))}
         </tr>
@@ -148,9 +172,21 @@ function Turned({
   );
 }
 
-/** Returns the name of a scenario, or that of a case without its folder. */
-function titleOf({ name, isCase }: MatrixRow): string {
-  return isCase ? name.slice(name.lastIndexOf("/") + 1) : name;
+/** Names a case without its folder. A scenario is described, and leads to the details of its runs. */
+function Title({ row: { name, isCase } }: { readonly row: MatrixRow }) {
+  const page = usePage();
+  if (isCase) return <>{name.slice(name.lastIndexOf("/") + 1)}</>;
+  const summary = scenarios.get(name)?.summary;
+  return (
+    <>
+      <a href={formatRoute({ at: "scenario", settings: { scenario: name } })} title={page.say("matrix-details")}>
+        {name}
+      </a>
+      {summary !== undefined && (
+        <span class="matrix-summary">{scenarioSummary(name, summary, page.language.value)}</span>
+      )}
+    </>
+  );
 }
 
 /** Groups adjacent topologies of the same design. */
@@ -176,7 +212,7 @@ function Heads({ topologies }: { readonly topologies: readonly string[] }) {
         </th>
         {groups.map((group) => (
           <th key={group[0]} scope="colgroup" colSpan={group.length} class="begins">
-            {designOf(group[0] ?? "")}
+            <TopologyName topology={designOf(group[0] ?? "")} />
           </th>
         ))}
       </tr>
@@ -193,36 +229,6 @@ function Heads({ topologies }: { readonly topologies: readonly string[] }) {
   );
 }
 
-/** Explains the signs in the cells, and describes each scenario. */
-function Key({ rows }: { readonly rows: readonly MatrixRow[] }) {
-  const page = usePage();
-  const language = page.language.value;
-  const described = [...new Set(rows.map(({ scenario }) => scenario))].flatMap((name) => {
-    const summary = scenarios.get(name)?.summary;
-    const hasSeeds = rows.some(({ scenario, isCase }) => scenario === name && !isCase);
-    if (summary === undefined && !hasSeeds) return [];
-    return [{ name, hasSeeds, summary: summary === undefined ? "" : scenarioSummary(name, summary, language) }];
-  });
-  return (
-    <div class="matrix-key hint">
-      <p>{page.say("matrix-key")}</p>
-      <dl>
-        {described.map(({ name, hasSeeds, summary }) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>
-              {summary}{" "}
-              {hasSeeds && (
-                <a href={formatRoute({ at: "scenario", settings: { scenario: name } })}>{page.say("matrix-details")}</a>
-              )}
-            </dd>
-          </div>
-        ))}
-      </dl>
-    </div>
-  );
-}
-
 function Cell({
   row,
   topology,
@@ -236,8 +242,8 @@ function Cell({
   if (cell === undefined) return <span class="hidden-text">{page.say("matrix-no-cell")}</span>;
   const { verdict, count, entry, seed, shows } = cell;
   const opened = runOf(page, row, topology, seed);
+  const { broken } = consistencyOf(entry);
   const word = page.say(verdict === "not-run" ? "matrix-not-run" : `run-is-${verdict}`);
-  const missed = entry.agreement !== "met";
   return (
     <button
       type="button"
@@ -257,17 +263,20 @@ function Cell({
           : page.say("matrix-count", { count, seeds: entry.counts.seeds })}
         {shows && ` · #${seed}`}
       </span>
-      <span class={missed ? "matrix-missed" : "matrix-met"}>
-        {missed && <span aria-hidden="true">△ </span>}
-        {page.say(AGREEMENTS[entry.agreement])}
-      </span>
+      {broken !== undefined && <span class="matrix-finding">{page.words(broken.title)}</span>}
+      {entry.agreement !== "met" && (
+        <span class="matrix-missed">
+          <span aria-hidden="true">△ </span>
+          {page.say(`matrix-${entry.agreement}`)}
+        </span>
+      )}
     </button>
   );
 }
 
 /** Returns the run that a cell leads to, or undefined for a case whose file is not part of this build. */
 function runOf(
-  { report }: Page,
+  { report, build }: Page,
   { name, scenario, isCase }: MatrixRow,
   topology: string,
   seed: number,
@@ -278,6 +287,5 @@ function runOf(
   }
   const kept = keptCases().get(name);
   if (kept === undefined) return undefined;
-  const { plan, build, fingerprint } = kept;
-  return { file: name, subject: { plan }, known: { build, fingerprint } };
+  return keptRun(name, kept, build);
 }

@@ -3,10 +3,10 @@ import type { Choice } from "../../evaluation/choice/choose.ts";
 import type { Candidate, Judgement, Need } from "../../evaluation/choice/judge-needs.ts";
 import { FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
 import type { System } from "../../evaluation/system.ts";
-import { format } from "../designs/format-figure.ts";
+import { format, formatIn } from "../designs/format-figure.ts";
 import { render, type Language } from "../messages/render.ts";
 
-function sayIn(language: Language): (id: string, params?: Message["params"]) => string {
+export function sayIn(language: Language): (id: string, params?: Message["params"]) => string {
   return (id, params = {}) => render({ id, params }, language);
 }
 
@@ -15,8 +15,8 @@ export function reasonText({ need, is, figure, limit, failure }: Judgement, lang
   const say = sayIn(language);
   const { value, unit, assumes } = figure;
   const params = {
-    value: format(value, unit),
-    limit: format(limit, unit),
+    value: formatIn(value, unit, language),
+    limit: formatIn(limit, unit, language),
     failure: say(`when-${failure ?? "machine"}`),
   };
   if (need === "writesBackWithin" && assumes !== undefined) return say(`choice-miss-${assumes}`, params);
@@ -42,11 +42,16 @@ export function factsOf({ judgements, cost, readsFrom }: Candidate, language: La
 }
 
 /** Says in one sentence which design to choose, and why it comes before the next one. */
-export function recommendationText({ fitting: [first, ...others] }: Choice, language: Language): string {
+export function recommendationText(choice: Choice, language: Language): string {
   const say = sayIn(language);
+  const [first] = choice.fitting;
   if (first === undefined) return say("choice-none");
-  const design = first.topology.id;
-  return say(`choice-because-${reasonFor(first, others)}`, { design });
+  return say("choice-choose", { design: first.topology.id, because: becauseText(choice, language) });
+}
+
+/** Says why the recommended design comes before the next one; "" if there is none. */
+export function becauseText({ fitting: [first, ...others] }: Choice, language: Language): string {
+  return first === undefined ? "" : sayIn(language)(`choice-because-${reasonFor(first, others)}`);
 }
 
 /** Says in one sentence which design to choose, on what system, and for which needs. */

@@ -53,6 +53,12 @@ export function designRows(measurements: Measurements): DesignRow[] {
   });
 }
 
+/** Returns the rows of some designs. One without measurements has a row too, which says so. */
+export function rowsFor(designs: readonly string[], measured: readonly DesignRow[]): DesignRow[] {
+  const empty = { cells: new Map<FigureId, Gap>(), mayLose: true, untested: [], unverified: [] };
+  return designs.map((design) => measured.find((row) => row.design === design) ?? { design, ...empty });
+}
+
 function rowOf(topology: Topology, measurements: Measurements): DesignRow {
   const { system } = measurements;
   const cells = new Map<FigureId, Figure | Gap>(

@@ -29,13 +29,13 @@ export function figureText(figure: Figure, language: Language): FigureText {
   const { unit, interval, runs, seeds, assumes } = figure;
   const say = (id: string, params: Message["params"] = {}): string => render({ id, params }, language);
   if (figure.value === Infinity) return { value: say("measured-everything"), below: say("measured-lost-disk") };
-  const value = format(figure.value, unit);
+  const value = formatIn(figure.value, unit, language);
   if (assumes !== undefined) return { value, below: say(`measured-assumes-${assumes}`) };
   if (runs !== undefined) {
     // The column of lost writes already says in how many runs something was lost.
     if (unit !== "count") return { value, below: "" };
     const { showing, of } = runs;
-    const high = percent(interval?.high ?? 1);
+    const high = percent(interval?.high ?? 1, language);
     return {
       value,
       below: showing === 0 ? say("measured-none-of", { of, high }) : say("measured-some-of", { showing, of }),
@@ -43,7 +43,7 @@ export function figureText(figure: Figure, language: Language): FigureText {
   }
   const values = seeds.map((seed) => seed.value);
   const ends = interval ?? { low: Math.min(...values), high: Math.max(...values) };
-  const [low, high] = [format(ends.low, unit), format(ends.high, unit)];
+  const [low, high] = [formatIn(ends.low, unit, language), formatIn(ends.high, unit, language)];
   if (low === high) return { value, below: "" };
   const range = `${shared(low, high)}–${high}`;
   return { value, below: interval === undefined ? `(${range})` : range };
@@ -55,8 +55,14 @@ function shared(low: string, high: string): string {
   return unit !== "" && low.endsWith(unit) ? low.slice(0, -unit.length) : low;
 }
 
-function percent(share: number): string {
-  return `${digits(share * 100)} %`;
+function percent(share: number, language: Language): string {
+  return `${digits(share * 100)}${language === "zh-CN" ? "" : " "}%`;
+}
+
+/** Does the same as {@link format}, in a language: Chinese keeps "ms" and "s", but has words for minutes and hours. */
+export function formatIn(value: number, unit: Unit, language: Language): string {
+  const text = format(value, unit);
+  return language === "zh-CN" ? text.replace(/min$/, "分钟").replace(/h$/, "小时") : text;
 }
 
 /** Formats a value of a figure with two significant digits: the measurements are not more exact than that. */

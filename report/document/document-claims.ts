@@ -29,7 +29,7 @@ export interface JudgedSection extends DocumentSection {
  * Returns all claims by section of the document. A claim that the report has not judged is shown as it was at the last review:
  * the figures of a few runs would stand next to a verdict that they do not carry.
  */
-export function documentClaims({ claims }: SuiteReport): JudgedSection[] {
+export function documentClaims({ claims }: Pick<SuiteReport, "claims">): JudgedSection[] {
   const reported = new Map(claims.map((claim) => [claim.id, claim]));
   return documentSections.map((section) => ({
     ...section,

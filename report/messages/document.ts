@@ -1,6 +1,6 @@
 /** The screen about the evaluated document, in English. */
 export const documentEnglish = {
-  "screen-document": "The document",
+  "screen-document": "Claims",
   "document-title": "{confirmed} of {all} measurable claims in the document hold",
   "document-lead": "{qualified} more hold only under some conditions, and {refuted} are refuted.",
   "document-undecided": "{undecided} are undecided.",
@@ -20,11 +20,20 @@ export const documentEnglish = {
   "claim-outcome-contradicts": "contradicts the claim:",
   "claim-outcome-open": "undecided:",
   "claim-outcome-aside": "does not count for the verdict:",
+
+  "claim-original": "The document says: {statement}",
+  "claim-same-as": "The same as {claim}, where the evidence is",
+  "claim-proof-run": "Watch the evidence: seed {seed} of {topology}",
+  "claim-proof-figure": "See the evidence: {topology}, {figure}",
+  "claim-proof-none": "Evidence: none in {seeds:count} runs. To repeat them:",
+
+  "claim-lead-correction": "It should have said",
+  "claim-lead-facts": "What was measured instead",
 } as const;
 
 /** The same in Simplified Chinese. */
 export const documentChinese: Readonly<Record<keyof typeof documentEnglish, string>> = {
-  "screen-document": "文档论断",
+  "screen-document": "论断核查",
   "document-title": "文档中可测量的 {all} 条论断，{confirmed} 条成立",
   "document-lead": "另有 {qualified} 条只在某些条件下成立，{refuted} 条不成立。",
   "document-undecided": "{undecided} 条未定。",
@@ -41,4 +50,13 @@ export const documentChinese: Readonly<Record<keyof typeof documentEnglish, stri
   "claim-outcome-contradicts": "与该论断矛盾：",
   "claim-outcome-open": "未定：",
   "claim-outcome-aside": "不计入判定：",
+
+  "claim-original": "原文论断：{statement}",
+  "claim-same-as": "与 {claim} 相同，证据见该条",
+  "claim-proof-run": "重放证据：{topology}，种子 {seed}",
+  "claim-proof-figure": "查看证据：{topology}，{figure}",
+  "claim-proof-none": "证据：{seeds:count} 次运行中均未出现。复现命令：",
+
+  "claim-lead-correction": "应改为",
+  "claim-lead-facts": "实测结果",
 };

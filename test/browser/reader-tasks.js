@@ -50,6 +50,7 @@ class Reader {
  */
 export async function doReaderTasks(language, { check, say, open, address }) {
   const { page, problems } = await open();
+  await page.setViewportSize({ width: 1280, height: 800 });
   const start = async (fragment = "") => {
     await page.goto(`${address}${fragment}`);
     await page.getByText(language, { exact: true }).click();
@@ -58,21 +59,36 @@ export async function doReaderTasks(language, { check, say, open, address }) {
   const within = (/** @type {string} */ task, /** @type {Reader} */ reader, /** @type {number} */ max) =>
     check(`${language}: ${task} in ${reader.clicks} of ${max} clicks`, reader.clicks <= max, reader.clicks);
 
-  // Why was the shared disk rejected, and what would its careful mode cost?
+  // Which design, and why?
   let reader = await start();
-  const cost = await page
-    .locator(".decision-designs tr", { hasText: "shared-disk:" })
-    .locator(".reasons")
-    .textContent();
-  check(`${language}: the first screen says what the careful shared disk costs`, /\d/.test(cost ?? ""), cost);
-  await reader.click(page.locator(".broken-modes dl > div", { hasText: "shared-disk:" }).locator("a").first());
-  await page.locator(".violation-sentence").waitFor();
-  check(`${language}: its proof opens at the finding`, await page.locator(".selection-said").isVisible());
-  within("finds the proof against the shared disk", reader, 1);
+  const chosen = await page.locator(".card-chosen h2").textContent();
+  const headline = await page.locator("h1").textContent();
+  check(
+    `${language}: the headline names the design of the marked card`,
+    headline?.includes(chosen ?? "?") === true,
+    headline,
+  );
+  const charts = await page.locator(".bar-charts").boundingBox();
+  check(
+    `${language}: cards and charts fit into 1280 by 800`,
+    charts !== null && charts.y + charts.height <= 800,
+    charts,
+  );
+  within("learns which design to choose", reader, 0);
+
+  // Raft or WAL streaming when a machine fails?
+  const answer = await page.locator('[data-figure="writes-back"] h2').textContent();
+  check(`${language}: a title says how soon each resumes writes`, /Raft\D+\d.*WAL\D+\d/.test(answer ?? ""), answer);
+  within("decides between Raft and WAL streaming", reader, 0);
+
+  // Why not the shared disk?
+  await reader.click(page.getByRole("link", { name: say("watch-why-not") }));
+  await page.getByText(say("title-table-vanished")).first().waitFor();
+  within("watches a read fail on the shared disk", reader, 1);
 
   // Find the cause of a violating seed, step back, and send the moment to a colleague.
   reader = await start();
-  await reader.click(page.locator(".broken-modes a.bad").first());
+  await reader.click(page.getByRole("link", { name: say("watch-why-not") }));
   await reader.click(page.locator(".violation-context .chip").last());
   const seen = await page.locator(".selection-said").textContent();
   await reader.click(page.getByRole("button", { name: say("run-copy-code") }));
@@ -84,22 +100,6 @@ export async function doReaderTasks(language, { check, say, open, address }) {
   const shown = await colleague.page.locator(".selection-said").textContent();
   check(`${language}: a colleague sees the same event`, shown === seen, [shown, seen]);
   await colleague.page.close();
-
-  // Which design is better for writes after the primary is lost?
-  reader = await start();
-  const rtoOf = (/** @type {string} */ design) =>
-    page
-      .getByRole("region", { name: say("figures-rto") })
-      .locator("tr", { hasText: design })
-      .first()
-      .textContent();
-  const answer = [await rtoOf("raft:read-index"), await rtoOf("wal-stream:semi")];
-  check(
-    `${language}: the first screen says how soon each design resumes writes`,
-    answer.every((row) => /\d (ms|s|min)/.test(row ?? "")),
-    answer,
-  );
-  within("decides between Raft and WAL streaming", reader, 1);
 
   // Add a partition to a run.
   reader = await start("#m1/0/failover/wal-stream:semi/1");

@@ -111,6 +111,8 @@ async function checkSmall(page, screen) {
   await checkAccess(page, `${screen}, dark, 390 px`);
   const width = await page.evaluate("document.documentElement.scrollWidth");
   check(`${screen} is no wider than 390 px`, Number(width) <= 390, width);
+  const tab = await page.locator(".page-nav a").last().boundingBox();
+  check(`${screen} shows every tab`, tab !== null && tab.x + tab.width <= 390, tab);
 }
 
 /** @param {Page} page */
@@ -231,13 +233,14 @@ async function decide(context, address) {
   const answer = () => page.locator(".decision-answer h1").textContent();
   const terminal = await faultline(["compare", "--system", "three-regions"], [0]);
   await page.selectOption('select[name="system"]', "three-regions");
-  await page.locator(".decision-system", { hasText: "70 ms" }).waitFor();
-  const strict = (await answer()) ?? "";
-  check("the first screen answers like the terminal", terminal.replaceAll(/\s+/g, " ").includes(strict), strict);
+  await page.locator(".designs .compare-note", { hasText: "70 ms" }).waitFor();
+  const strict = await answer();
+  const reason = `Choose ${await page.locator(".decision-because").textContent()}`;
+  check("the first screen answers like the terminal", terminal.replaceAll(/\s+/g, " ").includes(reason), reason);
   for (const [name, limit] of Object.entries({ rpo: "1min", rto: "8h", downtime: "5300", write: "10ms" })) {
     await page.selectOption(`select[name="${name}"]`, limit);
   }
-  await page.getByRole("heading", { name: "Choose wal-stream:async" }).waitFor();
+  await page.getByRole("heading", { name: "Choose WAL streaming" }).waitFor();
   const relaxed = await answer();
   check("other needs lead to another design", strict !== relaxed, strict);
   await page.reload();
@@ -246,13 +249,26 @@ async function decide(context, address) {
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: textOf("choice-none") }).waitFor();
   await page.goto(`${address}#comparison?writes=tail&fast=reads`);
-  await page.locator(".decision-system", { hasText: "one rack" }).waitFor();
+  await page.locator(".designs .compare-note", { hasText: "one rack" }).waitFor();
   check("an older address keeps its needs", (await page.inputValue('select[name="rpo"]')) === "1s");
   await page.selectOption('select[name="rpo"]', "");
   await page.locator(".decision-designs tr", { hasText: "wal-stream:async" }).locator(".reasons a").first().click();
   await page.waitForSelector(".plot-canvas");
   const noticed = await page.locator(".violation-context").textContent();
   check("a missed need opens the run that shows it", /writes lost: \d/.test(noticed ?? ""), noticed);
+  await page.goto(`${address}#comparison`);
+  await page.locator('[data-figure="writes-back"] a').first().click();
+  await checkAccess(page, "the runs of a figure");
+  check("a bar leads to the runs of its figure", (await page.locator(".figure-runs a").count()) > 0);
+  await page.goto(`${address}#verdicts`);
+  await page.getByRole("searchbox").fill("shard-chaos");
+  check(
+    "a search finds a scenario without runs",
+    await page.locator(".scenario-list dt", { hasText: "shard-chaos" }).first().isVisible(),
+  );
+  await page.goto(`${address}#comparison`);
+  await page.emulateMedia({ media: "print" });
+  check("the needs are printed", await page.isVisible(".needs"));
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
 }

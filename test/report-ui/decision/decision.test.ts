@@ -7,20 +7,23 @@ import { ComparisonScreen } from "../../../report-ui/comparison/comparison-scree
 import { currentSettings, systemsOf, withNeeds } from "../../../report-ui/decision/question.ts";
 import { parseRoute } from "../../../report-ui/shell/route.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
-import { holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
+import { holding, reportOf, single, violating } from "../../report/support/suite-reports.ts";
 import { draw, type Drawn } from "../support/drawn.ts";
 
 const EMPTY = reportOf([]);
 const screen = (report: SuiteReport, hash = ""): Drawn => draw(h(ComparisonScreen, { report }), hash);
 const rowOf = (page: Drawn, design: string): Drawn | undefined =>
-  page.all("tr").find((row) => row.all("th")[0]?.text === design);
+  page
+    .all(".candidates")[0]
+    ?.all("tr")
+    .find((row) => row.all("th")[0]?.text === design);
 const usual = screen(EMPTY);
-const chosen = { ...single, topology: usual.all(".chosen")[0]?.all("th")[0]?.text ?? "" };
+const chosen = { ...single, topology: usual.all(".decision-reason")[0]?.all("b")[0]?.text ?? "" };
 
 describe("the decision", () => {
   test("follows the needs in the address", () => {
     const poor = screen(EMPTY, "#comparison?budget=1");
-    expect(usual.all("h1")[0]?.text).toContain(`Choose ${chosen.topology}:`);
+    expect(usual.all("h1")[0]?.text).toContain(`Choose ${usual.all(".card-chosen")[0]?.all("h2")[0]?.text}:`);
     expect(poor.all("h1")[0]?.text).toBe("No design meets all needs.");
     expect(rowOf(poor, chosen.topology)?.text).toMatch(/✘ budget: it costs [\d,]+ a month; allowed: 1/);
   });
@@ -39,7 +42,7 @@ describe("the decision", () => {
     const [warning] = page.all(".decision-warning");
     expect(warning?.text).toContain(`${chosen.topology} broke a promise`);
     expect(warning?.all("a")[0]?.attributes.get("href")).toContain(`failover/${chosen.topology}/7`);
-    expect(page.text).not.toContain("it kept its promises");
+    expect(page.text).not.toContain("kept in");
   });
 
   test("counts the kinds of faults that struck, and claims nothing about a mode without runs", () => {
@@ -50,15 +53,19 @@ describe("the decision", () => {
     ];
     const page = screen(reportOf([[{ ...chosen, planned: 2 }, [holding(1), { ...holding(2), faults }]]]));
     expect(page.all(".decision-warning")).toEqual([]);
-    expect(page.all(".decision-notes")[0]?.text).toContain("in 2 runs, in which 2 kinds of faults struck");
+    expect(rowOf(page, chosen.topology)?.text).toContain("kept in 2 runs, 2 kinds of faults");
     expect(rowOf(page, "single")?.text).toContain("not in the report");
   });
 
-  test("leads to the seed on which a mode breaks as the document writes it", () => {
-    const page = screen(reportOf([[shared, [holding(1), violating(2, { kind: "table-vanished" })]]]));
-    const link = page.all(".broken-modes")[0]?.all(".bad")[0];
-    expect(link?.text).toBe("✘ read failed: SSTable vanished, 50 % of seeds #2");
-    expect(link?.attributes.get("href")).toContain("compaction-race/shared-disk:as-written/2");
+  test("leads from a figure to the plans of its runs, or to a command if they are too long for a page", () => {
+    const runsOf = (figure: string) =>
+      screen(EMPTY, `#comparison?figure=${figure}&design=raft:lease`).all(".figure-runs")[0];
+    expect(parseRoute(runsOf("writes-back")?.all("a")[1]?.attributes.get("href") ?? "")).toMatchObject({
+      run: { plan: { topology: "raft:lease", scenario: "failure-of-machine", seed: 2 } },
+    });
+    const heavy = runsOf("highest-rate");
+    expect(heavy?.all("a")).toEqual([]);
+    expect(heavy?.text).toContain("compare --measure raft:lease --system one-rack");
   });
 });
 

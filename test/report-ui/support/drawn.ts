@@ -1,5 +1,5 @@
 import { signal } from "@preact/signals";
-import { h, render, type ComponentChild } from "preact";
+import { h, options, render, type ComponentChild } from "preact";
 import { vi } from "vitest";
 import type { Engine } from "../../../report-ui/engine-room/engine.ts";
 import { Page, PageContext } from "../../../report-ui/shell/page.ts";
@@ -51,6 +51,9 @@ export class Drawn {
     });
   }
 }
+
+// Effects would run after the test, and need a real document.
+options.requestAnimationFrame = () => undefined;
 
 /** Draws a part of the page at an address. */
 export function draw(part: ComponentChild, hash = "", language: Language = "en"): Drawn {

@@ -1,0 +1,78 @@
+import { useEffect, useRef } from "preact/hooks";
+import { DEFINITIONS, type FigureId } from "../../evaluation/figures/definitions.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { playablePlan, runsBehind } from "../../report/designs/figure-runs.ts";
+import { formatIn } from "../../report/designs/format-figure.ts";
+import { isMessageId } from "../../report/messages/english.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import type { SystemName } from "../decision/question.ts";
+import { CopyButton } from "../shell/copy-button.tsx";
+import { planAddress } from "../shell/links.ts";
+import { usePage } from "../shell/page.ts";
+
+/** Lists the runs that a figure comes from. Those that a browser can repeat are links; a command repeats all. */
+export function FigureRuns({
+  id,
+  topology,
+  system,
+  measurements,
+}: {
+  readonly id: FigureId;
+  readonly topology: Topology;
+  readonly system: SystemName;
+  readonly measurements: Measurements;
+}) {
+  const page = usePage();
+  const panel = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    panel.current?.focus({ preventScroll: true });
+    panel.current?.scrollIntoView({ block: "center" });
+  }, [id, topology]);
+  const valueText = (value: number | undefined): string => {
+    if (value === undefined) return page.say("measured-untested");
+    if (value === Infinity) return page.say("measured-everything");
+    return formatIn(value, DEFINITIONS[id].unit, page.language.value);
+  };
+  const groups = runsBehind(id, topology, measurements).map(({ experiment, runs }) => ({
+    experiment,
+    runs: runs.map((run) => ({ ...run, plan: playablePlan(topology, { experiment, seed: run.seed }, measurements) })),
+  }));
+  const isPlayable = groups.some(({ runs }) => runs.some(({ plan }) => plan !== undefined));
+  const command = [
+    `npx faultline compare --measure ${topology.id} --system ${system === "report" ? "FILE" : system}`,
+    ...(measurements.size === "full" ? ["--long"] : []),
+  ].join(" ");
+  const title = page.say("runs-title", { design: topology.id, figure: page.say(`measured-${id}`) });
+  return (
+    <div class="figure-runs" ref={panel} tabIndex={-1} role="group" aria-label={title}>
+      <header>
+        <h4>{title}</h4>
+        <button type="button" class="link" onClick={() => page.set({ figure: undefined, design: undefined })}>
+          {page.say("runs-close")}
+        </button>
+      </header>
+      {groups.map(({ experiment, runs }) => {
+        const failure = `failure-${experiment}`;
+        return (
+          <p key={experiment} class="figure-seeds">
+            {isMessageId(failure) && <span class="faint">{page.say(failure)}</span>}
+            {runs.map(({ seed, value, plan }) => {
+              const text = page.say("runs-seed", { seed, value: valueText(value) });
+              return plan === undefined ? (
+                <span key={seed}>{text}</span>
+              ) : (
+                <a key={seed} href={planAddress(plan)}>
+                  <span aria-hidden="true">▶</span> {text}
+                </a>
+              );
+            })}
+          </p>
+        );
+      })}
+      <p class="hint">{page.say(isPlayable ? "runs-playable" : "runs-heavy")}</p>
+      <p class="figure-command">
+        <code class="mono">{command}</code> <CopyButton label={page.say("run-copy-command")} text={() => command} />
+      </p>
+    </div>
+  );
+}

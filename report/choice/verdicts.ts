@@ -1,0 +1,97 @@
+/** What the first screen says about each design. Every sentence follows from a choice. */
+
+import type { Choice } from "../../evaluation/choice/choose.ts";
+import { missedBy, type Candidate, type Judgement, type Need } from "../../evaluation/choice/judge-needs.ts";
+import { compareFigures, FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
+import { familyOf, type Family } from "../designs/family.ts";
+import { format, formatIn } from "../designs/format-figure.ts";
+import { designName, shortName } from "../designs/names.ts";
+import type { Language } from "../messages/render.ts";
+import { reasonText, sayIn } from "./reason.ts";
+
+/** The designs that replicate. The single node is only their yardstick. */
+const REPLICATED = ["shared-disk", "wal-stream", "raft", "sharded"] as const satisfies readonly Family[];
+
+export type Replicated = (typeof REPLICATED)[number];
+
+/** How a design stands, judged by its mode that suits the needs best. */
+export interface DesignVerdict {
+  readonly family: Replicated;
+  /** "unsure": it misses no need for certain, but may. */
+  readonly standing: "chosen" | "fits" | "unsure" | "misses" | "unmeasured";
+  readonly best: Candidate | undefined;
+  readonly sentence: string;
+}
+
+export function verdictsOf(choice: Choice, language: Language): DesignVerdict[] {
+  const say = sayIn(language);
+  const [chosen] = choice.fitting;
+  return REPLICATED.map((family): DesignVerdict => {
+    const best = [...choice.fitting, ...choice.others].find(({ topology }) => familyOf(topology.id) === family);
+    const verdict = (standing: DesignVerdict["standing"], ...sentences: string[]): DesignVerdict => ({
+      family,
+      standing,
+      best,
+      sentence: sentences.join(language === "zh-CN" ? "" : " "),
+    });
+    if (best === undefined) return verdict("unmeasured", say("card-no-figures"));
+    const [missed] = missedBy(best);
+    const mode = best.topology.id.slice(family.length + 1);
+    if (missed !== undefined) {
+      return verdict("misses", say(`card-misses-${family}`, { mode, reason: reasonText(missed, language) }));
+    }
+    const idea = say(`card-idea-${family}`, { mode });
+    if (chosen === undefined || best === chosen) {
+      return verdict("chosen", idea, say("card-achieves", { cost: format(best.cost.value, "money") }));
+    }
+    const unsure = best.judgements.find(({ is }) => is === "unsure");
+    return unsure === undefined
+      ? verdict("fits", idea, ...differences(best, chosen, language))
+      : verdict("unsure", say("card-may-miss", { reason: reasonText(unsure, language) }));
+  });
+}
+
+/** Names the recommended design, and says what a failure costs with it. */
+export function headlineOf({ fitting: [chosen] }: Choice, language: Language): string {
+  const say = sayIn(language);
+  if (chosen === undefined) return say("choice-none");
+  const design = designName(chosen.topology.id, language);
+  const [loss, rto] = [judgementOf(chosen, "lost"), judgementOf(chosen, "writesBackWithin")];
+  if (loss === undefined || rto === undefined) return say("headline-plain", { design });
+  return say("headline", {
+    design,
+    loss: lossText(loss, language),
+    rto: say(rto.figure.assumes === undefined ? "headline-rto" : `headline-rto-${rto.figure.assumes}`, {
+      time: formatIn(rto.figure.value, "ns", language),
+    }),
+  });
+}
+
+function lossText({ figure: { value, unit }, is }: Judgement, language: Language): string {
+  const say = sayIn(language);
+  if (value === 0) return say(is === "met" ? "headline-no-loss" : "headline-loss-open");
+  // Runs show no limit of a loss, only the greatest so far.
+  return say(unit === "ns" ? "headline-lost-time" : "headline-lost-writes", { value: formatIn(value, unit, language) });
+}
+
+/** Says what another design that fits would cost and gain, compared with the chosen one. */
+function differences(other: Candidate, chosen: Candidate, language: Language): string[] {
+  const say = sayIn(language);
+  const than = shortName(chosen.topology.id, language);
+  const times = (one: number, base: number): string => format(one / base, "count");
+  const exceeds = (one: number, base: number): boolean => base > 0 && one > FACTOR_THAT_MATTERS * base;
+  const price = exceeds(other.cost.value, chosen.cost.value)
+    ? say("card-dearer", { than, times: times(other.cost.value, chosen.cost.value) })
+    : exceeds(other.latency, chosen.latency)
+      ? say("card-slower", { than, times: times(other.latency, chosen.latency) })
+      : say("card-no-gain", { than });
+  const [own, theirs] = [judgementOf(other, "rate")?.figure, judgementOf(chosen, "rate")?.figure];
+  const carriesMore = own !== undefined && theirs !== undefined && compareFigures(own, theirs).is === "better";
+  return carriesMore && theirs.value > 0
+    ? [price, say("card-carries-more", { times: times(own.value, theirs.value) })]
+    : [price];
+}
+
+function judgementOf({ judgements }: Candidate, need: Need): Judgement | undefined {
+  return judgements.find((judgement) => judgement.need === need);
+}

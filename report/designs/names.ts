@@ -1,0 +1,17 @@
+import { isMessageId } from "../messages/english.ts";
+import { render, type Language } from "../messages/render.ts";
+import { familyOf } from "./family.ts";
+
+/** Names the design of a topology in the reader's words: "WAL streaming". A user's own design keeps its id. */
+export function designName(topology: string, language: Language): string {
+  return nameOr(`design-name-${familyOf(topology)}`, topology, language);
+}
+
+/** Names a main mode briefly enough for a chart: "WAL async". Any other keeps its id. */
+export function shortName(topology: string, language: Language): string {
+  return nameOr(`short-name-${topology}`, topology, language);
+}
+
+function nameOr(id: string, otherwise: string, language: Language): string {
+  return isMessageId(id) ? render({ id, params: {} }, language) : otherwise;
+}

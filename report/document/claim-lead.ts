@@ -1,0 +1,30 @@
+/** What a reader should take away from a claim, and where to check it. */
+
+import type { JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
+import { claimSentences, type ClaimSentence } from "../describe-claim.ts";
+import type { Language } from "../messages/render.ts";
+import { outcomeOf, type DocumentClaim } from "./document-claims.ts";
+
+function isAmiss({ verdict }: DocumentClaim): boolean {
+  return verdict === "refuted" || verdict === "qualified";
+}
+
+/** Returns the sentence that takes the place of a claim that does not hold as it stands, and the other sentences about it. */
+export function sentencesOf(
+  item: DocumentClaim,
+  language: Language,
+): { readonly lead: ClaimSentence | undefined; readonly others: ClaimSentence[] } {
+  // Corrections and remedies speak of results, which a claim that has not been run does not have.
+  const isRun = item.claim.observations.every(({ reason }) => reason !== "not-run");
+  const all = claimSentences(item.claim, language).filter(({ kind }) => isRun || kind === "facts");
+  const lead = isAmiss(item) ? all.find(({ kind }) => kind !== "remedy") : undefined;
+  return { lead, others: all.filter((sentence) => sentence !== lead) };
+}
+
+/** Returns the observation that decided the verdict. Of several, one that a single run can show comes first. */
+export function proofOf(item: DocumentClaim): JudgedObservation | undefined {
+  if (item.verdict !== "confirmed" && !isAmiss(item)) return undefined;
+  const counted = item.claim.observations.filter(({ aside, figure }) => aside !== true && figure !== null);
+  const deciding = counted.filter((each) => outcomeOf(each) === (isAmiss(item) ? "contradicts" : "supports"));
+  return deciding.find(({ figure }) => figure?.value !== 0) ?? deciding[0];
+}

@@ -1,0 +1,39 @@
+import type { Scenario } from "../runs/scenario.ts";
+import { scenarios } from "../scenarios/catalogue.ts";
+import { familyOf } from "./designs/family.ts";
+import { scenarioSummary } from "./messages/catalogue.ts";
+import type { Language } from "./messages/render.ts";
+
+/** In the order of lists. Titles are the messages `scenario-group-ID`. */
+const GROUPS = ["own", "several", "single", "shared-disk", "wal-stream", "raft", "sharded", "other", "cases"] as const;
+
+export type ScenarioGroup = (typeof GROUPS)[number];
+
+/** Returns the design that a scenario is about. The single node is in many of them only as a yardstick. */
+export function scenarioGroupOf(name: string): ScenarioGroup {
+  const scenario = scenarios.get(name);
+  if (scenario === undefined) return "own";
+  const families = new Set([...scenario.expectations.keys()].map(familyOf));
+  const [only = "single", second] = [...families].filter((family) => family !== "single");
+  return second === undefined ? only : "several";
+}
+
+/** Sorts things into groups, and leaves out empty ones. */
+export function grouped<Item>(
+  items: readonly Item[],
+  groupOf: (item: Item) => ScenarioGroup,
+): { readonly group: ScenarioGroup; readonly members: Item[] }[] {
+  const groups = items.map(groupOf);
+  return GROUPS.map((group) => ({ group, members: items.filter((_, place) => groups[place] === group) })).filter(
+    ({ members }) => members.length > 0,
+  );
+}
+
+/** Returns the scenarios of this build whose name, summary or topologies contain all words of a text. */
+export function findScenarios(text: string, language: Language): Scenario[] {
+  const words = text.toLowerCase().split(/\s+/);
+  return [...scenarios.values()].filter(({ name, summary, expectations }) => {
+    const about = [name, scenarioSummary(name, summary, language), ...expectations.keys()].join(" ").toLowerCase();
+    return words.every((word) => about.includes(word));
+  });
+}
