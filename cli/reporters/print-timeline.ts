@@ -2,7 +2,7 @@ import { folded } from "../../report/timeline/fold.ts";
 import { signOf } from "../../report/timeline/glyph.ts";
 import type { Timeline, TimelineRow } from "../../report/timeline/timeline.ts";
 import { formatMoment } from "../../report/format.ts";
-import { displayWidth, fit, type Terminal } from "../terminal/terminal.ts";
+import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 
 const GAP = 2;
 const WIDEST_LANE = 30;
@@ -44,10 +44,18 @@ export function printTimeline(out: Terminal, timeline: Timeline, lanes: readonly
     const indent = " ".repeat((lane + shared.length) * (width + GAP));
     const label = row.label === undefined ? "" : `${row.label} `;
     const whole = (lane < 0 ? row.host + out.colon : "") + label + textOf(out, row) + (row.violation ? " ✘" : "");
-    const text = fit(whole, room - GAP - indent.length).trimEnd();
-    const cell = row.violation ? out.red(text) : text;
-    out.write(`${out.dim((moments[index] ?? "").padStart(momentWidth))}  ${indent}${cell}\n`);
+    for (const [line, text] of cellLines(whole, room - GAP - indent.length).entries()) {
+      const moment = (line === 0 ? (moments[index] ?? "") : "").padStart(momentWidth);
+      out.write(`${out.dim(moment)}  ${indent}${row.violation ? out.red(text) : text}\n`);
+    }
   });
+}
+
+/** Breaks a text into at most two lines. Its end often matters most, such as the node that answered. */
+function cellLines(text: string, width: number): string[] {
+  if (displayWidth(text) <= width) return [text];
+  const [first = "", ...rest] = wrap(text, width, "");
+  return (rest.length === 0 ? [first] : [first, `  ${rest.join(" ")}`]).map((line) => fit(line, width).trimEnd());
 }
 
 /** On a machine with several Raft groups, an event such as an election says little without its group. */

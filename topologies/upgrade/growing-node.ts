@@ -1,5 +1,6 @@
 import { removeDirectory } from "../../engine/base/file-io.ts";
 import type { Host } from "../../host/host.ts";
+import type { MessageName, SentMessage } from "../../host/message-name.ts";
 import type { Service } from "../../host/network.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { DATABASE_DIRECTORY, ReadWriteNode } from "../read-write-node.ts";
@@ -118,4 +119,10 @@ export class GrowingNode implements TopologyNode {
     if (names.length > 0 && (await context.metadata.load()) !== undefined) return false;
     return new context.parts.Founding(context).mayFound();
   }
+}
+
+/** Names the requests to {@link GROWTH_PORT}, which are too short to say what they are. */
+export function nameGrowthRequest({ port, bytes, request }: SentMessage): MessageName | undefined {
+  if (port !== GROWTH_PORT || request !== undefined) return undefined;
+  return bytes[0] === REPLICATE[0] ? { name: "replicate" } : { name: "status", routine: true };
 }

@@ -31,6 +31,7 @@ describe("the messages of a run", () => {
     ["wal-stream:semi", [/^hello LSN \d+$/, /^WAL \d+/, /^ack \d+$/]],
     ["wal-stream:async:as-written", [/^WAL entry$/]],
     ["raft:read-index", [/^RequestVote term 1$/, /^vote granted$/, /^AppendEntries \d+/, /^ack \d+$/]],
+    ["upgrade:single", [/^write k\d+$/]],
     ["sharded:read-index", [/^AppendEntries \d+ g\d+$/, /^write k\d+ g\d+$/]],
   ])("of %s all have names", async (id, patterns) => {
     const names = await sentBy(id);

@@ -90,7 +90,7 @@ describe("a timeline", () => {
     expect(lines[1]).toMatch(/ {2}node-1: group 0: /);
     const columnOf = (line: string | undefined, text: string): number | undefined => line?.indexOf(text);
     expect(columnOf(lines[11], "group 2: ")).toBe(columnOf(lines[0], "node-8"));
-    expect(lines).toHaveLength(1 + records.length);
+    expect(lines.filter((line) => line.includes(" ms  "))).toHaveLength(records.length);
   });
 
   test("folds runs of similar events when it is printed, and keeps each of them for programs", () => {
@@ -131,6 +131,15 @@ describe("a timeline", () => {
       "8.000 ms  applies up to entry 20",
       "9.000 ms  mine step=1 (and 3 more like it)",
       "13.000 ms  mine step=5",
+    ]);
+  });
+
+  test("continues a text in the last column on a second line", () => {
+    const answer = { kind: "client-answered", op: "read", key: "k00", value: "register-2-8", node: "node-3" };
+    const lines = printed(timeline([...RECORDS, record(8, "disk", answer)], { hosts: HOSTS, disks: DISKS }));
+    expect(lines.slice(-2).map((line) => line.split(/ {2,}/).at(-1))).toEqual([
+      "read k00 → register-2-8 from",
+      "node-3",
     ]);
   });
 
