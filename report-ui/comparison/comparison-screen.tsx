@@ -1,10 +1,9 @@
-import { useMemo } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
 import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { huntsOf } from "../../report/comparison/hunts.ts";
-import { designRows } from "../../report/designs/design-rows.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { Candidates } from "../decision/candidates.tsx";
 import { Decision } from "../decision/decision.tsx";
@@ -20,13 +19,16 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const hunts = useMemo(() => huntsOf(report ?? { entries: [] }), [report]);
   const system = chosenSystem(systems, page.settings);
   const measured = systems.all.get(system) as Measurements;
-  const [known, rows] = useMemo(() => [new KnownFigures(), designRows(measured)] as const, [measured]);
+  const known = useMemo(() => new KnownFigures(), [measured]);
+  // The intervals of all figures take longer than the whole first screen, so the tables follow once that is visible.
+  const [hasTables, setHasTables] = useState("figure" in page.settings);
+  useEffect(() => setHasTables(true), []);
   const measurements = { ...measured, system: withNeeds(measured.system, currentSettings(page.settings)) };
   const choice = chooseDesign(MAIN_DESIGNS, measurements, { known });
   return (
     <article class="comparison">
-      <Decision systems={systems} measured={measured} rows={rows} choice={choice} hunts={hunts} />
-      <FigureTables system={system} measurements={measured} rows={rows} />
+      <Decision systems={systems} measured={measured} choice={choice} hunts={hunts} />
+      {hasTables && <FigureTables system={system} measurements={measured} />}
       <Candidates choice={choice} measurements={measurements} hunts={hunts} />
     </article>
   );

@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { figuresCsv, figuresMarkdown } from "../../report/designs/copy-figures.ts";
-import { bestIn, figureIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
+import { bestIn, designRows, figureIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/format-figure.ts";
 import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
@@ -17,13 +17,12 @@ import { FigureRuns } from "./figure-runs.tsx";
 export function FigureTables({
   system,
   measurements,
-  rows,
 }: {
   readonly system: SystemName;
   readonly measurements: Measurements;
-  readonly rows: readonly DesignRow[];
 }) {
   const page = usePage();
+  const rows = useMemo(() => designRows(measurements), [measurements]);
   if (rows.length === 0) return null;
   const language = page.language.value;
   const runsOf = (id: FigureId, design: string): ComponentChildren => {

@@ -1,3 +1,4 @@
+import { useMemo } from "preact/hooks";
 import type { Choice } from "../../evaluation/choice/choose.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
@@ -5,9 +6,10 @@ import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { becauseText, caveatsOf } from "../../report/choice/reason.ts";
 import { headlineOf, verdictsOf } from "../../report/choice/verdicts.ts";
 import type { Hunt } from "../../report/comparison/hunts.ts";
-import { chartsOf } from "../../report/designs/charts.ts";
-import { rowsFor, type DesignRow } from "../../report/designs/design-rows.ts";
+import { CHARTED, chartsOf } from "../../report/designs/charts.ts";
+import { designRows, rowsFor } from "../../report/designs/design-rows.ts";
 import { familyOf } from "../../report/designs/family.ts";
+import type { Language } from "../../report/messages/render.ts";
 import { usePage } from "../shell/page.ts";
 import { BarChart } from "./bar-chart.tsx";
 import { DesignCard } from "./design-card.tsx";
@@ -20,19 +22,18 @@ import "./decision.css";
 export function Decision({
   systems,
   measured,
-  rows,
   choice,
   hunts,
 }: {
   readonly systems: Systems;
   /** Those of the chosen system, with its own needs. */
   readonly measured: Measurements;
-  readonly rows: readonly DesignRow[];
   readonly choice: Choice;
   readonly hunts: ReadonlyMap<string, Hunt>;
 }) {
   const page = usePage();
   const language = page.language.value;
+  const rows = useMemo(() => designRows(measured, CHARTED), [measured]);
   const verdicts = verdictsOf(choice, language);
   // The modes of Raft differ only in their reads, so the charts have room for just the one on its card.
   const raft = verdicts.find(({ family }) => family === "raft")?.best?.topology.id ?? "raft:read-index";
@@ -75,7 +76,6 @@ function Answer({
     ...(seeds < MIN_SEEDS ? [page.say("choice-sure-few", { seeds })] : []),
     ...caveatsOf(choice, zones, language),
   ];
-  const space = language === "zh-CN" ? "" : " ";
   return (
     <div class="decision-answer" aria-live="polite">
       <h1>{choice.unmeasured.length === 0 ? headline : page.say("choice-so-far", { headline })}</h1>
@@ -88,7 +88,7 @@ function Answer({
             {page.say("decide-because", { because: becauseText(choice, language) })}
           </span>
         )}
-        <span class="faint">{caveats.map((caveat) => space + caveat.charAt(0).toUpperCase() + caveat.slice(1))}</span>
+        <span class="faint">{caveats.map((caveat) => asSentence(caveat, language))}</span>
       </p>
       {design !== undefined && broken !== undefined && (
         <p class="decision-warning">
@@ -97,4 +97,10 @@ function Answer({
       )}
     </div>
   );
+}
+
+/** Makes a caveat of the terminal's list a sentence that can follow another one. */
+function asSentence(caveat: string, language: Language): string {
+  const text = caveat.charAt(0).toUpperCase() + caveat.slice(1).replace(/[.。]$/, "");
+  return language === "zh-CN" ? `${text}。` : ` ${text}.`;
 }

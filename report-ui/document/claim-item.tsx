@@ -101,7 +101,12 @@ function Proof({ observation }: { readonly observation: JudgedObservation }) {
   if (figure === null || figure.value === 0) {
     return (
       <span class="faint">
-        {page.say("claim-proof-none", { seeds })} <code class="mono">npx faultline {evidenceCommand(observation)}</code>
+        {page.say("claim-proof-none", {
+          condition: page.words(observation.condition),
+          what: measureTitle(measure, page.language.value),
+          seeds,
+        })}{" "}
+        <code class="mono">npx faultline {evidenceCommand(observation)}</code>
       </span>
     );
   }

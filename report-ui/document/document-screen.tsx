@@ -32,10 +32,12 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
     <article class="document">
       <h1>{page.say("document-title", { confirmed: count("confirmed"), all: all.length - unjudged })}</h1>
       <p class="lead">
-        {page.say("document-lead", { qualified: count("qualified"), refuted: count("refuted") })}{" "}
-        {count("undecided") > 0 && page.say("document-undecided", { undecided: count("undecided") })}{" "}
-        {page.say("document-unjudged", { unjudged })}{" "}
-        {page.say(judged === 0 ? "document-not-judged" : "document-judged", { judged })}
+        {[
+          page.say("document-lead", { qualified: count("qualified"), refuted: count("refuted") }),
+          ...(count("undecided") > 0 ? [page.say("document-undecided", { undecided: count("undecided") })] : []),
+          page.say("document-unjudged", { unjudged }),
+          page.say(judged === 0 ? "document-not-judged" : "document-judged", { judged }),
+        ].join(page.language.value === "zh-CN" ? "" : " ")}
       </p>
       <div class="document-body">
         <nav class="document-nav" aria-label={page.say("document-sections")}>

@@ -27,7 +27,7 @@ export function verdictsOf(choice: Choice, language: Language): DesignVerdict[] 
   const say = sayIn(language);
   const [chosen] = choice.fitting;
   return REPLICATED.map((family): DesignVerdict => {
-    const best = [...choice.fitting, ...choice.others].find(({ topology }) => familyOf(topology.id) === family);
+    const best = bestMode(choice, family);
     const verdict = (standing: DesignVerdict["standing"], ...sentences: string[]): DesignVerdict => ({
       family,
       standing,
@@ -58,20 +58,21 @@ export function headlineOf({ fitting: [chosen] }: Choice, language: Language): s
   const design = designName(chosen.topology.id, language);
   const [loss, rto] = [judgementOf(chosen, "lost"), judgementOf(chosen, "writesBackWithin")];
   if (loss === undefined || rto === undefined) return say("headline-plain", { design });
-  return say("headline", {
-    design,
-    loss: lossText(loss, language),
-    rto: say(rto.figure.assumes === undefined ? "headline-rto" : `headline-rto-${rto.figure.assumes}`, {
-      time: formatIn(rto.figure.value, "ns", language),
-    }),
-  });
+  const time = formatIn(rto.figure.value, "ns", language);
+  const [one, other] = [
+    ...(loss.figure.value > 0 ? [say("headline-loss")] : loss.is === "met" ? [] : [say("headline-loss-open")]),
+    // Waiting for a person or a repair is no recovery to boast of.
+    ...(rto.figure.assumes === undefined ? [] : [say("headline-outage", { time })]),
+  ];
+  if (one === undefined) return say("headline", { design, time });
+  return say("headline-price", { design, price: other === undefined ? one : say("headline-both", { one, other }) });
 }
 
-function lossText({ figure: { value, unit }, is }: Judgement, language: Language): string {
-  const say = sayIn(language);
-  if (value === 0) return say(is === "met" ? "headline-no-loss" : "headline-loss-open");
-  // Runs show no limit of a loss, only the greatest so far.
-  return say(unit === "ns" ? "headline-lost-time" : "headline-lost-writes", { value: formatIn(value, unit, language) });
+/** Returns the mode of a design that fits best. Of those that miss equally many needs, it is the one with the least downtime. */
+function bestMode({ fitting, others }: Choice, family: Family): Candidate | undefined {
+  const downtime = (candidate: Candidate): number => judgementOf(candidate, "minutesAYear")?.figure.value ?? 0;
+  const missing = [...others].sort((a, b) => missedBy(a).length - missedBy(b).length || downtime(a) - downtime(b));
+  return [...fitting, ...missing].find(({ topology }) => familyOf(topology.id) === family);
 }
 
 /** Says what another design that fits would cost and gain, compared with the chosen one. */

@@ -9,7 +9,12 @@ import { familyOf } from "./family.ts";
 import { cellText, format, formatIn } from "./format-figure.ts";
 import { shortName } from "./names.ts";
 
-const CHARTED = ["write-under-load", "writes-back", "lost-time", "highest-rate"] as const satisfies readonly FigureId[];
+export const CHARTED = [
+  "write-under-load",
+  "writes-back",
+  "lost-time",
+  "highest-rate",
+] as const satisfies readonly FigureId[];
 
 type Charted = (typeof CHARTED)[number];
 

@@ -43,13 +43,13 @@ export interface DesignRow {
   readonly unverified: readonly FailureKind[];
 }
 
-/** Returns a row for each design that has been measured, in the order of the catalogue. */
-export function designRows(measurements: Measurements): DesignRow[] {
+/** Returns a row for each design that has been measured, in the order of the catalogue. @param ids the figures needed */
+export function designRows(measurements: Measurements, ids = FIGURE_IDS): DesignRow[] {
   const measured = new Set(measurements.batches.map(({ design }) => design));
   const designs = new Set([...[...topologies.keys()].filter((design) => measured.has(design)), ...measured]);
   return [...designs].flatMap((design) => {
     const topology = known(design);
-    return topology === undefined ? [] : [rowOf(topology, measurements)];
+    return topology === undefined ? [] : [rowOf(topology, measurements, ids)];
   });
 }
 
@@ -59,10 +59,10 @@ export function rowsFor(designs: readonly string[], measured: readonly DesignRow
   return designs.map((design) => measured.find((row) => row.design === design) ?? { design, ...empty });
 }
 
-function rowOf(topology: Topology, measurements: Measurements): DesignRow {
+function rowOf(topology: Topology, measurements: Measurements, ids: readonly FigureId[]): DesignRow {
   const { system } = measurements;
   const cells = new Map<FigureId, Figure | Gap>(
-    FIGURE_IDS.map((id) => [id, figureOf(id, topology, measurements) ?? "untested"]),
+    ids.map((id) => [id, figureOf(id, topology, measurements) ?? "untested"]),
   );
   for (const kind of FAILURE_KINDS) if (!canStrike(kind, topology, system)) cells.set(rtoOf(kind), "inapplicable");
   if (!canStrike("replica", topology, system)) for (const id of FIGURE_GROUPS.replicas) cells.set(id, "inapplicable");

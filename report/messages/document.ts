@@ -3,7 +3,7 @@ export const documentEnglish = {
   "screen-document": "Claims",
   "document-title": "{confirmed} of {all} measurable claims in the document hold",
   "document-lead": "{qualified} more hold only under some conditions, and {refuted} are refuted.",
-  "document-undecided": "{undecided} are undecided.",
+  "document-undecided": "Undecided: {undecided}.",
   "document-unjudged":
     "Another {unjudged} depend on assumptions or are a matter of judgement; they get facts instead of a verdict.",
   "document-judged":
@@ -25,7 +25,7 @@ export const documentEnglish = {
   "claim-same-as": "The same as {claim}, where the evidence is",
   "claim-proof-run": "Watch the evidence: seed {seed} of {topology}",
   "claim-proof-figure": "See the evidence: {topology}, {figure}",
-  "claim-proof-none": "Evidence: none in {seeds:count} runs. To repeat them:",
+  "claim-proof-none": "Evidence: {condition}. {what}: 0 in {seeds:count} runs.",
 
   "claim-lead-correction": "It should have said",
   "claim-lead-facts": "What was measured instead",
@@ -55,7 +55,7 @@ export const documentChinese: Readonly<Record<keyof typeof documentEnglish, stri
   "claim-same-as": "与 {claim} 相同，证据见该条",
   "claim-proof-run": "重放证据：{topology}，种子 {seed}",
   "claim-proof-figure": "查看证据：{topology}，{figure}",
-  "claim-proof-none": "证据：{seeds:count} 次运行中均未出现。复现命令：",
+  "claim-proof-none": "证据：{condition}。{what}：{seeds:count} 次运行均为 0。",
 
   "claim-lead-correction": "应改为",
   "claim-lead-facts": "实测结果",

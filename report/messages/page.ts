@@ -179,7 +179,7 @@ export const pageEnglish = {
   "matrix-search": "Search scenarios and designs",
   "matrix-scenario": "scenario",
   "matrix-mode": "design and mode",
-  "matrix-nothing": "No results match.",
+  "matrix-nothing": "No result of this report matches.",
   "matrix-no-cell": "not in the report",
   "matrix-not-run": "not run",
   "matrix-key":
@@ -365,7 +365,7 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "matrix-search": "搜索场景或方案",
   "matrix-scenario": "场景",
   "matrix-mode": "设计与模式",
-  "matrix-nothing": "没有符合条件的结果。",
+  "matrix-nothing": "本报告中没有符合条件的结果。",
   "matrix-no-cell": "不在报告中",
   "matrix-not-run": "未运行",
   "matrix-key":

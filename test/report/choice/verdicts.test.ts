@@ -48,15 +48,17 @@ describe("the verdicts of the first screen", () => {
       choose(needing({ ...needs, writeP99: 10 * MILLISECOND }, SHIPPED["three-regions"])),
       "en",
     );
-    expect(headline).toMatch(
-      /^Choose WAL streaming: failures lost up to \d+ ms of writes, and a (person|repair) .* min\.$/,
-    );
+    expect(headline).toBe("Choose WAL streaming, if you accept lost writes and outages of 15 min.");
   });
 
   test("do not promise that nothing is lost if a run could not tell", () => {
     const unread = changed((batch) => (batch.experiment === "link" ? withValues(batch, { lost: null }) : batch));
-    expect(headlineOf(choose(unread), "en")).toContain("no loss was seen, but one is possible");
+    expect(headlineOf(choose(unread), "en")).toContain("if you accept a risk of lost writes");
     expect(verdict("sharded", unread).standing).toBe("unsure");
+  });
+
+  test("do not hold a person's slowness against a design that has a mode without one", () => {
+    expect(verdict("wal-stream", SHIPPED["three-zones"]).best?.topology.id).toBe("wal-stream:semi:supervised");
   });
 
   test("say what more machines cost and gain", () => {
@@ -85,6 +87,10 @@ describe("the run to watch", () => {
   test("promises a recovery only if the run had one", () => {
     const stuck = changed((batch) => withValues(batch, { assumed: 1 }));
     expect([RACK, stuck].map((each) => sightOf(verdict("raft", each), each)?.shows)).toEqual(["failover", "outage"]);
+  });
+
+  test("has moves of shards for the sharded cluster", () => {
+    expect(JSON.stringify(sightOf(verdict("sharded", RACK), RACK)?.plan.faults)).toContain("move-shard");
   });
 
   test("is the saved case of a vanished table for the shared disk", () => {
