@@ -129,6 +129,7 @@ export class CommitQueue {
     const record = batch.encoded(state.versions.lastSequence + 1);
     this.room.beforeLogging(batch);
     await state.log.append(record);
+    context.show?.({ kind: "batch", record, log: state.log.progress });
     if (sync) await this.makeDurable();
     state.memtable.addBatch(record);
     context.counters.groups++;

@@ -10,7 +10,7 @@ import { CommitQueue } from "./commit-queue.ts";
 import type { DatabaseContext } from "./parts.ts";
 import { reasonOf } from "./base/context.ts";
 import type { DatabaseIterator } from "./database-iterator.ts";
-import type { EngineState } from "./engine-state.ts";
+import { lookAt, type EngineState } from "./engine-state.ts";
 import { DatabaseClosedError, DatabaseLockedError, type DatabaseFailedError } from "./base/errors.ts";
 import { LOCK_NAME } from "./base/file-names.ts";
 import { checkOptionNames } from "./base/option-names.ts";
@@ -123,6 +123,7 @@ export class Database {
       files: current.files().length,
       sequence: lastSequence,
     });
+    context.show?.({ kind: "database", look: () => (context.health.isClosed ? undefined : lookAt(state)) });
     this.background.schedule();
   }
 

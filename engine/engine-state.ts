@@ -1,5 +1,6 @@
 import type { FileSystemError } from "../host/file-system-error.ts";
 import type { Condition } from "./base/condition.ts";
+import type { DatabaseLook } from "./base/exhibits.ts";
 import type { Memtable } from "./memtable.ts";
 import type { SnapshotList } from "./snapshot.ts";
 import type { TableCache } from "./table/table-cache.ts";
@@ -31,4 +32,10 @@ export interface EngineState {
   readonly snapshots: SnapshotList;
   /** Notified when a flush or compaction has ended, the database has failed, or it closes. */
   readonly changed: Condition;
+}
+
+/** Returns what a picture shows of an open database. */
+export function lookAt({ versions, immutable }: EngineState): DatabaseLook {
+  const { lastSequence: sequence, recorded, current } = versions;
+  return { sequence, flushed: recorded.flushedSequence, levels: current.levels, immutable, writes: true };
 }

@@ -199,6 +199,7 @@ export class LogFollower {
     for (const { record, end } of log.waiting) {
       if (end > limit) break;
       applyBatch(record, log.memtable);
+      this.context.show?.({ kind: "batch", record });
       log.applied = batchSequence(record) + batchCount(record) - 1;
       count++;
     }

@@ -1,3 +1,4 @@
+import type { DatabaseLook } from "./base/exhibits.ts";
 import { OpenFlag } from "../host/file-system.ts";
 import { isFileSystemError } from "../host/file-system-error.ts";
 import { assertBytes } from "./base/bytes.ts";
@@ -50,6 +51,13 @@ export class ReadOnlyDatabase {
     this.follower = new context.parts.LogFollower(context);
     this.reads = new HeldReads(context, () => undefined);
     this.version_ = this.makeVersion(EMPTY_STATE).acquire();
+    context.show?.({ kind: "database", look: () => this.look() });
+  }
+
+  private look(): DatabaseLook | undefined {
+    if (this.context.health.isClosed || this.state === EMPTY_STATE) return undefined;
+    const { levels, flushedSequence: flushed } = this.state;
+    return { sequence: this.visibleSequence(), flushed, levels, writes: false };
   }
 
   /** The version that reads see. */

@@ -263,6 +263,7 @@ export class Recovery {
     const { versions, memtable } = this.state;
     try {
       memtable.addBatch(record);
+      this.context.show?.({ kind: "batch", record });
     } catch (error) {
       if (!(error instanceof MalformedBytesError)) throw error;
       throw new CorruptionError(name, offset, error.message, { cause: error });

@@ -1,3 +1,4 @@
+import type { LogProgress } from "./base/exhibits.ts";
 import { FileSystemError } from "../host/file-system-error.ts";
 import type { DatabaseContext } from "./parts.ts";
 import { exists } from "./base/file-io.ts";
@@ -35,6 +36,11 @@ export class WriteAheadLog {
   /** The number of the current file. */
   get number(): number {
     return this.writer.number;
+  }
+
+  /** How much of the current file is written and synced, now and later. */
+  get progress(): LogProgress {
+    return this.writer;
   }
 
   /** The length of the current file. */

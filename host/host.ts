@@ -95,6 +95,19 @@ export interface Recorder {
   trace(event: TraceEvent): void;
   /** Reports that a database now shows this value for a key. @param value undefined for a deletion */
   stored(event: TraceEvent, key: Uint8Array, value: Uint8Array | undefined): void;
+  /** Lets whoever draws the run look at something. It leaves no trace record. */
+  show(exhibit: Exhibit): void;
+}
+
+/** Something inside a machine that a picture shows. Each layer declares its own union of exhibits. */
+export interface Exhibit {
+  readonly kind: string;
+  /** Tells apart the instances that show something, such as two databases of one node. */
+  readonly owner: object;
+  /** Where the owner's files are in their mount. */
+  readonly directory: string;
+  /** The group that the owner belongs to, on a machine with several. */
+  readonly group?: number;
 }
 
 /** The machine that a node runs on. */

@@ -1,3 +1,4 @@
+import type { Exhibit } from "../host/host.ts";
 import type { TraceRecord, TraceSink } from "../sim/trace.ts";
 
 /** Passes a trace on, and shows each record to an observer. */
@@ -25,5 +26,9 @@ export class TraceWatch implements TraceSink {
 
   linked(event: number, cause: number): void {
     this.sink.linked(event, cause);
+  }
+
+  show(host: string, exhibit: Exhibit): void {
+    this.sink.show?.(host, exhibit);
   }
 }

@@ -1,3 +1,4 @@
+import type { Exhibit } from "../host/host.ts";
 /**
  * Virtual time. Nothing in a simulation waits for the real clock: a disk, a link or a timer schedules an event for a
  * later moment, and `simulation.ts` takes the events from the queue in order, sets the time, and lets the woken code
@@ -213,6 +214,11 @@ export class Kernel {
   /** Records a trace event of a device or the world. To save time, create the event only if {@link tracing} is true. */
   traceWorld(host: string, data: TraceEvent): void {
     this.record(host, 0, data);
+  }
+
+  /** Passes on something that a picture of the run shows. */
+  show(host: string, exhibit: Exhibit): void {
+    this.trace?.show?.(host, exhibit);
   }
 
   /** Records a trace event of a node. */

@@ -123,6 +123,9 @@ function recorderOf(kernel: Kernel, incarnation: Incarnation): Recorder {
       const described = kernel.describeStored?.(key, value);
       if (described !== undefined) trace({ ...event, ...described });
     },
+    show(exhibit) {
+      if (incarnation.alive) kernel.show(incarnation.host, exhibit);
+    },
   };
 }
 

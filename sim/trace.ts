@@ -1,3 +1,4 @@
+import type { Exhibit } from "../host/host.ts";
 import type { TraceEvent } from "../host/trace.ts";
 import type { Duration } from "../host/time.ts";
 
@@ -30,6 +31,8 @@ export interface TraceSink {
    * {@link world} is true.
    */
   linked(event: number, cause: number): void;
+  /** Takes something that a picture of the run shows. Called if {@link world} is true. */
+  show?(host: string, exhibit: Exhibit): void;
 }
 
 /** Keeps the whole trace with the causes of each event, for timelines and explanations. */

@@ -50,10 +50,11 @@ export class ScopedHost extends ForwardingHost {
   override get recorder(): Recorder | undefined {
     const { recorder } = this.host;
     if (recorder === undefined) return undefined;
-    const { label } = this.scope;
+    const { label, directory } = this.scope;
     return {
       trace: (event) => recorder.trace({ ...event, ...label }),
       stored: (event, key, value) => recorder.stored({ ...event, ...label }, key, value),
+      show: (exhibit) => recorder.show({ ...exhibit, ...label, directory: `/${directory}${exhibit.directory}` }),
     };
   }
 

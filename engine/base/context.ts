@@ -5,6 +5,7 @@ import { Slab } from "../../host/slab.ts";
 import type { TraceValue } from "../../host/trace.ts";
 import { Counters } from "./counters.ts";
 import type { EngineEvent } from "./events.ts";
+import type { EngineExhibit } from "./exhibits.ts";
 import { joinPath } from "./file-names.ts";
 import { Health } from "./health.ts";
 import type { EngineHooks } from "./hooks.ts";
@@ -28,6 +29,8 @@ export class EngineContext {
   /** Values are copied here before callers get them. */
   readonly values = new Slab();
   readonly counters = new Counters();
+  /** Defined only in a recorded run. Call it with `?.`, so that other runs do not even build the exhibit. */
+  readonly show: ((exhibit: EngineExhibit) => void) | undefined;
 
   constructor(host: LocalHost, fs: FileSystem, directory: string, options: EngineOptions, hooks: EngineHooks = {}) {
     this.host = host;
@@ -37,6 +40,8 @@ export class EngineContext {
     this.hooks = hooks;
     this.cpu = new CpuMeter(host);
     this.health = new Health(directory);
+    const { recorder } = host;
+    this.show = recorder && ((exhibit) => recorder.show({ ...exhibit, owner: this, directory }));
     this.standalone = host.standalone === true;
     if (this.standalone && options.reserveSpace) {
       const onFull = (error: unknown): void => this.trace({ kind: "disk-full", reason: reasonOf(error) });

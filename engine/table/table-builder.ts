@@ -77,6 +77,7 @@ export class TableBuilder {
   add(entry: Entry): Pending {
     const { keyData, keyStart, keyEnd, sequence, type } = entry;
     if (this.unindexed !== undefined) this.indexBefore(keyData, keyStart, keyEnd);
+    this.context.show?.({ kind: "table-entry", table: this.number, entry });
     this.smallest ??= entry.copyInternalKey();
     const { valueData, valueStart, valueEnd } = entry;
     const isLarge = valueEnd - valueStart >= LARGE_VALUE_BYTES && this.context.options.compression === "none";
@@ -110,7 +111,8 @@ export class TableBuilder {
   /** Adds a range delete. Add them in the order of their first keys, the newest first for equal keys. */
   addRangeDeletion(tombstone: RangeTombstone): void {
     this.tombstones.push(tombstone);
-    const { sequence } = tombstone;
+    const { from, to, sequence } = tombstone;
+    this.context.show?.({ kind: "table-range-deletion", table: this.number, from, to, sequence });
     if (sequence < this.smallestSequence) this.smallestSequence = sequence;
     if (sequence > this.largestSequence) this.largestSequence = sequence;
     this.context.cpu.charge(this.context.options.cpuCosts.tableEntry);
@@ -138,7 +140,7 @@ export class TableBuilder {
     await this.writeOut();
     await this.syncFile();
     await this.closeFile();
-    return {
+    const table = {
       number: this.number,
       size: this.written,
       entries: this.entries_,
@@ -149,6 +151,8 @@ export class TableBuilder {
       smallestSequence: this.smallestSequence,
       largestSequence: this.largestSequence,
     };
+    this.context.show?.({ kind: "table", table });
+    return table;
   }
 
   /**

@@ -1,6 +1,7 @@
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { Drain } from "../../host/drain.ts";
+import { InsidesRecorder } from "../../report/picture/insides-recorder.ts";
 import { causalGraph } from "../../report/timeline/causality.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { isMessageId } from "../../report/messages/english.ts";
@@ -15,7 +16,7 @@ import { parsePlan } from "../../runs/plan-schema.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Expectation, type Finding } from "../../runs/scenario.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
-import { RetainedTrace } from "../../sim/trace.ts";
+import type { RetainedTrace } from "../../sim/trace.ts";
 import type { Explanation, OutcomeFinding, Recording, RunOutcome, RunPhase, ToEngineRoom } from "./messages.ts";
 import { StateRecorder } from "./state-recorder.ts";
 import { summarise } from "./summarise.ts";
@@ -114,13 +115,22 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress }: Surroun
     onEnd: () => onProgress(last, "judging"),
   };
   if (!recorded) return { report: await runPlan(plan, watched), recording: undefined };
-  const trace = new RetainedTrace();
+  const clients = clientsOf(plan);
+  const trace = new InsidesRecorder([...nodes, ...disks, ...clients]);
   const recorder = new StateRecorder(trace.records, nodes);
-  const report = await runPlan(plan, { ...watched, trace, onStep: (inspect) => recorder.sample(inspect) });
+  const report = await runPlan(plan, {
+    ...watched,
+    trace,
+    onStep: (inspect, now) => {
+      recorder.sample(inspect);
+      trace.sample(inspect, now);
+    },
+  });
   const recording = {
     records: trace.records,
     causes: causalGraph((trace.records.at(-1)?.event ?? 0) + 1, (event) => trace.causesOf(event)),
-    machines: { nodes, disks, clients: clientsOf(plan) },
+    machines: { nodes, disks, clients },
+    insides: trace.insides,
     states: recorder.states,
     operations: report.operations,
     explanation: explanationOf(plan, report, trace),

@@ -1,4 +1,5 @@
 import type { Message } from "../../checkers/message.ts";
+import type { Insides } from "../../report/picture/insides.ts";
 import type { CausalGraph } from "../../report/timeline/causality.ts";
 import type { Machines } from "../../report/timeline/lanes.ts";
 import type { StateChange } from "../../report/timeline/moments.ts";
@@ -107,6 +108,8 @@ export interface Recording {
   readonly machines: Machines;
   /** The changes of node states, in order. */
   readonly states: readonly StateChange[];
+  /** What the picture shows of memory, logs, tables and the network. */
+  readonly insides: Insides;
   /** The operations of clients and of the verifier, ordered by invocation. */
   readonly operations: readonly RecordedOperation[];
   /** The most important finding and its cause; undefined if there is nothing to explain. */

@@ -29,6 +29,7 @@ import { sharingPriceClaimsChinese } from "./sharing-price-claims.ts";
 import { marksChinese } from "./marks.ts";
 import { metricsChinese } from "./metrics.ts";
 import { pageChinese } from "./page.ts";
+import { pictureChinese } from "./picture.ts";
 import { planChinese } from "./plan.ts";
 import { runScreensChinese } from "./run-screens.ts";
 import { storedChinese } from "./stored.ts";
@@ -226,6 +227,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...marksChinese,
   ...metricsChinese,
   ...pageChinese,
+  ...pictureChinese,
   ...planChinese,
   ...runScreensChinese,
   ...storedChinese,

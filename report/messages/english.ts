@@ -28,6 +28,7 @@ import { sharingPriceClaimsEnglish } from "./sharing-price-claims.ts";
 import { marksEnglish } from "./marks.ts";
 import { metricsEnglish } from "./metrics.ts";
 import { pageEnglish } from "./page.ts";
+import { pictureEnglish } from "./picture.ts";
 import { planEnglish } from "./plan.ts";
 import { runScreensEnglish } from "./run-screens.ts";
 import { storedEnglish } from "./stored.ts";
@@ -241,6 +242,7 @@ const messages = {
   ...marksEnglish,
   ...metricsEnglish,
   ...pageEnglish,
+  ...pictureEnglish,
   ...planEnglish,
   ...runScreensEnglish,
   ...storedEnglish,

@@ -5,6 +5,15 @@ export interface Effect {
   fired(): boolean;
   /** Undoes what can be undone: a machine starts again, a link carries packets again. Damaged data stays damaged. */
   end(): void;
+  /** For a fault of the network: whether it lets nothing through on a link now. Has no side effects. */
+  readonly blocks?: (from: string, to: string) => boolean;
+}
+
+/** A fault that cuts links, as a picture of the run sees it. */
+export interface CutExhibit {
+  readonly kind: "cut";
+  readonly blocks: (from: string, to: string) => boolean;
+  readonly isOver: () => boolean;
 }
 
 /**

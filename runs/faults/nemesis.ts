@@ -3,7 +3,7 @@ import type { FaultModel } from "../../topologies/fault-model.ts";
 import type { NodeState } from "../../topologies/topology.ts";
 import type { ShardChange } from "../shard-changes.ts";
 import { Conditions } from "./conditions.ts";
-import type { Effect } from "./effect.ts";
+import type { CutExhibit, Effect } from "./effect.ts";
 import type { PlannedFault } from "./fault.ts";
 import type { StrikeContext, Targets } from "./fault-definition.ts";
 import { FaultGuard } from "./fault-guard.ts";
@@ -235,12 +235,19 @@ export class Nemesis {
     const strike: Strike = { planned, beyond, effects, over: new Set(), hosts, primary, from, to: Infinity };
     this.strikes.set(planned, strike);
     for (const effect of effects) this.guard.began(fault, effect);
+    if (simulation.kernel.tracing) for (const effect of effects) this.showCut(strike, effect);
     // An operator takes as long as the action takes.
     if (fault.kind === "operator") return;
     simulation.at(planned.lasts, () => {
       // After the healing, faults outside the core stay.
       if (this.core === undefined) for (const effect of effects) this.end(strike, effect);
     });
+  }
+
+  private showCut(strike: Strike, effect: Effect): void {
+    if (effect.blocks === undefined) return;
+    const cut: CutExhibit = { kind: "cut", blocks: effect.blocks, isOver: () => strike.over.has(effect) };
+    this.world.simulation.kernel.show("", { ...cut, owner: effect, directory: "" });
   }
 
   private primaries(): string[] {

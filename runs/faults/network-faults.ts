@@ -70,6 +70,7 @@ export function cut(
   return {
     hosts: subjects,
     fired: () => dropped > 0,
+    blocks: (from, to) => !lifted(from, to) && rules.some((rule) => rule({ from, to, kind: "raw", size: 0 }) !== PASS),
     end() {
       for (const guard of guards) guard.remove();
     },
@@ -114,11 +115,12 @@ function rotatedTo(first: string, hosts: readonly string[]): string[] {
 
 /** Holds back all packets from and to a host until the fault ends. */
 export function clog(network: SimulatedNetwork, host: string): Effect {
-  return countedEffect(
+  const effect = countedEffect(
     host,
     () => network.counters({ host }).sent,
     () => remover(network.clog({ host })),
   );
+  return { ...effect, blocks: (from, to) => from === host || to === host };
 }
 
 /**
@@ -139,17 +141,21 @@ export function swizzle(
   return subjects.map((host, index) => {
     let clogged: Effect | undefined;
     let over = false;
+    let released = false;
     simulation.at(index * pace, () => {
       if (!over && !frozen()) clogged = clog(network, host);
     });
     // Release the host that was clogged first, then the others, the last one first.
     const turn = index === 0 ? 0 : subjects.length - index;
     simulation.at(Math.floor(lasts / 2) + turn * pace, () => {
-      if (!frozen()) clogged?.end();
+      if (frozen()) return;
+      clogged?.end();
+      released = true;
     });
     return {
       hosts: [host],
       fired: () => clogged?.fired() === true,
+      blocks: (from, to) => !released && clogged?.blocks?.(from, to) === true,
       end() {
         over = true;
         clogged?.end();

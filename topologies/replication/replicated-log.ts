@@ -47,6 +47,11 @@ export interface EntryLimits {
   readonly to?: number;
 }
 
+/** What a log shows to whoever draws a recorded run. */
+export type LogExhibit =
+  | { readonly kind: "log"; readonly log: ReplicatedLog }
+  | { readonly kind: "log-entries"; readonly entries: readonly LogEntry[] };
+
 const RECENT_BYTES = 1 << 20;
 
 /**
@@ -87,6 +92,12 @@ export class ReplicatedLog {
     this.recent = recovered.recent;
     this.lastLsn = recovered.last;
     this.appender = new context.parts.LogAppender(context, this.files, recovered);
+    this.show({ kind: "log", log: this });
+  }
+
+  private show(exhibit: LogExhibit): void {
+    const { host, directory } = this.context;
+    host.recorder?.show({ ...exhibit, owner: this, directory });
   }
 
   /**
@@ -197,6 +208,7 @@ export class ReplicatedLog {
       this.recent.add(entry);
     }
     this.lastLsn = previous.lsn;
+    if (this.context.host.recorder !== undefined) this.show({ kind: "log-entries", entries });
     await this.appender.append(entries);
   }
 

@@ -1,0 +1,45 @@
+import type { Box, Card } from "./shapes.ts";
+
+/** Something in a picture. A thing that is not drawn at the moment is represented by its machine. */
+export type Target =
+  | { readonly host: string }
+  | { readonly host: string; readonly part: "memory" | "page-cache" | "log" | "tables" | "files" | "role" }
+  /** The key's value in memory. */
+  | { readonly host: string; readonly key: string; readonly group?: number }
+  | { readonly host: string; readonly entry: number; readonly group?: number }
+  | { readonly host: string; readonly table: number }
+  /** A path on the shared disk. */
+  | { readonly host: string; readonly file: string }
+  /** The range that begins with this key. */
+  | { readonly range: string };
+
+/** Draws the eye to something. */
+export interface Mark {
+  readonly on: Target;
+  /** The default is "look". */
+  readonly tone?: "look" | "wrong" | "good";
+  /** A few words, in the reader's language. */
+  readonly caption?: string | undefined;
+}
+
+/** Returns where a target is on the stage, and its card; undefined if its machine is not in the picture. */
+export function placeOf(
+  target: Target,
+  cards: readonly Card[],
+): { readonly box: Box; readonly card: Card } | undefined {
+  const card = cards.find(({ id, kind }) => ("host" in target ? id === target.host : kind === "ranges"));
+  if (card === undefined) return undefined;
+  const id = idOf(target);
+  const shape = card.shapes.find((each) => each.id === id);
+  return { card, box: shape === undefined ? card : { ...shape, x: card.x + shape.x, y: card.y + shape.y } };
+}
+
+function idOf(target: Target): string | undefined {
+  const group = "group" in target ? ` of ${target.group}` : "";
+  if ("range" in target) return `range ${target.range}`;
+  if ("part" in target) return target.part;
+  if ("key" in target) return `key${group} ${target.key}`;
+  if ("entry" in target) return `entry ${target.entry}${group}`;
+  if ("table" in target) return `table ${target.table}`;
+  return "file" in target ? `file ${target.file}` : undefined;
+}

@@ -1,0 +1,140 @@
+import type { CellScene, NodeScene, TableScene, ValueScene } from "../../report/picture/scene.ts";
+import { cellLook, HEAD, headOf, lookOf, SMALL, tableTitle, valueChip, type Drawing } from "./node-card.ts";
+import { fitted, label, PAD, rowOf, widthOf, type Box, type Content, type Shape, type Unplaced } from "./shapes.ts";
+
+const LABELS = 84;
+const ROW = 32;
+/** A table shows this many of its keys. */
+const TABLE_LINES = 3;
+
+/** Draws one node large, in the three places where data can be: the process, the kernel's page cache, and the disk. */
+export function openedNode(node: NodeScene, width: number, drawing: Drawing): Content {
+  const { words, shows } = drawing;
+  const store = node.stores.find(({ values }) => values.some(({ value }) => value !== null)) ?? node.stores[0];
+  const { memory = [], frozen = [], log = [], tables = [] } = store ?? {};
+  const shapes = headOf(node, width, drawing);
+  let y = HEAD + 4;
+  const row = (id: string, name: string, height: number, fill: (box: Box) => readonly Shape[]): void => {
+    const box = { x: LABELS + PAD, y, width: width - LABELS - 3 * PAD, height };
+    shapes.push({ id, look: "", ...box }, label(`label ${id}`, name, 2 * PAD, y, "label", height), ...fill(box));
+    y += height + 6;
+  };
+  const band = (id: string, name: string, hint: string, fill: () => void): void => {
+    const [top, place] = [y, shapes.length];
+    shapes.push(label(`name ${id}`, name, 2 * PAD, y + 2, "heading"));
+    shapes.push({ ...label(`hint ${id}`, hint, 0, y + 2), x: 0, width: width - 2 * PAD, align: "end" });
+    y += 26;
+    fill();
+    shapes.splice(place, 0, {
+      id: `band ${id}`,
+      look: `band ${id}`,
+      x: PAD,
+      y: top,
+      width: width - 2 * PAD,
+      height: y - top,
+    });
+    y += 6;
+  };
+  const sorted = (one: Unplaced, other: Unplaced): number => (one.id < other.id ? -1 : 1);
+  const values = (id: string, all: readonly ValueScene[]) => (box: Box) =>
+    rowOf(
+      id,
+      all.map((value) => valueChip(value, box.width, drawing, id === "memory" ? "key" : id)),
+      box,
+      sorted,
+    );
+  const cells = (id: string, all: readonly CellScene[]) => (box: Box) =>
+    rowOf(
+      id,
+      all.map((cell) => cellChip(cell, drawing)),
+      box,
+      (one, other) => one.index - other.index,
+    );
+  const present = log.filter(({ state }) => state !== "absent" && state !== "trimmed");
+  const cached = shows("page-cache") ? present.filter(({ state }) => state === "unsynced" || state === "lost") : [];
+  if (shows("memory")) {
+    band("volatile", words.say("picture-memory"), words.say("picture-volatile"), () => {
+      row("memory", words.say("picture-memtable"), 26, values("memory", memory));
+      if (frozen.length > 0) row("frozen", words.say("picture-frozen"), 26, values("frozen", frozen));
+    });
+  }
+  if (shows("page-cache")) {
+    band("cached", words.say("picture-page-cache"), words.say("picture-cached"), () =>
+      row("page-cache", words.say("picture-wal"), ROW, cells("page-cache", cached)),
+    );
+  }
+  band("durable", words.say("picture-disk"), words.say("picture-durable"), () => {
+    if (shows("log"))
+      row(
+        "log",
+        words.say("picture-wal"),
+        ROW,
+        cells(
+          "log",
+          present.filter((cell) => !cached.includes(cell)),
+        ),
+      );
+    const deepest = Math.max(1, ...tables.map(({ level }) => level));
+    for (let level = 0; shows("tables") && level <= deepest; level++) {
+      const chips = tables.filter((table) => table.level === level).map((table) => tableChip(table, drawing));
+      if (level > 1 && chips.length === 0) continue;
+      y += level === 0 ? 2 : 14;
+      chips.sort((one, other) => Number(one.isPlain) - Number(other.isPlain) || other.number - one.number);
+      row(`level ${level}`, words.say("picture-level", { level }), 20 + 12 * TABLE_LINES, (box) =>
+        rowOf(`level ${level}`, chips, box, (one, other) => one.number - other.number),
+      );
+    }
+  });
+  const sources = tables.filter(({ state }) => state === "merging");
+  const flows = tables
+    .filter(({ state }) => state === "writing")
+    .flatMap(({ number, level }) =>
+      (level === 0
+        ? [`frozen ${frozen[0]?.key}`]
+        : sources.filter((source) => source.level < level).map((source) => `table ${source.number}`)
+      ).map((from) => [from, `table ${number}`] as const),
+    );
+  return { look: `opened ${lookOf(node)}`, shapes, height: y + 4, flows };
+}
+
+function cellChip(cell: CellScene, { words }: Drawing): Unplaced & { readonly index: number } {
+  const { index, pairs } = cell;
+  const text = pairs[0] === undefined ? "" : fitted(words.pair(pairs[0]), 130, SMALL);
+  const width = Math.max(28, widthOf(text, SMALL) + 10, widthOf(String(index)) + 10);
+  return {
+    id: `entry ${index}`,
+    index,
+    look: cellLook(cell),
+    text: String(index),
+    lines: text === "" ? [] : [{ text }],
+    title: words.cell(cell) ?? "",
+    width,
+  };
+}
+
+function tableChip(
+  table: TableScene,
+  { words }: Drawing,
+): Unplaced & { readonly number: number; readonly isPlain: boolean } {
+  const { number, state, values, answers } = table;
+  const shown = values.slice(0, TABLE_LINES).sort((one, other) => (one.key < other.key ? -1 : 1));
+  const lines =
+    values.length === 0 || state === "deleted"
+      ? [{ text: words.say(`picture-table-${state}`) }]
+      : shown.map((value) => ({
+          text: fitted(words.pair(value), 130, SMALL),
+          look: answers.some(({ key }) => key === value.key) ? "answer" : value.outdated ? "shadowed" : "",
+        }));
+  const text = `${number}.sst${values.length > TABLE_LINES && state !== "deleted" ? " …" : ""}`;
+  const width = Math.max(64, widthOf(text) + 12, ...lines.map((line) => widthOf(line.text, SMALL) + 12));
+  return {
+    id: `table ${number}`,
+    number,
+    isPlain: state === "live" && answers.length === 0,
+    look: `chip table ${state}`,
+    text,
+    lines,
+    title: tableTitle(table, words),
+    width,
+  };
+}

@@ -1,0 +1,118 @@
+import { scaleBand } from "d3";
+import type { ClientScene, DiskScene, FileScene } from "../../report/picture/scene.ts";
+import { groupLook, SMALL, type Drawing } from "./node-card.ts";
+import { fitted, label, PAD, rowOf, widthOf, type Content, type Shape } from "./shapes.ts";
+
+export const CLIENT_HEIGHT = 42;
+
+export function clientCard({ host, operation }: ClientScene, width: number, { words }: Drawing): Content {
+  const title = operation === undefined ? "" : words.operation(operation);
+  const shapes: Shape[] = [
+    { id: "name", look: "name", text: fitted(host, width - PAD, 7.5), x: 0, y: 3, width, height: 18 },
+    { id: "operation", look: "operation", text: fitted(title, width - PAD), title, x: 0, y: 21, width, height: 18 },
+  ];
+  return {
+    look: operation === undefined ? "idle" : `${operation.outcome}${operation.reads ? " reads" : ""}`,
+    shapes,
+    height: CLIENT_HEIGHT,
+  };
+}
+
+/** Draws the shared disk: its files, and below each name the nodes that depend on the file. */
+export function diskCard(
+  { host, power, faults, files }: DiskScene,
+  width: number,
+  { scene, words, shows }: Drawing,
+): Content {
+  const shapes: Shape[] = [label("name", fitted(host, width / 3, 8), PAD, 3, "name")];
+  const states = [
+    ...(power === "on" ? [] : [words.say(`picture-power-${power}`)]),
+    ...faults.filter((fault) => fault !== "partition").map((fault) => words.fault(fault)),
+  ];
+  shapes.push({
+    id: "faults",
+    look: "alarm",
+    text: states.join(", "),
+    align: "end",
+    x: 0,
+    y: 3,
+    width: width - PAD,
+    height: 22,
+  });
+  const look = power === "on" ? "" : "down";
+  if (!shows("files")) return { look, shapes, height: 30 };
+  const answering = new Set(
+    scene.nodes.flatMap(({ stores }) =>
+      stores.flatMap(({ tables }) => tables.filter(({ answers }) => answers.length > 0).map(({ path }) => path)),
+    ),
+  );
+  const weight = ({ path, state, holders, readers }: FileScene): number =>
+    (readers.length > 0 ? 8 : 0) +
+    (answering.has(path) ? 4 : 0) +
+    (holders.length === 0 ? 0 : state === "gone" ? 5 : 2) +
+    (/\.(sst|log)$/.test(path) ? 1 : 0);
+  const directories = new Set(
+    files.filter(({ path }) => path.endsWith(".sst")).map(({ path }) => path.replace(/[^/]*$/, "")),
+  );
+  const chips = [...files]
+    .sort((one, other) => weight(other) - weight(one) || (one.path < other.path ? 1 : -1))
+    .map((file) => {
+      const { path, state, holders } = file;
+      const text = fitted(
+        path
+          .split("/")
+          .slice(directories.size > 1 ? -2 : -1)
+          .join("/")
+          .replace(/\b0+(?=\d)/g, ""),
+        130,
+      );
+      const users = fitted(holders.map((holder) => holder.replace(/^(\w)[a-z]*-(?=\d)/, "$1")).join(" "), 90, SMALL);
+      const kind =
+        state === "gone"
+          ? holders.length + file.readers.length > 0
+            ? "missing"
+            : "deleted"
+          : state === "new" && path.endsWith(".sst")
+            ? "writing"
+            : "live";
+      return {
+        id: `file ${path}`,
+        look: `chip table ${kind}${answering.has(path) ? " focus" : ""}${path.endsWith(".sst") ? "" : " other"}`,
+        text,
+        lines: users === "" ? [] : [{ text: users }],
+        title: [
+          path,
+          ...(holders.length > 0 ? [words.say("picture-says-held", { hosts: holders.join(", ") })] : []),
+        ].join(", "),
+        width: Math.max(widthOf(text), widthOf(users, SMALL)) + 12,
+      };
+    });
+  const box = { x: PAD, y: 27, width: width - 2 * PAD, height: 34 };
+  const row = rowOf("files", chips, box, (one, other) => (one.id < other.id ? -1 : 1));
+  // In the middle, the files are below the aisle through which the nodes reach them.
+  const shift = Math.max(0, (width - PAD - Math.max(0, ...row.map((shape) => shape.x + shape.width))) / 2);
+  return {
+    look,
+    shapes: [...shapes, { id: "files", look: "", ...box }, ...row.map((shape) => ({ ...shape, x: shape.x + shift }))],
+    height: 70,
+  };
+}
+
+/** Draws the key space as a bar that is divided among the groups. A range that moves has the colours of both. */
+export function rangesCard(width: number, { scene: { ranges }, words }: Drawing): Content {
+  const x = scaleBand(ranges.keys(), [52, width]).paddingInner(ranges.length > 24 ? 0 : 0.02);
+  const size = x.bandwidth();
+  const shapes = ranges.flatMap(({ from, to, group, move }, place): Shape[] => {
+    const box = { x: x(place) ?? 0, y: 4, width: size, height: 32 };
+    const owner = move === undefined ? `g${group}` : `g${move.from} → g${move.to} ${words.word("move", move.phase)}`;
+    const title = `${owner}: ${from} … ${to ?? ""}`;
+    const texts =
+      size < 30
+        ? {}
+        : { text: fitted(owner, size - 6), lines: [{ text: fitted(`${from} … ${to ?? ""}`, size - 6, SMALL) }] };
+    const range = { id: `range ${from}`, look: `chip group leads ${groupLook(group)}`, title, ...texts, ...box };
+    if (move === undefined) return [range];
+    return [range, { id: `move ${from}`, look: `chip moving ${groupLook(move.to)}`, ...box, y: 38, height: 6 }];
+  });
+  return { look: "", shapes: [label("name", words.say("picture-keys"), 0, 9), ...shapes], height: 46 };
+}

@@ -1,0 +1,114 @@
+import { signal, type Signal } from "@preact/signals";
+import type { Film } from "../../report/picture/film.ts";
+
+/** Milliseconds for one beat of a film at the normal speed. */
+const BEAT = 260;
+/** On the way to a moment, only this many beats before it are played, so that no journey takes long. */
+const MAX_APPROACH = 7;
+/** Milliseconds for which a tour rests at each stop. */
+const REST = 1_700;
+
+/** Moves through a film. Pass `moment` to a picture, and call {@link pause} when the picture goes away. */
+export class Playback {
+  readonly moment: Signal<number>;
+  readonly playing = signal(false);
+  /** A factor. */
+  speed = 1;
+  /** May be replaced by a film of a run that is the same up to now. */
+  film: Film;
+  private frame = 0;
+
+  constructor(film: Film, moment = 0) {
+    this.film = film;
+    this.moment = signal(moment);
+  }
+
+  /** Goes to a moment at once. */
+  jumpTo(moment: number): void {
+    this.pause();
+    this.moment.value = moment;
+  }
+
+  /** Goes to the next or the previous beat. */
+  step(by: 1 | -1): void {
+    const beat = this.film.beatOf(this.moment.peek());
+    this.jumpTo(this.film.momentAt(by === 1 ? Math.floor(beat) + 1 : Math.ceil(beat) - 1));
+  }
+
+  /** Goes to a moment, and shows what leads up to it if it is ahead. */
+  travelTo(moment: number): void {
+    this.pause();
+    this.approach(moment, () => undefined);
+  }
+
+  /** Plays each beat from here on, up to a moment or the end. */
+  play(until = this.film.momentAt(Infinity), onEnd?: () => void): void {
+    this.pause();
+    this.playing.value = true;
+    this.run(this.film.beatOf(this.moment.peek()), until, () => {
+      this.playing.value = false;
+      onEnd?.();
+    });
+  }
+
+  /** Travels from one stop to the next, and rests at each. @param onLeave called with the stop that comes next */
+  tour(stops: readonly number[], onLeave?: (stop: number) => void): void {
+    this.pause();
+    this.playing.value = true;
+    const visit = (place: number): void => {
+      onLeave?.(place);
+      this.approach(stops[place] ?? 0, () => {
+        if (place + 1 >= stops.length) this.playing.value = false;
+        else
+          this.animate(
+            (passed) => passed < REST,
+            () => visit(place + 1),
+          );
+      });
+    };
+    visit(0);
+  }
+
+  pause(): void {
+    cancelAnimationFrame(this.frame);
+    this.playing.value = false;
+  }
+
+  private approach(moment: number, onEnd: () => void): void {
+    const { film } = this;
+    if (moment <= this.moment.peek() || prefersStill()) {
+      this.moment.value = moment;
+      onEnd();
+    } else this.run(Math.max(film.beatOf(this.moment.peek()), film.beatOf(moment) - MAX_APPROACH), moment, onEnd);
+  }
+
+  private run(from: number, until: number, onEnd: () => void): void {
+    const isStill = prefersStill();
+    this.animate((passed) => {
+      const beat = from + passed / BEAT;
+      const goesOn = beat < this.film.beatOf(until);
+      this.moment.value = goesOn ? this.film.momentAt(isStill ? Math.floor(beat) : beat) : until;
+      return goesOn;
+    }, onEnd);
+  }
+
+  /** Calls `draw` for each frame with the milliseconds of the film that have passed, until it returns false. */
+  private animate(draw: (passed: number) => boolean, onEnd: () => void): void {
+    let [before, passed] = [performance.now(), 0];
+    const next = (now: number): void => {
+      // A tab in the background gets no frames, and must not skip what it has missed.
+      passed += Math.min(100, Math.max(0, now - before)) * this.speed;
+      before = now;
+      // Request first: whoever reacts to the new moment may pause.
+      const frame = (this.frame = requestAnimationFrame(next));
+      if (draw(passed)) return;
+      cancelAnimationFrame(frame);
+      onEnd();
+    };
+    this.frame = requestAnimationFrame(next);
+  }
+}
+
+function prefersStill(): boolean {
+  return matchMedia("(prefers-reduced-motion: reduce)").matches;
+}

@@ -1,0 +1,96 @@
+import { interpolateArray, line, path, range } from "d3";
+import type { Box, Card } from "./shapes.ts";
+import type { Stage } from "./stage.ts";
+
+export type Point = readonly [x: number, y: number];
+
+/** A cubic Bézier curve. */
+export type Route = readonly [Point, Point, Point, Point];
+
+/** Returns the way from one machine to another. It leaves each card towards the aisle, and is the same in both directions. */
+export function routeOf(from: Card, to: Card, stage: Stage): Route {
+  const [start, leaving] = portOf(from, to, stage);
+  const [end, arriving] = portOf(to, from, stage);
+  return [start, leaving, arriving, end];
+}
+
+/** Returns where a link touches a card, and the point towards which it leaves. */
+function portOf(card: Card, other: Card, { sides, cards }: Stage): readonly [Point, Point] {
+  const [left, right] = sides;
+  const aisle = left && right ? (left.x + left.width + right.x) / 2 : other.x + other.width / 2;
+  const centre = card.x + card.width / 2;
+  const isOnTop = (node: Card): boolean =>
+    !cards.some(({ kind, x, y }) => kind === "node" && x === node.x && y < node.y);
+  if (card.kind === "client") {
+    const bottom = card.y + card.height;
+    return isOnTop(other)
+      ? vertical(centre, bottom, 22)
+      : [
+          [centre, bottom],
+          [aisle, bottom + 20],
+        ];
+  }
+  if (other.kind === "client" && isOnTop(card)) {
+    return vertical(
+      Math.max(card.x + card.width / 2, Math.min(card.x + card.width - 30, other.x + other.width / 2)),
+      card.y,
+      -22,
+    );
+  }
+  if (card.kind === "disk") return vertical(aisle + Math.sign(other.x + other.width / 2 - aisle) * 24, card.y, -40);
+  if (left === undefined || right === undefined) return vertical(centre, card.y + card.height, 16);
+  const side = centre < aisle ? 1 : -1;
+  const x = centre + (side * card.width) / 2;
+  const y = card.y + card.height / 2 + Math.sign(other.y - card.y) * 8;
+  const reach = Math.min(Math.abs(aisle - x), other.kind === "node" ? 30 + Math.abs(other.y - card.y) / 5 : Infinity);
+  return [
+    [x, y],
+    [x + side * reach, y],
+  ];
+}
+
+function vertical(x: number, y: number, reach: number): readonly [Point, Point] {
+  return [
+    [x, y],
+    [x, y + reach],
+  ];
+}
+
+/** Returns a curve from the lower edge of a box to the upper edge of another. */
+export function dropOf(from: Box, to: Box): Route {
+  const reach = Math.max(8, (to.y - from.y - from.height) / 2);
+  const [start, leaving] = vertical(from.x + from.width / 2, from.y + from.height, reach);
+  const [end, arriving] = vertical(to.x + to.width / 2, to.y, -reach);
+  return [start, leaving, arriving, end];
+}
+
+export function pathOf([start, first, second, end]: Route): string {
+  const drawn = path();
+  drawn.moveTo(...start);
+  drawn.bezierCurveTo(...first, ...second, ...end);
+  return drawn.toString();
+}
+
+/** Returns the point at a share of a route, by de Casteljau's construction. */
+export function pointOn(route: readonly Point[], share: number): Point {
+  const [first = [0, 0], ...rest] = route;
+  if (rest.length === 0) return first;
+  const inner = rest.map(
+    (point, place) => interpolateArray([...(route[place] ?? first)], [...point])(share) as [number, number],
+  );
+  return pointOn(inner, share);
+}
+
+/** Returns the direction of a route at a share of it, in degrees. */
+export function angleOn(route: Route, share: number): number {
+  const [[x0, y0], [x1, y1]] = [pointOn(route, share - 0.02), pointOn(route, share + 0.02)];
+  return (Math.atan2(y1 - y0, x1 - x0) * 180) / Math.PI;
+}
+
+export function crackOf(x: number, top: number, bottom: number): string {
+  const teeth = Math.max(4, Math.round((bottom - top) / 30));
+  return (
+    line()(range(teeth + 1).map((tooth) => [x + (tooth % 2 === 0 ? -7 : 7), top + ((bottom - top) * tooth) / teeth])) ??
+    ""
+  );
+}

@@ -1,0 +1,132 @@
+import { max, sum } from "d3";
+import type { NodeScene } from "../../report/picture/scene.ts";
+import { nodeCard, type Drawing } from "./node-card.ts";
+import { openedNode } from "./opened-node.ts";
+import { CLIENT_HEIGHT, clientCard, diskCard, rangesCard } from "./other-cards.ts";
+import type { Box, Card } from "./shapes.ts";
+
+/** Where everything is. The drawing is then scaled to the room that the page has for it. */
+export interface Stage {
+  readonly width: number;
+  readonly height: number;
+  readonly cards: readonly Card[];
+  /** The area around the nodes on each side of the middle, through which messages travel and a partition runs. */
+  readonly sides: readonly (Box & { readonly count: number })[];
+}
+
+const MARGIN = 14;
+const BETWEEN = 16;
+const NODE_WIDTH = { min: 176, good: 240, max: 300 };
+const CLIENT_WIDTH = { min: 120, max: 240 };
+/** Below this, texts cannot be read. A picture that would have to shrink more gets taller instead. */
+const MIN_SCALE = 0.62;
+
+/**
+ * Puts the clients on top, the nodes to the left and right of an aisle, and the shared disk or the key ranges below. A partition
+ * decides who is left and who is right.
+ *
+ * @param room the size on the page; a height of Infinity lets the picture grow
+ */
+export function stageOf(
+  drawing: Drawing,
+  room: { readonly width: number; readonly height: number },
+  zoom: string | undefined,
+): Stage {
+  const { nodes, sides } = drawing.scene;
+  const opened = nodes.find(({ host }) => host === zoom);
+  if (opened !== undefined) return zoomed(opened, drawing, room.width);
+  const half = Math.max(1, Math.floor(nodes.length / 2));
+  const isLeft = (node: NodeScene, place: number): boolean =>
+    sides.length > 1 ? sides[0]?.includes(node.host) === true : place < half;
+  const groups = [nodes.filter(isLeft), nodes.filter((node, place) => !isLeft(node, place))].filter(
+    ({ length }) => length > 0,
+  );
+  const most = max(groups, ({ length }) => length) ?? 1;
+  let best: { readonly stage: Stage; readonly score: number } | undefined;
+  for (let rows = most; rows >= Math.min(most, 2); rows--) {
+    const stage = arranged(groups, rows, drawing, room.width);
+    const [across, down] = [room.width / stage.width, room.height / stage.height];
+    const score = across < MIN_SCALE ? across - 1 : Math.min(1, across, down);
+    if (best === undefined || score > best.score + 0.03) best = { stage, score };
+  }
+  return (best as { readonly stage: Stage }).stage;
+}
+
+function arranged(groups: readonly (readonly NodeScene[])[], rows: number, drawing: Drawing, room: number): Stage {
+  const { scene, shows } = drawing;
+  const columns = sum(groups, ({ length }) => Math.ceil(length / rows));
+  const isNarrow = room < 560;
+  const aisle = groups.length < 2 ? 0 : isNarrow ? 56 : 150;
+  const spare = room - 2 * MARGIN - aisle - BETWEEN * (columns - groups.length);
+  const nodeWidth = Math.min(
+    groups.length < 2 ? 420 : NODE_WIDTH.max,
+    Math.max(isNarrow ? NODE_WIDTH.min : NODE_WIDTH.good, spare / columns),
+  );
+  const width = Math.max(room, room - spare + columns * nodeWidth);
+  const cards = clientRow(drawing, width);
+  const top = (max(cards, ({ y, height }) => y + height + 22) ?? 0) + MARGIN;
+  const contents = groups.map((group) =>
+    group.map((node) => ({ id: node.host, ...nodeCard(node, nodeWidth, drawing) })),
+  );
+  const stacks = contents.map((group) => {
+    const each = Math.ceil(group.length / Math.ceil(group.length / rows));
+    return Array.from({ length: Math.ceil(group.length / each) }, (_, column) =>
+      group.slice(column * each, (column + 1) * each),
+    );
+  });
+  const heightOf = (stack: readonly { readonly height: number }[]): number =>
+    sum(stack, ({ height }) => height + BETWEEN) - BETWEEN;
+  const tallest = max(stacks.flat(), heightOf) ?? 0;
+  const sides = stacks.map((side, place) => {
+    const size = side.length * (nodeWidth + BETWEEN) - BETWEEN;
+    const left = groups.length < 2 ? (width - size) / 2 : place === 0 ? MARGIN : width - MARGIN - size;
+    side.forEach((stack, column) => {
+      let y = top + (tallest - heightOf(stack)) / 2;
+      for (const content of stack) {
+        cards.push({ ...content, kind: "node", x: left + column * (nodeWidth + BETWEEN), y, width: nodeWidth });
+        y += content.height + BETWEEN;
+      }
+    });
+    return { x: left, y: top, width: size, height: tallest, count: side.flat().length };
+  });
+  let y = top + tallest + MARGIN;
+  const wide = { x: MARGIN, width: width - 2 * MARGIN };
+  for (const disk of scene.disks) {
+    const content = diskCard(disk, wide.width, drawing);
+    cards.push({ id: disk.host, kind: "disk", ...content, ...wide, y: y + 12 });
+    y += content.height + 12 + MARGIN;
+  }
+  if (scene.ranges.length > 0 && shows("ranges")) {
+    const content = rangesCard(wide.width, drawing);
+    cards.push({ id: "", kind: "ranges", ...content, ...wide, y });
+    y += content.height;
+  }
+  return { width, height: y, cards, sides };
+}
+
+function zoomed(node: NodeScene, drawing: Drawing, room: number): Stage {
+  const width = Math.max(room, 400);
+  const cards = clientRow(drawing, width);
+  const y = (max(cards, (card) => card.y + card.height + 22) ?? 0) + MARGIN;
+  const content = openedNode(node, width - 2 * MARGIN, drawing);
+  cards.push({ id: node.host, kind: "node", ...content, x: MARGIN, y, width: width - 2 * MARGIN });
+  return { width, height: y + content.height + MARGIN, cards, sides: [] };
+}
+
+/** Clients that do not fit into two rows are left out, with their messages. */
+function clientRow(drawing: Drawing, width: number): Card[] {
+  const fit = Math.floor((width - 2 * MARGIN + 8) / (CLIENT_WIDTH.min + 8));
+  const clients = drawing.shows("clients") ? drawing.scene.clients.slice(0, 2 * fit) : [];
+  const each = Math.ceil(clients.length / Math.ceil(clients.length / fit));
+  const step = (width - 2 * MARGIN + 8) / each;
+  const size = Math.min(CLIENT_WIDTH.max, step - 8);
+  const pitch = Math.min(step, size + 60);
+  return clients.map((client, place) => ({
+    id: client.host,
+    kind: "client",
+    ...clientCard(client, size, drawing),
+    x: (width - (each - 1) * pitch - size) / 2 + (place % each) * pitch,
+    y: 6 + Math.floor(place / each) * (CLIENT_HEIGHT + 6),
+    width: size,
+  }));
+}

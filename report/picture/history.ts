@@ -1,0 +1,65 @@
+import type { TraceRecord } from "../../sim/trace.ts";
+import { countUpTo } from "../timeline/track.ts";
+import type { Sample } from "./insides.ts";
+
+/*
+ * A moment is the index of a trace record. A fraction stands for the time between that record and the next, in which things
+ * happen that leave no record, such as a write reaching the page cache.
+ */
+
+/** Keeps a step without a record apart from the records around it, even if no time passes. */
+const MARGIN = 0.01;
+
+export function momentOf({ rank, time }: Sample<unknown>, records: readonly TraceRecord[]): number {
+  if (time === undefined) return rank;
+  const [from = 0, to = time] = [records[rank]?.time, records[rank + 1]?.time];
+  return rank + MARGIN + (1 - 2 * MARGIN) * (to > from ? (time - from) / (to - from) : 0);
+}
+
+/** Returns the true time of a moment in nanoseconds. */
+export function timeOf(moment: number, records: readonly TraceRecord[]): number {
+  const rank = Math.floor(moment);
+  const from = records[rank]?.time ?? 0;
+  return Math.round(from + ((records[rank + 1]?.time ?? from) - from) * (moment - rank));
+}
+
+/** A value over a run. Each change is a checkpoint, so any moment is found by bisection, without replaying anything. */
+export class History<T> {
+  readonly moments: number[] = [];
+  readonly values: T[] = [];
+
+  static of<T>(samples: readonly Sample<T>[], records: readonly TraceRecord[]): History<T> {
+    const history = new History<T>();
+    for (const sample of samples) history.set(momentOf(sample, records), sample.value);
+    return history;
+  }
+
+  /** Call this in order of time. */
+  set(moment: number, value: T): void {
+    this.moments.push(moment);
+    this.values.push(value);
+  }
+
+  /** Returns the position of the change that is in effect; -1 before the first. */
+  placeAt(moment: number): number {
+    return countUpTo(this.moments, moment) - 1;
+  }
+
+  at(moment: number): T | undefined {
+    return this.values[this.placeAt(moment)];
+  }
+
+  /** Returns the moment of the change that is in effect; -1 before the first. */
+  since(moment: number): number {
+    return this.moments[this.placeAt(moment)] ?? -1;
+  }
+}
+
+/** Histories by name, which begin empty. */
+export class Histories<T> extends Map<string, History<T>> {
+  of(name: string): History<T> {
+    let history = this.get(name);
+    if (history === undefined) this.set(name, (history = new History()));
+    return history;
+  }
+}

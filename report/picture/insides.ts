@@ -1,0 +1,92 @@
+import type { ShardMap } from "../../topologies/sharded/coordinator/shard-map.ts";
+
+/** A client's key and its value; null if it was deleted. */
+export interface Pair {
+  readonly key: string;
+  readonly value: string | null;
+}
+
+/** A change in a database. */
+export interface StoredWrite extends Pair {
+  readonly sequence: number;
+  /** The stored key, one character for each byte, so that it sorts as the engine sorts it. */
+  readonly order: string;
+  /** For the deletion of a range: its end, like `order`. */
+  readonly until?: string;
+}
+
+export interface StoredTable {
+  readonly number: number;
+  readonly level: number;
+  /** The clients' keys in it, in order; undefined if they are too many to keep, or nobody saw it being written. */
+  readonly writes: readonly StoredWrite[] | undefined;
+}
+
+export interface DatabaseState {
+  readonly directory: string;
+  /** All changes of clients' keys that this instance ever took, in order. The states of an instance share the list. */
+  readonly writes: readonly StoredWrite[];
+  /** The writes up to `flushed` are in tables, those up to `frozen` wait for a flush, and reads see those up to `sequence`. */
+  readonly flushed: number;
+  readonly frozen: number;
+  readonly sequence: number;
+  readonly tables: readonly StoredTable[];
+}
+
+/** A log: the one that a design replicates, or else the engine's own, whose indexes are sequence numbers. */
+export interface LogState {
+  /** Rises each time that the log is opened. */
+  readonly opening: number;
+  readonly first: number;
+  readonly last: number;
+  readonly synced: number;
+  /** Where each term or epoch begins. The engine's log has none. */
+  readonly epochs: readonly { readonly epoch: number; readonly first: number }[];
+}
+
+/** A node's part in a group that replicates a log. */
+export interface MemberState {
+  readonly role: string;
+  readonly term: number | undefined;
+  /** The machine that it voted for in this term. */
+  readonly vote: string | undefined;
+  /** The entries up to this one count: they are committed, or applied. */
+  readonly commit: number | undefined;
+}
+
+/** A value from some moment on. */
+export interface Sample<T> {
+  /** The first trace record of the step that brought it, or the last record before a step that traced nothing. */
+  readonly rank: number;
+  /** The true time of a step that traced nothing. */
+  readonly time: number | undefined;
+  readonly value: T;
+}
+
+/** The data that a node keeps for one group. Most designs have a single group, without a number. */
+export interface StoreHistory {
+  readonly host: string;
+  readonly group: number | undefined;
+  readonly databases: Sample<DatabaseState | undefined>[];
+  readonly engineLogs: Sample<LogState>[];
+  readonly replicatedLogs: Sample<LogState>[];
+  readonly members: Sample<MemberState | undefined>[];
+  /** What each entry of the replicated log changes, by {@link entryName}. */
+  readonly entries: Map<string, readonly Pair[]>;
+}
+
+/** What went on inside the machines and the network of a run, beyond its trace. Plain data. */
+export interface Insides {
+  readonly stores: readonly StoreHistory[];
+  readonly shardMaps: readonly Sample<ShardMap>[];
+  /** The links that carry nothing, by {@link linkName}. */
+  readonly cuts: readonly Sample<readonly string[]>[];
+}
+
+export function entryName(epoch: number | undefined, index: number): string {
+  return `${epoch ?? ""}/${index}`;
+}
+
+export function linkName(from: string, to: string): string {
+  return `${from}\n${to}`;
+}

@@ -1,0 +1,132 @@
+import { History } from "./history.ts";
+import type { LogState, Pair } from "./insides.ts";
+import type { CellScene } from "./scene.ts";
+
+/** The entries of a log from `first` on were lost. */
+interface Loss {
+  readonly log: LogState;
+  readonly first: number;
+  readonly pairsOf: PairsOf;
+}
+
+type PairsOf = (index: number, term: number | undefined) => readonly Pair[];
+
+/** How far back the entries of a key in focus are looked for. */
+const MAX_SEARCH = 400;
+
+/** A picture has room for at most this many cells in a row. */
+const MAX_CELLS = 14;
+
+/** One node's log over a run, with the entries that it lost. */
+export class LogHistory {
+  readonly states: History<LogState>;
+  readonly losses = new History<Loss>();
+  private readonly pairsAt: (moment: number) => PairsOf;
+
+  /**
+   * @param pairsAt gives the content of the entries that the log has at a moment
+   * @param fallBefore gives the last moment before another at which the node went down; -1 if it never did
+   */
+  constructor(states: History<LogState>, pairsAt: (moment: number) => PairsOf, fallBefore: (moment: number) => number) {
+    this.states = states;
+    this.pairsAt = pairsAt;
+    states.values.forEach((next, place) => {
+      const log = states.values[place - 1];
+      if (log === undefined) return;
+      let first = log.last + 1;
+      while (first > log.first && lacks(next, first - 1, termAt(log, first - 1))) first--;
+      if (first > log.last) return;
+      // What a crash has taken is found out only by the next start, but it was gone from the crash on.
+      const [before = 0, found = 0] = states.moments.slice(place - 1, place + 1);
+      const fall = fallBefore(found);
+      const moment = fall > before && first > log.synced ? fall : found;
+      this.losses.set(moment, { log, first, pairsOf: pairsAt(before) });
+    });
+  }
+
+  at(moment: number): LogMoment | undefined {
+    const log = this.states.at(moment);
+    if (log === undefined) return undefined;
+    return { log, loss: this.losses.at(moment), pairsOf: this.pairsAt(this.states.since(moment)) };
+  }
+}
+
+export interface LogMoment {
+  readonly log: LogState;
+  readonly loss: Loss | undefined;
+  readonly pairsOf: PairsOf;
+}
+
+/** Chooses the indexes that all logs of a group show, the most telling first, so that their cells can be compared. */
+export function columnsOf(logs: readonly LogMoment[], keys: readonly string[]): number[] {
+  const inFocus = new Set<number>();
+  const search = (log: LogState, first: number, pairsOf: PairsOf): void => {
+    const from = Math.max(first, log.last - MAX_SEARCH);
+    for (let index = log.last, found = 0; index >= from && found < 2; index--) {
+      if (!pairsOf(index, termAt(log, index)).some(({ key }) => keys.includes(key))) continue;
+      inFocus.add(index);
+      found++;
+    }
+  };
+  if (keys.length > 0) {
+    for (const { log, loss, pairsOf } of logs) {
+      search(log, log.first, pairsOf);
+      if (loss !== undefined) search(loss.log, loss.first, loss.pairsOf);
+    }
+  }
+  const descending = (indexes: Iterable<number>): number[] => [...indexes].sort((one, other) => other - one);
+  const ends = logs.flatMap(({ log, loss }) => [
+    log.last,
+    ...(loss && loss.log.last > log.last ? [loss.log.last] : []),
+  ]);
+  const last = Math.max(0, ...ends);
+  const first = Math.min(...logs.flatMap(({ log, loss }) => [log.first, loss?.first ?? Infinity]));
+  const tail = Array.from({ length: MAX_CELLS }, (_, back) => last - back);
+  const all = new Set([...descending(inFocus).slice(0, 3), ...descending(ends), ...tail]);
+  return [...all].filter((index) => index >= first).slice(0, MAX_CELLS);
+}
+
+/** @param leader the log of the leader with the latest term, if this is another node's */
+export function cellAt(
+  { log, loss, pairsOf }: LogMoment,
+  index: number,
+  keys: readonly string[],
+  commit: number | undefined,
+  leader: { readonly log: LogState; readonly term: number } | undefined,
+): CellScene {
+  const cell = (state: CellScene["state"], term?: number, pairs: readonly Pair[] = []): CellScene => {
+    const isThere = state === "unsynced" || state === "durable";
+    const inFocus = pairs.some(({ key }) => keys.includes(key));
+    return {
+      index,
+      term,
+      state,
+      pairs,
+      inFocus,
+      committed: isThere && index <= (commit ?? 0),
+      replaces: isThere && wasLost,
+    };
+  };
+  const isThere = index >= log.first && index <= log.last;
+  const term = termAt(log, index);
+  const isInLoss = loss !== undefined && index >= loss.first && index <= loss.log.last;
+  // An entry that was lost and then fetched again is the same entry.
+  const isBack = isInLoss && isThere && log !== loss.log && term !== undefined && term === termAt(loss.log, index);
+  const wasLost = isInLoss && !isBack;
+  if (wasLost && (index > log.last || log === loss.log)) {
+    const lostTerm = termAt(loss.log, index);
+    return cell("lost", lostTerm, loss.pairsOf(index, lostTerm));
+  }
+  if (!isThere) return cell(index > log.last ? "absent" : "trimmed");
+  const isStranded = leader !== undefined && term !== undefined && term < leader.term && lacks(leader.log, index, term);
+  return cell(isStranded ? "stranded" : index <= log.synced ? "durable" : "unsynced", term, pairsOf(index, term));
+}
+
+/** Whether a log ends before an entry, or has another one in its place. */
+function lacks(log: LogState, index: number, term: number | undefined): boolean {
+  return index > log.last || (index >= log.first && termAt(log, index) !== term);
+}
+
+function termAt({ epochs }: LogState, index: number): number | undefined {
+  return epochs.findLast(({ first }) => first <= index)?.epoch;
+}

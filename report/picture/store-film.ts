@@ -1,0 +1,236 @@
+import { bisector } from "d3";
+import { parseFileName, tableName } from "../../engine/base/file-names.ts";
+import type { FileMoment } from "../timeline/file-history.ts";
+import { History } from "./history.ts";
+import {
+  entryName,
+  type DatabaseState,
+  type MemberState,
+  type Pair,
+  type StoredTable,
+  type StoredWrite,
+  type StoreHistory,
+} from "./insides.ts";
+import { LogHistory } from "./log-history.ts";
+import { storeName, type RunIndex } from "./run-index.ts";
+import type { StoreScene, TableScene, ValueScene } from "./scene.ts";
+
+/** The most values that a picture shows of a memtable or a table. */
+const MAX_VALUES = 12;
+
+/** What the data of a node is drawn with. */
+export interface Viewing {
+  readonly moment: number;
+  readonly keys: readonly string[];
+  readonly running: boolean;
+  /** The files of the disk that holds the node's database, including all that were ever deleted. */
+  readonly files: readonly FileMoment[];
+  readonly isOutdated: (pair: Pair) => boolean;
+}
+
+/** One node's data over a run. */
+export class StoreFilm {
+  readonly host: string;
+  readonly group: number | undefined;
+  readonly databases: History<DatabaseState | undefined>;
+  readonly members: History<MemberState | undefined>;
+  private readonly replicated: LogHistory;
+  private readonly own: LogHistory;
+  private readonly index: RunIndex;
+  /** Each table that a version of the node ever names, by path, with the first moment at which one does. */
+  private readonly named = new Map<string, StoredTable & { readonly since: number }>();
+  /** The moments at which the node's version changed. */
+  private readonly versions = new History<true>();
+
+  constructor({ host, group, databases, members, replicatedLogs, engineLogs, entries }: StoreHistory, index: RunIndex) {
+    const { records } = index.run;
+    this.host = host;
+    this.group = group;
+    this.index = index;
+    this.databases = History.of(databases, records);
+    this.members = History.of(members, records);
+    const fall = (moment: number): number => index.fallBefore(host, moment);
+    this.replicated = new LogHistory(
+      History.of(replicatedLogs, records),
+      () => (at, term) => entries.get(entryName(term, at)) ?? [],
+      fall,
+    );
+    this.own = new LogHistory(
+      History.of(engineLogs, records),
+      (moment) => {
+        const writes = this.lastDatabase(moment)?.writes ?? [];
+        return (at) => writes.slice(countTo(writes, at - 1), countTo(writes, at)).filter(isOfKey);
+      },
+      fall,
+    );
+    this.databases.values.forEach((database, place) => {
+      if (database === undefined || database.tables === this.databases.values[place - 1]?.tables) return;
+      const since = this.databases.moments[place] ?? 0;
+      this.versions.set(since, true);
+      for (const table of database.tables) {
+        const path = pathOf(database, table.number);
+        this.named.set(path, { ...table, since: this.named.get(path)?.since ?? since });
+      }
+    });
+  }
+
+  /** The moments at which something of it changes. */
+  get changes(): number[] {
+    const log = this.replicated.states.moments.length > 0 ? this.replicated : this.own;
+    const { moments, values } = this.members;
+    const roles = moments.filter(
+      (_, at) => values[at]?.role !== values[at - 1]?.role || values[at]?.vote !== values[at - 1]?.vote,
+    );
+    return [...this.databases.moments, ...log.states.moments, ...roles];
+  }
+
+  /** Returns the log that matters: the one that is replicated, once there is one. */
+  logAt(moment: number): ReturnType<LogHistory["at"]> {
+    return this.replicated.at(moment) ?? this.own.at(moment);
+  }
+
+  replicatesAt(moment: number): boolean {
+    return this.replicated.states.placeAt(moment) >= 0;
+  }
+
+  /** Returns the last that was known of the node's part in its group, even if the node is down. */
+  lastMember(moment: number): MemberState | undefined {
+    return lastKnown(this.members, moment, (member) => member?.commit !== undefined);
+  }
+
+  dataAt(viewing: Viewing): Pick<StoreScene, "memory" | "memoryCount" | "frozen" | "values" | "tables"> {
+    const { moment, keys, running, isOutdated } = viewing;
+    const database = this.lastDatabase(moment);
+    if (database === undefined) return { memory: [], memoryCount: 0, frozen: [], values: [], tables: [] };
+    const isOpen = running && this.databases.at(moment) !== undefined;
+    const { writes, flushed, frozen, sequence } = database;
+    const between = (after: number, last: number): readonly StoredWrite[] =>
+      isOpen ? writes.slice(countTo(writes, after), countTo(writes, last)) : [];
+    const memory = between(Math.max(flushed, frozen), sequence);
+    const waiting = between(flushed, frozen);
+    const valueOf = ({ key, value }: Pair): ValueScene => ({ key, value, outdated: isOutdated({ key, value }) });
+    const found = isOpen ? keys.flatMap((key) => lookUp(key, [...waiting, ...memory], database) ?? []) : [];
+    return {
+      memory: newestOf(memory, keys).map(valueOf),
+      memoryCount: memory.filter(isOfKey).length,
+      frozen: newestOf(waiting, keys).map(valueOf),
+      values: found.map(valueOf),
+      tables: this.tablesAt(database, viewing).map(({ writes: content, ...table }) => ({
+        ...table,
+        values: newestInTable(content, keys).map(valueOf),
+        answers: found.filter((each) => each.table === table.number).map(valueOf),
+      })),
+    };
+  }
+
+  private tablesAt(
+    database: DatabaseState,
+    { moment, files, running }: Viewing,
+  ): (StoredTable & Pick<TableScene, "path" | "state">)[] {
+    const { index, host } = this;
+    const name = storeName(host, this.group);
+    const compactions = index.compactions.of(name);
+    const inputs = running ? (compactions.at(moment)?.inputs ?? []) : [];
+    const onDisk = new Map(
+      files.filter(({ path }) => path.startsWith(`${database.directory}/`)).map((file) => [file.path, file]),
+    );
+    const tables = database.tables.map((table): StoredTable & Pick<TableScene, "path" | "state"> => {
+      const path = pathOf(database, table.number);
+      const isGone = onDisk.get(path)?.state === "gone";
+      onDisk.delete(path);
+      return { ...table, path, state: isGone ? "missing" : inputs.includes(table.number) ? "merging" : "live" };
+    });
+    // The other tables on a shared disk are the writer's business.
+    const writes = index.run.machines.disks.length === 0 || this.lastRole(moment) === "primary";
+    for (const { path, state, since } of writes ? onDisk.values() : []) {
+      const file = parseFileName(path.slice(database.directory.length + 1));
+      if (file?.kind !== "table" || (state === "gone" && since < this.versions.since(moment))) continue;
+      const { number } = file;
+      const named = this.named.get(path);
+      const wasLive = named !== undefined && named.since <= moment;
+      const job = index.flushes.has(`${name} ${number}`) ? undefined : lastKnown(compactions, moment, Boolean);
+      const isAtWork = running && this.databases.at(moment) !== undefined;
+      tables.push({
+        number,
+        path,
+        level: wasLive ? named.level : (job?.level ?? 0),
+        writes: wasLive ? named.writes : [],
+        state: state === "gone" ? "deleted" : wasLive ? "obsolete" : isAtWork ? "writing" : "unfinished",
+      });
+    }
+    return tables.sort((one, other) => one.level - other.level || one.number - other.number);
+  }
+
+  private lastRole(moment: number): string | undefined {
+    return lastKnown(this.members, moment, (member) => member !== undefined && member.role !== "none")?.role;
+  }
+
+  private lastDatabase(moment: number): DatabaseState | undefined {
+    return lastKnown(this.databases, moment, Boolean);
+  }
+}
+
+function lastKnown<T>(history: History<T>, moment: number, isKnown: (value: T) => boolean): T | undefined {
+  for (let place = history.placeAt(moment); place >= 0; place--) {
+    const value = history.values[place] as T;
+    if (isKnown(value)) return value;
+  }
+  return undefined;
+}
+
+/** Finds a key as the engine would. @returns undefined if a table of unknown content may have it */
+function lookUp(
+  key: string,
+  memory: readonly StoredWrite[],
+  { tables }: DatabaseState,
+): (Pair & { readonly table: number | undefined }) | undefined {
+  let newest = memory.findLast((write) => write.key === key && isOfKey(write));
+  let table: number | undefined;
+  if (newest === undefined) {
+    for (const { number, writes } of tables) {
+      if (writes === undefined) return undefined;
+      const write = writes.find((each) => each.key === key && isOfKey(each));
+      if (write !== undefined && write.sequence > (newest?.sequence ?? -1)) [newest, table] = [write, number];
+    }
+  }
+  if (newest === undefined) return { key, value: null, table };
+  const { order, sequence, value } = newest;
+  const covers = ({ order: from, until, sequence: later }: StoredWrite): boolean =>
+    until !== undefined && later > sequence && from <= order && order < until;
+  const isDeleted = memory.some(covers) || tables.some(({ writes }) => writes?.some(covers));
+  return isDeleted ? { key, value: null, table: undefined } : { key, value, table };
+}
+
+/** @param writes the oldest first */
+function newestOf(writes: readonly StoredWrite[], keys: readonly string[]): Pair[] {
+  const newest = new Map<string, Pair>();
+  for (const key of keys) {
+    const write = writes.findLast((each) => each.key === key && isOfKey(each));
+    if (write !== undefined) newest.set(key, write);
+  }
+  for (let place = writes.length - 1; place >= 0 && newest.size < MAX_VALUES; place--) {
+    const write = writes[place] as StoredWrite;
+    if (isOfKey(write) && !newest.has(write.key)) newest.set(write.key, write);
+  }
+  return [...newest.values()];
+}
+
+/** A table has its keys in order, each with its newest value first. */
+function newestInTable(writes: readonly StoredWrite[] | undefined, keys: readonly string[]): Pair[] {
+  return newestOf([...(writes ?? [])].reverse(), keys);
+}
+
+function isOfKey({ until }: StoredWrite): boolean {
+  return until === undefined;
+}
+
+/** Returns how many of the writes have at most this sequence number. */
+function countTo(writes: readonly StoredWrite[], sequence: number): number {
+  return bySequence.right(writes, sequence);
+}
+
+const bySequence = bisector((write: StoredWrite) => write.sequence);
+
+function pathOf({ directory }: DatabaseState, table: number): string {
+  return `${directory}/${tableName(table)}`;
+}

@@ -1,0 +1,93 @@
+import { EntryType } from "../../engine/base/internal-key.ts";
+import { MalformedBytesError } from "../../engine/index.ts";
+import { Codec, CodecError } from "../../host/codec.ts";
+import { decodeLeniently } from "../../host/utf8.ts";
+import { valueLabel } from "../../runs/plan.ts";
+import { decodeOperation } from "../../topologies/decode-operation.ts";
+import { keysOf, type ClientOperation } from "../../topologies/operation.ts";
+import { decodeChanges } from "../../topologies/replication/stored-changes.ts";
+import { nameOfStored } from "../../topologies/stored-values.ts";
+import type { Pair, StoredWrite } from "./insides.ts";
+
+/** A picture shows only the end of a longer value, such as a growing list. */
+const MAX_VALUE = 40;
+
+/** Decodes a change in a database; undefined for a design's own data, such as the position that it has applied. */
+export function storedWrite(
+  sequence: number,
+  type: number,
+  key: Uint8Array,
+  value: Uint8Array,
+): StoredWrite | undefined {
+  if (type === EntryType.RANGE_DELETION)
+    return { key: "", value: null, sequence, order: orderOf(key), until: orderOf(value) };
+  const pair = pairOf(key, type === EntryType.DELETION ? undefined : value);
+  return pair && { ...pair, sequence, order: orderOf(key) };
+}
+
+/** Returns what an entry of WAL streaming changes; nothing if a user's design has a format of its own. */
+export function pairsOfChanges(payload: Uint8Array): Pair[] {
+  try {
+    return decodeChanges(payload).flatMap(({ key, value }) => pairOf(key, value) ?? []);
+  } catch (error) {
+    if (error instanceof MalformedBytesError) return [];
+    throw error;
+  }
+}
+
+/** Returns what a stored entry of Raft asks for; nothing unless it carries a client's operation. */
+export function pairsOfCommand(stored: Uint8Array): Pair[] {
+  if (stored[0] !== 0) return [];
+  try {
+    const command = new Codec().decode(stored.subarray(1));
+    const fields: unknown = Array.isArray(command)
+      ? command[1]
+      : (command as { operation?: unknown } | null)?.operation;
+    const operation = typeof fields === "object" && fields !== null ? decodeOperation(fields) : undefined;
+    return operation === undefined ? [] : pairsOfOperation(operation);
+  } catch (error) {
+    if (error instanceof CodecError) return [];
+    throw error;
+  }
+}
+
+function pairsOfOperation(operation: ClientOperation): Pair[] {
+  switch (operation.op) {
+    case "write":
+      return [{ key: operation.key, value: shown(operation.value) }];
+    case "cas":
+      return [{ key: operation.key, value: shown(operation.to) }];
+    case "write-many":
+      return operation.pairs.map(([key, value]) => ({ key, value: shown(value) }));
+    case "delete":
+      return [{ key: operation.key, value: null }];
+    case "increment":
+      return [{ key: operation.key, value: `+${operation.delta}` }];
+    case "add":
+      return [{ key: operation.key, value: `+${operation.element}` }];
+    default:
+      // The result is known only when the command is applied.
+      return keysOf(operation).map((key) => ({ key, value: "…" }));
+  }
+}
+
+function pairOf(stored: Uint8Array, value: Uint8Array | undefined): Pair | undefined {
+  // A user's design may store any bytes, which need not be UTF-8.
+  const key = stored[0] === 0xff ? ownName(stored) : decodeLeniently(stored, 0, stored.length);
+  if (key === undefined) return undefined;
+  return { key, value: value === undefined ? null : shown(decodeLeniently(value, 0, value.length)) };
+}
+
+function ownName(stored: Uint8Array): string | undefined {
+  return nameOfStored(stored.subarray(0, 2)) && decodeLeniently(stored, 2, stored.length);
+}
+
+function shown(value: string): string {
+  const label = valueLabel(value);
+  // A slice would keep the whole value in memory.
+  return Array.from(label.length > MAX_VALUE ? `…${label.slice(1 - MAX_VALUE)}` : label).join("");
+}
+
+function orderOf(key: Uint8Array): string {
+  return String.fromCharCode(...key.subarray(0, 256));
+}
