@@ -120,7 +120,7 @@ test("the cells of Raft's log are committed as far as the node says", async () =
 });
 
 test("a table that a replica fails to read is gone from the shared disk and still in the replica's version", async () => {
-  const recording = await recorded("printed-timeline", "shared-disk:as-written", 1);
+  const recording = await recorded("compaction-race", "shared-disk:as-written", 3);
   const { host, index = 0, data } = recording.records.find((record) => record.data.kind === "table-missing") ?? {};
   const scene = new Film(recording).at(index);
   const file = scene.disks[0]?.files.find(({ path }) => path.endsWith(String(data?.["file"])));
