@@ -1,4 +1,5 @@
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
+import { withPlainMarks } from "../../report/comparison/grades.ts";
 import {
   ASIDE_MARK,
   claimStatement,
@@ -54,7 +55,7 @@ export function ClaimItem({
         {lead !== undefined && <p class="claim-original">{page.say("claim-original", { statement })}</p>}
         {!repeated && (
           <blockquote lang="zh-CN" class="claim-words">
-            “{claim.words}”
+            “{withPlainMarks(claim.words)}”
           </blockquote>
         )}
         {others.map((sentence) => (

@@ -1,12 +1,9 @@
-import { GRADED_BY, GRADED_DESIGNS, gradesOf, type Grade } from "../../report/comparison/grades.ts";
+import { GRADED_BY, GRADED_DESIGNS, gradesOf, withPlainMarks, type Grade } from "../../report/comparison/grades.ts";
 import { designName } from "../../report/designs/names.ts";
 import type { DocumentClaim } from "../../report/document/document-claims.ts";
 import { claimAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import "./grades-table.css";
-
-/** Replaces the document's emoji by characters that every system font contains. */
-const MARKS: Readonly<Record<Grade["mark"], string>> = { "✅": "✔", "⚠️": "△", "❌": "✘", "⭐": "★" };
 
 /** Shows the document's comparison of the designs: each grade with its verdict, which leads to the claim. */
 export function GradesTable({ items }: { readonly items: readonly DocumentClaim[] }) {
@@ -57,7 +54,7 @@ function Document({ grade }: { readonly grade: Grade | undefined }) {
   if (grade === undefined) return null;
   return (
     <span class="grade">
-      {page.say("grades-document")} <span aria-hidden="true">{MARKS[grade.mark]}</span> {page.say(grade.word)}
+      <span aria-hidden="true">{withPlainMarks(grade.mark)}</span> {page.say(grade.word)}
     </span>
   );
 }

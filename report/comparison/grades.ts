@@ -69,3 +69,10 @@ export function designOf(topology: string): string {
 export function gradesOf(topology: string): Readonly<Record<GradedBy, Grade>> | undefined {
   return GRADES.get(designOf(topology));
 }
+
+const PLAIN_MARKS: Readonly<Record<Grade["mark"], string>> = { "✅": "✔", "⚠️": "△", "❌": "✘", "⭐": "★" };
+
+/** Replaces the document's emoji by characters that every system font contains. */
+export function withPlainMarks(words: string): string {
+  return Object.entries(PLAIN_MARKS).reduce((text, [mark, plain]) => text.replaceAll(mark, plain), words);
+}

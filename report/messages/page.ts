@@ -141,8 +141,7 @@ export const pageEnglish = {
   "compare-copy-csv": "Copy as CSV",
 
   "grades-title": "{agreed} of {checked} measurable grades in the document's comparison hold",
-  "grades-how": "The document rates each design. Each verdict leads to what it rests on.",
-  "grades-document": "document:",
+  "grades-how": "Each cell has the document's grade, and below it the verdict, which leads to what it rests on.",
   "graded-consistency": "Consistency",
   "graded-availability": "Availability",
   "graded-performance": "Performance",
@@ -328,8 +327,7 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "compare-copy-csv": "复制为 CSV",
 
   "grades-title": "文档“方案对比”中可测量的 {checked} 项评级，{agreed} 项成立",
-  "grades-how": "原文对各方案的评级。点击判定可查看依据。",
-  "grades-document": "原文：",
+  "grades-how": "每格上方是原文的评级，下方是判定；点击判定可查看依据。",
   "graded-consistency": "一致性",
   "graded-availability": "可用性",
   "graded-performance": "性能",
