@@ -7,7 +7,7 @@ import { usePage } from "../shell/page.ts";
 import { currentSettings } from "./question.ts";
 
 /** The length of the longest bar, in per cent of its row. The rest is for its label. */
-const LONGEST = 66;
+const LONGEST = 65;
 
 /** Draws a figure of several designs as sorted bars. Each leads to its runs. @param chosen the recommended mode */
 export function BarChart({ chart, chosen }: { readonly chart: Chart; readonly chosen: string | undefined }) {

@@ -41,7 +41,7 @@ export function Decision({
   return (
     <section class="decision">
       <p class="decision-tested">{page.say("decide-tested")}</p>
-      <Answer choice={choice} zones={measured.system.machines.zones} hunts={hunts} />
+      <Answer choice={choice} measured={measured} hunts={hunts} />
       <NeedsForm systems={systems} system={measured.system} />
       <ul class="design-cards">
         {verdicts.map((verdict) => (
@@ -59,11 +59,11 @@ export function Decision({
 
 function Answer({
   choice,
-  zones,
+  measured,
   hunts,
 }: {
   readonly choice: Choice;
-  readonly zones: number;
+  readonly measured: Measurements;
   readonly hunts: ReadonlyMap<string, Hunt>;
 }) {
   const page = usePage();
@@ -72,13 +72,16 @@ function Answer({
   const headline = headlineOf(choice, language);
   const broken = hunts.get(design ?? "")?.broken;
   const seeds = Math.min(...[...choice.fitting, ...choice.others].map(({ cost }) => cost.seeds.length));
+  const unmeasured = choice.unmeasured.map(({ id }) => id).join(page.say("list-comma"));
   const caveats = [
+    ...(unmeasured === "" ? [] : [page.say("choice-unmeasured", { designs: unmeasured })]),
+    ...(measured.size === "burst" ? [page.say("designs-burst")] : []),
     ...(seeds < MIN_SEEDS ? [page.say("choice-sure-few", { seeds })] : []),
-    ...caveatsOf(choice, zones, language),
+    ...caveatsOf(choice, measured.system.machines.zones, language),
   ];
   return (
     <div class="decision-answer" aria-live="polite">
-      <h1>{choice.unmeasured.length === 0 ? headline : page.say("choice-so-far", { headline })}</h1>
+      <h1>{choice.unmeasured.length === 0 ? headline : page.say("headline-so-far", { headline })}</h1>
       <p class="decision-reason">
         {design === undefined ? (
           page.say("decide-relax")

@@ -86,11 +86,22 @@ function differences(other: Candidate, chosen: Candidate, language: Language): s
     : exceeds(other.latency, chosen.latency)
       ? say("card-slower", { than, times: times(other.latency, chosen.latency) })
       : say("card-no-gain", { than });
-  const [own, theirs] = [judgementOf(other, "rate")?.figure, judgementOf(chosen, "rate")?.figure];
-  const carriesMore = own !== undefined && theirs !== undefined && compareFigures(own, theirs).is === "better";
-  return carriesMore && theirs.value > 0
-    ? [price, say("card-carries-more", { times: times(own.value, theirs.value) })]
-    : [price];
+  const lead = (need: Need): readonly [own: number, theirs: number] | undefined => {
+    const [own, theirs] = [judgementOf(other, need)?.figure, judgementOf(chosen, need)?.figure];
+    if (own === undefined || theirs === undefined || theirs.value === 0) return undefined;
+    // The longest outages may be those of different failures, and most have too few seeds for an interval.
+    const isSooner = (): boolean =>
+      exceeds(Math.min(...theirs.seeds.map(({ value }) => value)), Math.max(...own.seeds.map(({ value }) => value)));
+    return (need === "rate" ? compareFigures(own, theirs).is === "better" : isSooner())
+      ? [own.value, theirs.value]
+      : undefined;
+  };
+  const [rate, outage] = [lead("rate"), lead("writesBackWithin")];
+  if (outage !== undefined) {
+    const [time = "", theirs = ""] = outage.map((value) => formatIn(value, "ns", language));
+    return [price, say("card-recovers-sooner", { time, theirs })];
+  }
+  return rate === undefined ? [price] : [price, say("card-carries-more", { times: times(...rate) })];
 }
 
 function judgementOf({ judgements }: Candidate, need: Need): Judgement | undefined {

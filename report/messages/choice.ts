@@ -94,7 +94,7 @@ export const choiceEnglish = {
   "choice-because-fastest":
     "of the cheapest designs that meet all needs, it has the lowest latency, reads and writes together.",
   "choice-because-simplest":
-    "it meets all needs, and the others that do are not clearly cheaper or lower in latency, but need more.",
+    "it meets all needs; the others that do are more complex, and not clearly better in cost or latency.",
   "choice-so-far": "Not everything has been measured. So far: {headline}",
   "choice-waived":
     "The file sets no limit for {need}, and its default was ignored, because no design would fit: {reason}.",

@@ -61,6 +61,11 @@ describe("the verdicts of the first screen", () => {
     expect(verdict("wal-stream", SHIPPED["three-zones"]).best?.topology.id).toBe("wal-stream:semi:supervised");
   });
 
+  test("mention the quicker recovery of a design that the needs do not call for", () => {
+    const patient = needing({ lostTime: MINUTE, writesBackWithin: 60 * MINUTE, minutesAYear: 530 });
+    expect(verdict("raft", patient).sentence).toMatch(/But it recovers within [\d.]+ s, not 15 min\.$/);
+  });
+
   test("say what more machines cost and gain", () => {
     expect(verdict("sharded", SHIPPED["twelve-machines"]).sentence).toMatch(
       /costs 4.0× as much as Raft.*throughput is/,
