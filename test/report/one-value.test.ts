@@ -118,14 +118,25 @@ function inTerminalChoice(text: string): Found[] {
 }
 
 function inPageChoice(page: Drawn): Found[] {
-  const recommendation = recommendationIn(page.all("h1")[0]?.text ?? "");
   const itemsOf = (part: Drawn | undefined): string => (part?.all("li") ?? []).map(({ text }) => text).join("; ");
   const rows = page.all(".decision-designs").flatMap((table) => table.all("tr"));
   return [
-    recommendation,
-    ...inSentences(recommendation[2], itemsOf(page.all(".decision-facts")[0])),
+    recommendationIn(`Choose ${page.all(".decision-because")[0]?.text}`),
     ...rows.flatMap((row) => inSentences(row.all("th")[0]?.text ?? "", itemsOf(row))),
   ];
+}
+
+function inCharts(page: Drawn): Found[] {
+  return page.all(".bar-chart").flatMap((chart) =>
+    chart.all("a").map((bar): Found => {
+      const label = bar.all("text")[0]?.text ?? "";
+      return [
+        bar.attributes.get("title") ?? "",
+        chart.attributes.get("data-figure") ?? "",
+        label === say("chart-no-loss") ? "0" : label,
+      ];
+    }),
+  );
 }
 
 function readings(place: string, system: string, found: readonly Found[]): Reading[] {
@@ -152,9 +163,15 @@ async function readTerminal(): Promise<Reading[]> {
 function readPage(): Reading[] {
   const screens = STANDARD_NAMES.flatMap((system) => {
     // The page must open with the system that `start` reports on.
-    const hash = system === "one-rack" ? "" : `#comparison?system=${system}`;
+    const ofSystem = system === "one-rack" ? "" : `&system=${system}`;
+    // Unless the address names a figure, the tables are only drawn a moment later.
+    const hash = `#comparison?figure=highest-rate${ofSystem}`;
     const page = draw(h(ComparisonScreen, { report: reportOf([]) }), hash);
-    return [...readings("page's choice", system, inPageChoice(page)), ...readings("page", system, inPageTables(page))];
+    return [
+      ...readings("page's choice", system, inPageChoice(page)),
+      ...readings("charts", system, inCharts(page)),
+      ...readings("page", system, inPageTables(page)),
+    ];
   });
   const lessons = parseLessons(readLessons()).flatMap(({ comparison: { designs = [], measured = [] } = {} }) =>
     inPageTables(draw(h(Measured, { designs: designs.map(({ topology }) => topology), ids: measured }))),
@@ -193,7 +210,12 @@ function readFindings(page: string): Reading[] {
       const [, design] = FINDINGS_ROWS.find(([words]) => words.test(name)) ?? [];
       const [, system, figure = ""] = FINDINGS_COLUMNS.find(([words]) => words.test(heads[column + 1] ?? "")) ?? [];
       if (design === undefined || system === undefined) throw new Error(`${page}: what is ${cell} of ${name}?`);
-      const value = cell.trim().replace(/ \/s$/, "").replace(everything, say("measured-everything"));
+      const value = cell
+        .trim()
+        .replace(/ \/s$/, "")
+        .replace(everything, say("measured-everything"))
+        .replace("分钟", "min")
+        .replace("小时", "h");
       return readings(page, system, [[design, figure, value]]);
     }),
   );
@@ -238,6 +260,7 @@ test.each([
   ["start", 40],
   ["page", 600],
   ["page's choice", 80],
+  ["charts", 100],
   ["lessons", 15],
   ["findings.md", 30],
   ["findings.zh-CN.md", 30],
