@@ -4,6 +4,7 @@ import { MAX_BUFFER_BYTES } from "./base/options.ts";
 import { Memtable } from "./memtable.ts";
 import { DatabaseClosedError, DatabaseFailedError } from "./base/errors.ts";
 import type { EngineState } from "./engine-state.ts";
+import { recordBatch } from "./record-batch.ts";
 import type { ReservedRoom } from "./reserved-room.ts";
 import { BATCH_HEADER_BYTES, WriteBatch } from "./write-batch.ts";
 
@@ -137,21 +138,10 @@ export class CommitQueue {
     context.counters.writtenBytes += record.length - BATCH_HEADER_BYTES;
     // This comes last, so that a reader sees all of the group or nothing.
     state.versions.lastSequence += batch.count;
-    if (context.host.recorder !== undefined) this.record(batch, sync);
+    if (context.host.recorder !== undefined) recordBatch(context, record, { kind: "key-stored", synced: sync });
     const { write, byte } = context.options.cpuCosts;
     context.cpu.charge(write * batch.count + byte * record.length);
     if (context.cpu.due) await context.cpu.pay();
-  }
-
-  /** Tells a recorded run which values have become visible, so that an explanation can follow them. */
-  private record(batch: WriteBatch, synced: boolean): void {
-    const { host, directory: database } = this.context;
-    let sequence = this.state.versions.lastSequence - batch.count;
-    for (const change of batch.operations()) {
-      const event = { kind: "key-stored", database, sequence: ++sequence, synced };
-      if (change.type === "put") host.recorder?.stored(event, change.key, change.value);
-      else if (change.type === "delete") host.recorder?.stored(event, change.key, undefined);
-    }
   }
 
   private async makeDurable(): Promise<void> {

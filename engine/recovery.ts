@@ -2,6 +2,7 @@ import { OpenFlag } from "../host/file-system.ts";
 import { FileSystemError, isFileSystemError } from "../host/file-system-error.ts";
 import { MalformedBytesError } from "./base/coding.ts";
 import type { DatabaseContext } from "./parts.ts";
+import { recordBatch } from "./record-batch.ts";
 import type { CurrentFile } from "./version/current-file.ts";
 import type { EngineState } from "./engine-state.ts";
 import { CorruptionError, DatabaseExistenceError, emptyLog } from "./base/errors.ts";
@@ -236,6 +237,8 @@ export class Recovery {
         if (records === 0 && name !== logName(number) && batchSequence(record) !== this.expectedSequence) break;
         records++;
         this.replayRecord(record, name, offset);
+        // A write that was logged just before a crash becomes visible only here.
+        if (this.writes && context.host.recorder !== undefined) recordBatch(context, record, { kind: "key-replayed" });
         context.cpu.charge(context.options.cpuCosts.byte * record.length);
         const payment = context.cpu.pay();
         if (payment !== undefined) await payment;

@@ -14,19 +14,24 @@ const SEARCHED_BYTES = 512;
  * It leaves out the keys under which a design keeps its own state.
  */
 export function storedDescriber(plan: Plan): DescribeStored {
-  let labels: readonly string[] | undefined;
+  let labels: ReadonlySet<string> | undefined;
   return (key, value) => {
     const named = nameOfStored(key);
     if (named === undefined) return undefined;
     const place = { space: named.kind, key: named.key };
     if (value === undefined) return { ...place, value: NOTHING };
     if (named.kind !== "register") return { ...place, value: decodeUtf8(value) };
+    labels ??= new Set(labelsOf(plan));
     const plain = partsOf(decodeUtf8(value))?.value;
-    if (plain !== undefined) return { ...place, value: plain };
+    if (plain !== undefined && (labels.has(plain) || plan.load !== undefined)) return { ...place, value: plain };
     // A user's design may wrap the value, for example together with a timestamp.
     const text = decodeUtf8(value.subarray(0, SEARCHED_BYTES));
-    labels ??= labelsOf(plan);
-    return { ...place, value: labels.find((label) => text.includes(`${label}|`)) ?? `(${value.length} B)` };
+    const found = [...labels].find((label) => text.includes(`${label}|`));
+    // The verifier writes values of its own.
+    return {
+      ...place,
+      value: found ?? (plain !== undefined && /^[\w~-]+$/.test(plain) ? plain : `(${value.length} B)`),
+    };
   };
 }
 

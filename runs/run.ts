@@ -59,10 +59,10 @@ export interface RunPlanOptions {
   /** Called before each event of preparing the database of a load, with the number of those completed. */
   readonly onPrepare?: (events: number) => void;
   /**
-   * Called between two steps with a function that gives the state of every running node; must not change anything. When
-   * a run is repeated without some of its faults, only the first run calls it.
+   * Called between two steps with a function that gives the state of every running node, the time, and the host whose code
+   * ran; must not change anything. When a run is repeated without some of its faults, only the first run calls it.
    */
-  readonly onStep?: (inspect: () => ReadonlyMap<string, NodeState>, now: number) => void;
+  readonly onStep?: (inspect: () => ReadonlyMap<string, NodeState>, now: number, ran: string | undefined) => void;
   /**
    * Measures only how a load was answered, and judges nothing: the verdict is "unknown". A search for the highest rate
    * takes half the time if its attempts are not judged.
@@ -189,7 +189,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
       onEvent?.(kernel.event);
       cluster.stepped(kernel.current);
       invariants.stepped(kernel.current?.incarnation.host, kernel.now, inspect);
-      options.onStep?.(inspect, kernel.now);
+      options.onStep?.(inspect, kernel.now, kernel.current?.incarnation.host);
       return world.finished();
     },
     deadline: plan.limit,

@@ -118,7 +118,7 @@ export interface Shown {
   readonly record: TraceRecord | undefined;
   /** Other records needed to understand it, such as the write that a stale reader did not see. */
   readonly context: readonly TraceRecord[];
-  /** Whether to show these records alone: the events that led to them would only distract. */
+  /** Has no effect: a story shows these records alone. */
   readonly alone?: boolean;
   /** What the document calls some of these moments, such as "T2". */
   readonly labels?: ReadonlyMap<TraceRecord, string>;

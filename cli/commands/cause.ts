@@ -17,7 +17,9 @@ import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import { disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { explain } from "../../scenarios/explain.ts";
+import { decisiveStep } from "../../report/story/story.ts";
+import { storyOfRun } from "../../report/story/story-of-run.ts";
+import { printStory } from "../reporters/print-story.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
 import { numberOfWorkers, wholeNumber } from "../terminal/arguments.ts";
@@ -26,7 +28,6 @@ import { ExitCode } from "../terminal/exit-code.ts";
 import { databases } from "../workers/prepared-databases.ts";
 import { printTimeline } from "../reporters/print-timeline.ts";
 import { Progress } from "../terminal/progress.ts";
-import { findingTitle } from "../reporters/wording.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
 import { TRACE_RUN_FORM } from "../files/trace-options.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
@@ -83,20 +84,21 @@ export const cause = defineCommand({
       return runPlan(each, { drain: new NodeDrain(), databases, trace });
     });
     const finding = violationOf(subject, report, kind);
-    const explanation = explain(finding, report.operations, trace);
-    const title = findingTitle(finding.kind, finding.claim, out.language);
-    out.write(`${wrap(`  ${title}${out.colon}${out.render(explanation.message)}`, out.width, "    ").join("\n")}\n\n`);
+    const story = await storyOfRun({ topology: topologyOf(plan), plan, report, trace }, finding, {
+      drain: new NodeDrain(),
+      databases,
+    });
+    if (story !== undefined) printStory(out, story);
+    out.write("\n");
     const search = new FutureSearch(finding, threads, context);
     const found = await search.run(plan, {
-      ...spanOf(report, explanation.record?.time),
+      ...spanOf(report, decisiveStep(story)?.time),
       futures: many,
     });
     printCurve(out, found, report.faults);
     const { turn, cutShort } = found;
-    const { record } = explanation;
-    if (turn !== undefined && record !== undefined) {
-      printWayTo(out, plan, trace.records, turn[1].at, trace.causalPast(record.event));
-    }
+    const causes = story?.steps.flatMap(({ record }) => [...trace.causalPast(trace.records[record]?.event ?? 0)]);
+    if (turn !== undefined) printWayTo(out, plan, trace.records, turn[1].at, new Set(causes));
     return cutShort ? ExitCode.INTERRUPTED : ExitCode.AS_EXPECTED;
   },
 });

@@ -1,12 +1,12 @@
 import type { Message } from "../../checkers/message.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { render, type Language } from "../../report/messages/render.ts";
+import type { Story } from "../../report/story/story.ts";
 import type { Timeline } from "../../report/timeline/timeline.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
-import type { Shown } from "../../runs/scenario.ts";
 import { build } from "../build.ts";
 
 /** The version of the output of `faultline replay --json`, which docs/running.md describes. */
@@ -17,17 +17,18 @@ export interface Replayed {
   readonly plan: Plan;
   readonly report: RunReport;
   /** What led to the finding; undefined if there is nothing to explain. */
-  readonly explanation: Shown | undefined;
-  /** The events that the replay would print. */
+  readonly story: Story | undefined;
+  /** The events that options have asked for; undefined if the story's steps are all that the replay would print. */
   readonly timeline: Timeline | undefined;
 }
 
 /** Formats a replay for programs. Times are in nanoseconds since the run began. */
-export function replayJson({ plan, report, explanation, timeline }: Replayed, language: Language): string {
+export function replayJson({ plan, report, story, timeline }: Replayed, language: Language): string {
   const textOf = (message: Message): string => render(message, language);
   const { scenario, topology, seed } = plan;
   const { fingerprint, time, findings, undecided, faults, tested } = report;
   const { verdict, gaps } = conclusionOf(report);
+  const steps = (story?.steps ?? []).map((step) => ({ ...step, host: step.hosts[0], violation: step.wrong }));
   return JSON.stringify(
     {
       schema: SCHEMA,
@@ -48,8 +49,9 @@ export function replayJson({ plan, report, explanation, timeline }: Replayed, la
         time: at,
         text: textOf(message),
       })),
-      explanation: explanation === undefined ? null : textOf(explanation.message),
-      events: (timeline?.rows ?? []).map(({ time: at, host, message, violation }) => ({
+      story: story === undefined ? null : storyJson(story, language),
+      explanation: story === undefined ? null : textOf(story.why),
+      events: (timeline?.rows ?? steps).map(({ time: at, host, message, violation }) => ({
         time: at,
         host,
         violation,
@@ -60,6 +62,30 @@ export function replayJson({ plan, report, explanation, timeline }: Replayed, la
     undefined,
     2,
   );
+}
+
+function storyJson(story: Story, language: Language): object {
+  const { finding = null, claim = null, title, steps, why, explained, remedy, machines, keys } = story;
+  return {
+    finding,
+    claim,
+    title: render(title, language),
+    steps: steps.map(({ time, hosts, wrong, label = null, message }) => ({
+      time,
+      hosts,
+      wrong,
+      label,
+      text: render(message, language),
+    })),
+    why: render(why, language),
+    explained,
+    remedy:
+      remedy === undefined
+        ? null
+        : { text: render(remedy.message, language), topology: remedy.topology, holds: remedy.holds === true },
+    machines,
+    keys,
+  };
 }
 
 /** Formats a run that could not be judged. */

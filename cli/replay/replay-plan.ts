@@ -3,14 +3,14 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { formatMoment } from "../../report/format.ts";
 import { timeline as timelineOf, type Timeline } from "../../report/timeline/timeline.ts";
-import { scenarios } from "../../scenarios/catalogue.ts";
-import { explain } from "../../scenarios/explain.ts";
+import { decisiveStep, type Story } from "../../report/story/story.ts";
+import { storyOfRun } from "../../report/story/story-of-run.ts";
 import type { Case } from "../../runs/case.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunPlanOptions, RunReport, Verdict } from "../../runs/run.ts";
-import type { Expectation, Finding, Shown } from "../../runs/scenario.ts";
+import type { Expectation, Finding } from "../../runs/scenario.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { NodeCrash } from "../../sim/machine.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
@@ -21,6 +21,7 @@ import { ExitCode } from "../terminal/exit-code.ts";
 import { exportHistory } from "./export-history.ts";
 import { printLoad } from "./print-load.ts";
 import { printLastEvents } from "../reporters/print-last-events.ts";
+import { printStory } from "../reporters/print-story.ts";
 import { printTested } from "../reporters/print-tested.ts";
 import { printTimeline } from "../reporters/print-timeline.ts";
 import { failureJson, replayJson } from "./replay-json.ts";
@@ -35,8 +36,6 @@ import { SeedThread, WorkerPool } from "../workers/worker-pool.ts";
 import { workerProgram } from "../workers/worker-program.ts";
 import type { CommandContext } from "../terminal/command.ts";
 import { databases } from "../workers/prepared-databases.ts";
-
-const DEFAULT_LINES = 40;
 
 /** A run that can be replayed. */
 export interface Subject {
@@ -111,27 +110,25 @@ export async function replayPlan(subject: Subject, view: View, context: CommandC
   if (interrupted.aborted) return ExitCode.INTERRUPTED;
   if (view.history !== undefined) exportHistory(out, view.history, topology, shownIn.operations);
   const finding = mainFinding(shownIn.findings, subject, view.finding);
-  const explanation =
-    finding === undefined
-      ? scenarios.get(plan.scenario)?.illustrate?.(trace)
-      : explain(finding, shownIn.operations, trace);
-  // Show a client's lane only if the explanation is about what that client saw.
-  const witnesses = new Set([explanation?.record, ...(explanation?.context ?? [])].map((record) => record?.host));
-  const shown = view.all ? machines : machines.filter((host) => lanes.includes(host) || witnesses.has(host));
-  const timeline = show(out, view, {
-    explanation,
-    trace,
-    lanes: shown,
-    disks: disksOf(topology, plan),
-    violates: report.findings.length > 0,
-  });
+  const traced = { topology, plan: report.shownBy ?? plan, report: shownIn, trace };
+  const story = await storyOfRun(traced, finding, { drain: new NodeDrain(), databases });
+  const isWhole = view.all || view.host !== undefined || view.from !== undefined || view.to !== undefined;
+  const shown = view.all ? machines : machines.filter((host) => lanes.includes(host) || story?.machines.includes(host));
+  const timeline = isWhole
+    ? printEvents(out, view, { story, trace, lanes: shown, disks: disksOf(topology, plan) })
+    : undefined;
+  if (story !== undefined) printStory(out, story);
+  else if (!isWhole) out.write(out.dim(`${out.say("replay-nothing")}\n`));
   printLoad(out, shownIn.metrics, plan.faults.length > 0);
   const crash = crashes.find(({ host, time }) => host === finding?.host && time === finding.time);
   const place = finding?.kind === "node-crashed" ? thrownAt(crash?.error) : undefined;
-  printVerdict(out, report, finding, explanation, place);
-  if (view.json) context.out.write(`${replayJson({ plan, report, explanation, timeline }, namedLanguage)}\n`);
+  if (place !== undefined) out.write(`  ${out.say("replay-thrown-at", { place })}\n`);
+  if (story?.explained === false)
+    for (const line of wrap(`  ${out.say("story-dig")}`, out.width, "    ")) out.write(`${line}\n`);
+  printVerdict(out, report, finding);
+  if (view.json) context.out.write(`${replayJson({ plan, report, story, timeline }, namedLanguage)}\n`);
   if (view.files !== undefined) {
-    const moment = view.to === undefined ? explanation?.record : { time: view.to };
+    const moment = view.to === undefined ? trace.records[decisiveStep(story)?.record ?? -1] : { time: view.to };
     // Loaded only now, because it needs memfs, a sixth of the code that `faultline run` would load.
     const { writeMachineFiles } = await import("./write-machine-files.ts");
     await writeMachineFiles(out, topology, report.shownBy ?? plan, moment, view.files);
@@ -189,77 +186,33 @@ async function runWatched(plan: Plan, { err, interrupted }: CommandContext): Pro
 
 /** A run whose events are to be printed. */
 interface ShownRun {
-  readonly explanation: Shown | undefined;
+  readonly story: Story | undefined;
   readonly trace: RetainedTrace;
   /** The machines that get a column. */
   readonly lanes: readonly string[];
   readonly disks: readonly string[];
-  readonly violates: boolean;
 }
 
 /** Prints the events that the view selects, and returns them. */
-function show(
-  out: Terminal,
-  view: View,
-  { explanation, trace, lanes, disks, violates }: ShownRun,
-): Timeline | undefined {
-  const record = explanation?.record;
-  const wholeRun = view.all || view.host !== undefined || view.from !== undefined || view.to !== undefined;
-  if (!wholeRun && record === undefined) {
-    out.write(out.dim(`${out.say("replay-nothing")}\n`));
-    return undefined;
-  }
+function printEvents(out: Terminal, { host, from, to }: View, { story, trace, lanes, disks }: ShownRun): Timeline {
   const shown = timelineOf(trace.records, {
-    hosts: view.host === undefined ? lanes : [view.host],
+    hosts: host === undefined ? lanes : [host],
     disks,
-    ...(wholeRun || explanation === undefined ? {} : { within: pastOf(explanation, trace) }),
-    ...(record === undefined ? {} : { violation: record, harmless: !violates }),
-    ...(explanation === undefined ? {} : { context: explanation.context }),
-    ...(explanation?.labels === undefined ? {} : { labels: explanation.labels }),
-    ...(view.from === undefined ? {} : { from: view.from }),
-    ...(view.to === undefined ? {} : { to: view.to }),
-    ...(wholeRun ? { pastViolation: true } : { limit: DEFAULT_LINES }),
+    story,
+    ...(from === undefined ? {} : { from }),
+    ...(to === undefined ? {} : { to }),
   });
   out.write("\n");
-  if (shown.rows.length === 0) {
-    const time = formatMoment(trace.records.at(-1)?.time ?? 0);
-    out.write(out.dim(`  ${out.say("replay-empty", { time })}\n\n`));
-    return shown;
-  }
-  printTimeline(out, shown, lanes);
-  if (shown.omitted > 0) {
-    const more = out.say("event-more", { count: shown.omitted });
-    out.write(out.dim(`  ${out.say("replay-more", { more })}\n`));
-  }
-  out.write("\n");
+  const time = formatMoment(trace.records.at(-1)?.time ?? 0);
+  if (shown.rows.length === 0) out.write(out.dim(`  ${out.say("replay-empty", { time })}\n`));
+  else printTimeline(out, shown, lanes);
+  if (story === undefined) out.write("\n");
   return shown;
 }
 
-/** Returns the events that caused a finding, and those that are needed to understand it. */
-function pastOf({ record, context, alone }: Shown, trace: RetainedTrace): ReadonlySet<number> {
-  const past = new Set<number>();
-  if (alone === true) return past;
-  for (const { event } of record === undefined ? context : [...context, record]) {
-    for (const cause of trace.causalPast(event)) past.add(cause);
-  }
-  return past;
-}
-
-function printVerdict(
-  out: Terminal,
-  report: RunReport,
-  finding: Finding | undefined,
-  explanation: Shown | undefined,
-  place: string | undefined,
-): void {
-  if (explanation !== undefined) {
-    const { claim } = explanation;
-    const sentence = `${claim === undefined ? "" : `${claim} · `}${out.render(explanation.message)}`;
-    for (const line of wrap(`  ${sentence}`, out.width, "    ")) out.write(`${line}\n`);
-    if (place !== undefined) out.write(`    ${out.say("replay-thrown-at", { place })}\n`);
-    const more = report.findings.length - 1;
-    if (more > 0) printOthers(out, counted("finding", more, out), report, finding);
-  }
+function printVerdict(out: Terminal, report: RunReport, finding: Finding | undefined): void {
+  const more = report.findings.length - 1;
+  if (more > 0) printOthers(out, counted("finding", more, out), report, finding);
   const { fingerprint, faults, tested, undecided } = report;
   const { verdict: kind, gaps } = conclusionOf(report);
   // A violation is its own evidence.
@@ -286,7 +239,7 @@ function printFailure(err: Terminal, name: Text, { failure }: SeedResult): void 
   printLastEvents(err, failure?.place.lastEvents ?? []);
 }
 
-/** The view without options: only the events that explain the finding. */
+/** The view without options: only the story of the finding. */
 export const DEFAULT_VIEW: View = {
   all: false,
   host: undefined,

@@ -24,7 +24,8 @@ const MAX_EVENTS = 4;
 export function CauseButton({ view, outcome }: { readonly view: RunView; readonly outcome: RunOutcome }) {
   const page = usePage();
   const { cause } = page.run;
-  const broken = outcome.recording?.explanation?.finding;
+  const story = outcome.recording?.story;
+  const broken = outcome.findings.find(({ kind }) => kind === story?.finding);
   if (broken === undefined || outcome.verdict !== "violated") return null;
   const begin = (): void => {
     const search = new CauseSearch(page.helpers, broken);

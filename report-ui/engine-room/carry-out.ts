@@ -1,3 +1,4 @@
+import { storyOfRun } from "../../report/story/story-of-run.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { Drain } from "../../host/drain.ts";
@@ -9,15 +10,13 @@ import { scenarios } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
 import { completeScenario } from "../../scenarios/complete-scenario.ts";
-import { explain } from "../../scenarios/explain.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Expectation, type Finding } from "../../runs/scenario.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
-import type { RetainedTrace } from "../../sim/trace.ts";
-import type { Explanation, OutcomeFinding, Recording, RunOutcome, RunPhase, ToEngineRoom } from "./messages.ts";
+import type { OutcomeFinding, Recording, RunOutcome, RunPhase, ToEngineRoom } from "./messages.ts";
 import { StateRecorder } from "./state-recorder.ts";
 import { summarise } from "./summarise.ts";
 
@@ -43,14 +42,16 @@ export interface Surroundings {
  * @throws UnknownScenarioError
  * @throws PlanError for an unknown topology
  */
-export async function carryOut({ subject, wanted }: ToEngineRoom, around: Surroundings): Promise<RunOutcome> {
+export async function carryOut({ subject, wanted, finding }: ToEngineRoom, around: Surroundings): Promise<RunOutcome> {
   const begun = around.now();
   const plan = planOf(subject);
-  const first = await run(plan, wanted === "recording", around);
+  const first = await run(plan, wanted === "recording", around, finding);
   const { report } = first;
   // If the problem shows only when some of the faults are left out, show the run without them.
   const shown =
-    report.shownBy === undefined || first.recording === undefined ? first : await run(report.shownBy, true, around);
+    report.shownBy === undefined || first.recording === undefined
+      ? first
+      : await run(report.shownBy, true, around, finding);
   const { verdict, gaps } = conclusionOf(report);
   return {
     build: around.build,
@@ -99,7 +100,12 @@ interface Carried {
   readonly recording: Recording | undefined;
 }
 
-async function run(plan: Plan, recorded: boolean, { drain, onProgress }: Surroundings): Promise<Carried> {
+async function run(
+  plan: Plan,
+  recorded: boolean,
+  { drain, onProgress }: Surroundings,
+  finding?: string,
+): Promise<Carried> {
   const topology = topologyOf(plan);
   const disks = disksOf(topology, plan);
   const nodes = lanesOf(topology, plan).filter((name) => !disks.includes(name));
@@ -133,27 +139,17 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress }: Surroun
     insides: trace.insides,
     states: recorder.states,
     operations: report.operations,
-    explanation: explanationOf(plan, report, trace),
+    story: await storyOfRun({ topology, plan, report, trace }, chosenFinding(plan, report, finding), { drain }),
     summary: summarise(report.operations, trace.records),
     metrics: report.metrics,
   };
   return { report, recording };
 }
 
-function explanationOf(plan: Plan, report: RunReport, trace: RetainedTrace): Explanation | undefined {
-  const scenario = scenarios.get(plan.scenario);
-  const expectation: Expectation = scenario?.expectations.get(plan.topology) ?? { kind: "holds" };
-  const finding = selectFinding(report.findings, expectation);
-  const shown = finding === undefined ? scenario?.illustrate?.(trace) : explain(finding, report.operations, trace);
-  if (shown === undefined) return undefined;
-  return {
-    finding: finding === undefined ? undefined : { kind: finding.kind, claim: finding.claim },
-    title: finding === undefined ? undefined : titleOf(finding),
-    claim: shown.claim,
-    message: shown.message,
-    violation: shown.record?.index,
-    context: shown.context.map(({ index }) => index),
-  };
+/** Returns a finding of the requested kind, or else the most important one. */
+function chosenFinding(plan: Plan, { findings }: RunReport, kind: string | undefined): Finding | undefined {
+  const expectation: Expectation = scenarios.get(plan.scenario)?.expectations.get(plan.topology) ?? { kind: "holds" };
+  return findings.find((finding) => finding.kind === kind) ?? selectFinding(findings, expectation);
 }
 
 function inWords(finding: Finding): OutcomeFinding {

@@ -1,5 +1,6 @@
 import type { Message } from "../../checkers/message.ts";
 import type { Insides } from "../../report/picture/insides.ts";
+import type { Story } from "../../report/story/story.ts";
 import type { CausalGraph } from "../../report/timeline/causality.ts";
 import type { Machines } from "../../report/timeline/lanes.ts";
 import type { StateChange } from "../../report/timeline/moments.ts";
@@ -8,7 +9,6 @@ import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Verdict } from "../../runs/run.ts";
-import type { Broken } from "../../runs/cause.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 import type { PlanDraft } from "../../scenarios/complete-scenario.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
@@ -41,6 +41,8 @@ export interface ToEngineRoom {
    * smallest plan that violates the same promise.
    */
   readonly wanted: "verdict" | "recording" | "shrunk";
+  /** The kind of finding whose story a recording tells. By default, and if the run has none of it, the most important one. */
+  readonly finding?: string | undefined;
 }
 
 /** The worker's messages: progress from time to time, and finally the result. */
@@ -112,8 +114,8 @@ export interface Recording {
   readonly insides: Insides;
   /** The operations of clients and of the verifier, ordered by invocation. */
   readonly operations: readonly RecordedOperation[];
-  /** The most important finding and its cause; undefined if there is nothing to explain. */
-  readonly explanation: Explanation | undefined;
+  /** The story of a finding; undefined if there is nothing to explain. */
+  readonly story: Story | undefined;
   readonly summary: RunSummary;
   readonly metrics: RunMetrics;
 }
@@ -126,17 +128,4 @@ export interface RunSummary {
   readonly stale: number;
   /** The read with the oldest data: how long that had been replaced, and the record of the answer. */
   readonly oldest: { readonly age: number; readonly answer: number | undefined } | undefined;
-}
-
-export interface Explanation {
-  /** undefined if nothing is wrong and the run only illustrates something. */
-  readonly finding: Broken | undefined;
-  readonly title: Message | undefined;
-  readonly claim: string | undefined;
-  /** The explanation in one sentence. */
-  readonly message: Message;
-  /** The index of the record that shows the violation; undefined if the trace does not contain one. */
-  readonly violation: number | undefined;
-  /** The indexes of other records that are needed to understand the violation. */
-  readonly context: readonly number[];
 }

@@ -18,7 +18,7 @@ export function Explain({
   const language = page.language.value;
   const { story, seed, outcome } = found;
   const { scenario, topology } = lesson.run;
-  const finding = outcome.recording?.explanation;
+  const finding = outcome.recording?.story;
   return (
     <section>
       <h2>{page.say("lesson-explain")}</h2>
@@ -31,10 +31,10 @@ export function Explain({
           {tellIn(language, answered.reply, story)}
         </p>
       )}
-      {finding?.title !== undefined && (
+      {finding?.finding !== undefined && (
         <blockquote class="lesson-sentence">
           {finding.claim !== undefined && <span class="mono">{finding.claim} · </span>}
-          {page.words(finding.message)}
+          {page.words(finding.why)}
         </blockquote>
       )}
       {lesson.explanation.map((paragraph) => (

@@ -1,5 +1,6 @@
 import { formatRoughly } from "../../report/format.ts";
 import type { Language } from "../../report/messages/render.ts";
+import { decisiveStep } from "../../report/story/story.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Recording } from "../engine-room/messages.ts";
 import { figuresOf, figureText, type Figure, type Figures } from "./figures.ts";
@@ -31,9 +32,9 @@ export function tell({ moments }: Lesson, recording: Recording): Story | undefin
 }
 
 function find(moment: LessonMoment, story: Story, recording: Recording): TraceRecord | undefined {
-  const { records, explanation, summary } = recording;
+  const { records, summary } = recording;
   const { event, on, where = {}, before, after } = moment;
-  if (event === "violation") return records[explanation?.violation ?? -1];
+  if (event === "violation") return records[decisiveStep(recording.story)?.record ?? -1];
   if (event === "outdated-read") return records[summary.oldest?.answer ?? -1];
   const rankOf = (id: string): number | undefined => recordOf(story, id)?.index;
   const previous = before === undefined ? story.stops.at(-1)?.record.index : undefined;

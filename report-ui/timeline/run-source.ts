@@ -1,5 +1,6 @@
 import type { Message } from "../../checkers/message.ts";
 import { sumOf } from "../../evaluation/trial.ts";
+import { decisiveStep } from "../../report/story/story.ts";
 import type { StateChange } from "../../report/timeline/moments.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Recording, RunSummary } from "../engine-room/messages.ts";
@@ -30,22 +31,15 @@ export interface Story {
 
 /** Converts a worker's recording for the screens. */
 export function runSourceOf(recording: Recording): RunSource {
-  const { records, causes, machines, states, explanation, summary, metrics } = recording;
-  const recordAt = (rank: number | undefined): TraceRecord | undefined =>
-    rank === undefined ? undefined : records[rank];
-  const story =
-    explanation === undefined
-      ? undefined
-      : {
-          title: explanation.title,
-          claim: explanation.claim,
-          message: explanation.message,
-          record: recordAt(explanation.violation),
-          context: [...new Set(explanation.context)]
-            .filter((rank) => rank !== explanation.violation)
-            .sort((one, other) => one - other)
-            .flatMap((rank) => records[rank] ?? []),
-        };
+  const { records, causes, machines, states, story: told, summary, metrics } = recording;
+  const decisive = decisiveStep(told);
+  const story = told && {
+    title: told.finding && told.title,
+    claim: told.claim,
+    message: told.why,
+    record: records[decisive?.record ?? -1],
+    context: told.steps.flatMap((step) => (step.record === decisive?.record ? [] : (records[step.record] ?? []))),
+  };
   return {
     records,
     causes,

@@ -33,6 +33,7 @@ import { pictureChinese } from "./picture.ts";
 import { planChinese } from "./plan.ts";
 import { runScreensChinese } from "./run-screens.ts";
 import { storedChinese } from "./stored.ts";
+import { storyChinese } from "./story.ts";
 import { tableClaimsChinese } from "./table-claims.ts";
 import { testedChinese } from "./tested.ts";
 import { traceChinese } from "./trace.ts";
@@ -175,6 +176,9 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "event-client-writes": "{op} {key} = {value}",
   "event-client-invoked-with": "{op} {key} {value}",
   "event-client-answered": "{op} {key} ✔",
+  "event-client-asks": "{op} {value}",
+  "event-client-told": "{op} {value}，来自 {node}",
+  "event-client-did": "{op} {value} ✔ 由 {node} 确认",
   "event-client-found": "{op} {key} → {value:value}，来自 {node}",
   "event-client-wrote": "{op} {key} = {value} ✔ 由 {node} 确认",
   "event-client-changed": "{op} {key} ✔ 由 {node} 确认",
@@ -231,6 +235,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...planChinese,
   ...runScreensChinese,
   ...storedChinese,
+  ...storyChinese,
   ...testedChinese,
   ...traceChinese,
   ...tracesChinese,

@@ -32,6 +32,7 @@ import { pictureEnglish } from "./picture.ts";
 import { planEnglish } from "./plan.ts";
 import { runScreensEnglish } from "./run-screens.ts";
 import { storedEnglish } from "./stored.ts";
+import { storyEnglish } from "./story.ts";
 import { tableClaimsEnglish } from "./table-claims.ts";
 import { testedEnglish } from "./tested.ts";
 import { traceEnglish } from "./trace.ts";
@@ -190,6 +191,9 @@ const messages = {
   "event-client-writes": "{op} {key} = {value}",
   "event-client-invoked-with": "{op} {key} {value}",
   "event-client-answered": "{op} {key} ✔",
+  "event-client-asks": "{op} {value}",
+  "event-client-told": "{op} {value} from {node}",
+  "event-client-did": "{op} {value} ✔ by {node}",
   "event-client-found": "{op} {key} → {value:value} from {node}",
   "event-client-wrote": "{op} {key} = {value} ✔ by {node}",
   "event-client-changed": "{op} {key} ✔ by {node}",
@@ -246,6 +250,7 @@ const messages = {
   ...planEnglish,
   ...runScreensEnglish,
   ...storedEnglish,
+  ...storyEnglish,
   ...testedEnglish,
   ...traceEnglish,
   ...tracesEnglish,

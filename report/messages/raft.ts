@@ -64,6 +64,7 @@ export const raftEnglish = {
   "table-write-scaling": "write throughput with {nodes} nodes",
   "invariant-two-leaders": "{leader} and {other} were both leader in term {term}",
   "invariant-vote-changed": "{host} voted for {vote} and for {other} in term {term}",
+  "invariant-vote-forgotten": "{host} forgot that it had voted for {vote} in term {term}, so it could vote again",
   "invariant-regressed": "{host} went back from {what} {before} to {now}",
   "invariant-out-of-order":
     "{host} has its log after {snapshot}, has applied {applied}, takes {commit} for committed, and ends with {last}",
@@ -74,11 +75,13 @@ export const raftEnglish = {
   "invariant-committed-differ": "{host} has committed entry {index} of term {term}, others that of term {other}",
   "invariant-leader-incomplete": "{host} leads term {term} without the committed entry {index} of term {committed}",
   "invariant-not-stored":
-    "{host} needs term {term}, its vote for {vote} and the log up to {needed}, but its disk lacks them: the log ends at {stored}",
+    "{host} treats its log as durable up to entry {needed}, but has synced it only up to {stored}",
+  "invariant-vote-not-stored":
+    "{host} treats term {term} and its vote ({vote}) as durable, but its disk has term {stored} and vote {storedVote}",
   "invariant-leader-alone": "{host} still leads term {term}, although only {heard} voters have answered it lately",
   "invariant-damage-deleted": "{host} deleted the damaged data that it gave up before it had a vote again",
   "invariant-memories-differ":
-    "{host} and {other} have applied the same entries up to {index}, but remember different sessions, locks or routes",
+    "{host} and {other} have applied the same entries up to {index}, but remember different {what:word}",
   "invariant-command-repeatable": "{host} would carry out command {command} a second time",
   "invariant-session-neglected":
     "{host} would forget client session {session} before others that have been idle for longer",
@@ -217,6 +220,7 @@ export const raftChinese: Readonly<Record<keyof typeof raftEnglish, string>> = {
   "table-write-scaling": "{nodes} 个节点的写入能力",
   "invariant-two-leaders": "{leader} 与 {other} 在任期 {term} 中同时是 Leader",
   "invariant-vote-changed": "{host} 在任期 {term} 中先投票给 {vote}，又投票给 {other}",
+  "invariant-vote-forgotten": "{host} 忘了自己在任期 {term} 已投票给 {vote}，因此可能再投一次",
   "invariant-regressed": "{host} 的 {what} 从 {before} 退回到 {now}",
   "invariant-out-of-order":
     "{host} 的日志从 {snapshot} 之后开始，已应用到 {applied}，认为已提交到 {commit}，最后一条是 {last}",
@@ -226,11 +230,12 @@ export const raftChinese: Readonly<Record<keyof typeof raftEnglish, string>> = {
   "invariant-logs-part": "{host} 的日志在任期 {term} 的第 {index} 条及之前与另一份日志不同",
   "invariant-committed-differ": "{host} 提交的第 {index} 条属于任期 {term}，其他节点的属于任期 {other}",
   "invariant-leader-incomplete": "{host} 领导任期 {term}，却缺少已提交的第 {index} 条（任期 {committed}）",
-  "invariant-not-stored":
-    "{host} 需要任期 {term}、给 {vote} 的投票和直到第 {needed} 条的日志，而磁盘上没有：日志止于第 {stored} 条",
+  "invariant-not-stored": "{host} 认为日志已持久化到第 {needed} 条，实际只 fsync 到第 {stored} 条",
+  "invariant-vote-not-stored":
+    "{host} 认为任期 {term} 和投票（{vote}）已持久化，磁盘上却是任期 {stored}、投票 {storedVote}",
   "invariant-leader-alone": "{host} 仍领导任期 {term}，而最近只有 {heard} 个投票成员应答过它",
   "invariant-damage-deleted": "{host} 在重新获得投票权之前就删除了它放弃的受损数据",
-  "invariant-memories-differ": "{host} 与 {other} 都已应用到第 {index} 条，所记住的会话、锁或路由却不同",
+  "invariant-memories-differ": "{host} 与 {other} 都已应用到第 {index} 条，所记住的{what:word}却不同",
   "invariant-command-repeatable": "{host} 会再次执行命令 {command}",
   "invariant-session-neglected": "{host} 会先忘记客户端会话 {session}，而其他会话闲置得更久",
   "invariant-members-overlap": "{host} 以第 {index} 条更改成员时，上一次更改（第 {former} 条）或本任期的条目尚未提交",

@@ -32,11 +32,21 @@ export function render(message: Message, language: Language = "en", others?: For
   for (const part of withClientNames(template, params).split(/(\{[^}]*\})/)) {
     const [, name, format] = /^\{(\w+)(?::(\w+))?\}$/.exec(part) ?? [];
     if (name === undefined) text = joined(text, part);
-    // The parameter is the id of a template for a part of the sentence, which has the same parameters.
-    else if (format === "nested") text = joined(text, render({ id: String(params[name]), params }, language, others));
+    else if (format === "nested") text = joined(text, render(nestedIn(params, name), language, others));
     else text = joined(text, shown(name, params[name], format, language, others));
   }
   return text;
+}
+
+/**
+ * Returns a part of a sentence. The parameter is the id of its template. It has the sentence's parameters, and its own under
+ * names such as "event.host".
+ */
+function nestedIn(params: Message["params"], name: string): Message {
+  const own = Object.entries(params).flatMap(([field, value]) =>
+    field.startsWith(`${name}.`) ? [[field.slice(name.length + 1), value] as const] : [],
+  );
+  return { id: String(params[name]), params: { ...params, ...Object.fromEntries(own) } };
 }
 
 /** Formats a parameter. */

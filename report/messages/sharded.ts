@@ -44,7 +44,7 @@ export const shardedEnglish = {
   "invariant-server-told-late":
     "group {group} has learned how move {procedure} ended before group {other}, which must serve the range",
   "invariant-frozen-lock-changed":
-    "{host} changed the locks of a range after move {procedure} had frozen it, from {before} to {now}",
+    "{host} changed the locks of a range after move {procedure} had frozen it, from ({before}) to ({now})",
   "invariant-locks-collide": "{host} lets two changes lock {key} at once, and one of them writes it",
   "invariant-session-revived": "{host} has forgotten session {session}, and would carry out its commands a second time",
   "invariant-memory-outlived":
@@ -104,7 +104,8 @@ export const shardedChinese: Readonly<Record<keyof typeof shardedEnglish, string
   "invariant-decision-dropped": "更改 {change} 的决定已被删除，而它仍锁定着 {keys}",
   "invariant-move-left-open": "分组 {group} 仍在等待过程 {procedure} 的下一步，而该过程已经结束",
   "invariant-server-told-late": "分组 {group} 比分组 {other} 更早得知迁移 {procedure} 的结果，而应由后者服务该范围",
-  "invariant-frozen-lock-changed": "迁移 {procedure} 冻结范围之后，{host} 仍更改了其中的锁：从 {before} 改为 {now}",
+  "invariant-frozen-lock-changed":
+    "迁移 {procedure} 冻结范围之后，{host} 仍更改了其中的锁：从（{before}）改为（{now}）",
   "invariant-locks-collide": "{host} 让两次更改同时锁定 {key}，而其中一次要写入它",
   "invariant-session-revived": "{host} 已删除会话 {session}，却会再次执行其命令",
   "invariant-memory-outlived": "{host} 仍记着已移走的范围或已结束的复制过程的 {what:word}",

@@ -47,3 +47,8 @@ export interface Story {
   /** The keys that it is about. */
   readonly keys: readonly string[];
 }
+
+/** Returns the step in which the finding shows, or the last one if nothing is wrong. */
+export function decisiveStep(story: Story | undefined): StoryStep | undefined {
+  return story?.steps.find(({ wrong }) => wrong) ?? story?.steps.at(-1);
+}

@@ -51,14 +51,45 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
 function operationMessages(kind: string, fields: Message["params"]): Message[] {
   const { op, value, outcome } = fields;
   // Transactions and scans can be very long.
-  const shown = value === undefined ? {} : { value: shortened(String(value)) };
+  const shown = value === undefined ? {} : { value: shortened(compact(op, String(value))) };
   const params = { ...fields, ...shown };
   const among = (...ids: string[]): Message[] => ids.map((id) => ({ id: `event-client-${id}`, params }));
+  // The value of these names its keys.
+  if (value !== undefined && SELF_DESCRIBING.has(op))
+    return among(kind === "client-invoked" ? "asks" : op === "txn" || isRead(op) ? "told" : "did");
   if (kind === "client-invoked") return among(op === "write" ? "writes" : "invoked-with");
   if (kind === "client-refused") return outcome === "unknown" && !isRead(op) ? among("unsure") : among("refused-by");
   if (kind !== "client-answered") return [];
   if (!isRead(op) && op !== "txn") return among(op === "write" ? "wrote" : "changed-with", "changed");
   return [{ id: "event-client-found", params: { value: "nothing", ...params } }];
+}
+
+const SELF_DESCRIBING: ReadonlySet<unknown> = new Set(["transfer", "deposit", "txn", "read-accounts"]);
+
+/** Converts the JSON of an operation on several keys to a short text: "3: a0 → a1", "a0=7 a1=13", "l0=[1 2], l1+5". */
+function compact(op: unknown, text: string): string {
+  if (!SELF_DESCRIBING.has(op)) return text;
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    // A user's design may trace an event of the same kind.
+    return text;
+  }
+  if (Array.isArray(value)) {
+    const steps = value as readonly (readonly [string, string, number | readonly number[] | null])[];
+    return steps
+      .map(([step, key, found]) =>
+        step === "append" ? `${key}+${String(found)}` : Array.isArray(found) ? `${key}=[${found.join(" ")}]` : key,
+      )
+      .join(", ");
+  }
+  const fields = (value ?? {}) as Readonly<Record<string, string | number>>;
+  if (op === "transfer") return `${fields["amount"]}: ${fields["from"]} → ${fields["to"]}`;
+  if (op === "deposit") return `${fields["amount"]}: ${String(fields["keys"]).replaceAll(",", " ")}`;
+  return Object.entries(fields)
+    .map(([key, balance]) => `${key}=${balance}`)
+    .join(" ");
 }
 
 /** Converts the fields of a trace event to parameters of a template. Booleans become words. */

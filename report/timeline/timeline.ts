@@ -2,6 +2,7 @@ import type { Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Message } from "../../checkers/message.ts";
+import type { Story } from "../story/story.ts";
 import { folded } from "./fold.ts";
 import { isHandshake } from "./message-name.ts";
 import { AS_TRACED, messageOf } from "./record-message.ts";
@@ -28,16 +29,8 @@ export interface TimelineOptions {
   readonly within?: ReadonlySet<number>;
   /** Those of the hosts that are disks. */
   readonly disks?: readonly string[];
-  /** The record that shows the violation, or any other record to explain. */
-  readonly violation?: TraceRecord;
-  /** Whether the explained record is not a violation. */
-  readonly harmless?: boolean;
-  /** Records to show even if they are routine or outside `within`. */
-  readonly context?: readonly TraceRecord[];
-  /** The names that the document gives to some of the records. */
-  readonly labels?: ReadonlyMap<TraceRecord, string>;
-  /** Continue after the violation. */
-  readonly pastViolation?: boolean;
+  /** The story of the run, whose finding and labelled steps are marked. */
+  readonly story?: Pick<Story, "steps"> | undefined;
   readonly from?: Duration;
   readonly to?: Duration;
   /** The maximum number of rows, after similar ones are folded. The last ones are kept. */
@@ -59,6 +52,7 @@ const IMPLIED: ReadonlySet<string> = new Set([
   "directory-synced",
   "file-delete-started",
   "flush-started",
+  "key-replayed",
   "lock-released",
   "node-ready",
   "table-missing",
@@ -67,7 +61,7 @@ const IMPLIED: ReadonlySet<string> = new Set([
 /** Disk events that repeat what the node itself reports. Show them only in the lane of a separate disk. */
 const DISKS_OWN: ReadonlySet<string> = new Set(["file-created", "file-unlinked", "file-renamed"]);
 
-/** Frequent events. The explanation of a violation shows only those of the failed read, not those of earlier reads. */
+/** Frequent events, and one that the next line says more clearly. They hide what leads up to a moment. */
 const ROUTINE: ReadonlySet<string> = new Set([
   "get-began",
   "get-served",
@@ -77,38 +71,32 @@ const ROUTINE: ReadonlySet<string> = new Set([
   "table-opened",
   "file-synced",
   "transfer-short",
+  "open-failed",
 ]);
-
-/** Events to leave out before a violation, because the next line says the same more clearly. */
-const REPEATED: ReadonlySet<string> = new Set(["open-failed"]);
 
 /** Converts a trace to readable lines: one for each event, or with `within`, for each that helps to explain. */
 export function timeline(records: readonly TraceRecord[], options: TimelineOptions): Timeline {
-  const { within, violation, labels, from = 0, to = Infinity, limit = Infinity } = options;
-  const context = new Set(options.context);
+  const { within, story, from = 0, to = Infinity, limit = Infinity } = options;
+  const steps = new Map(story?.steps.map((step) => [step.record, step]));
   const hosts = new Set(options.hosts);
   const disks = new Set(options.disks);
-  const began = beginningOf(violation, records);
   const rows: TimelineRow[] = [];
   for (const record of records) {
-    const shown = record === violation;
     if (!hosts.has(record.host) || record.time < from || record.time > to) continue;
-    const certain = shown || context.has(record);
-    if (!certain && within !== undefined && !belongs(record, within, violation, began)) continue;
+    if (within !== undefined && (!within.has(record.event) || ROUTINE.has(record.data.kind))) continue;
+    const { wrong = false, label } = steps.get(record.index) ?? {};
     const message = messageOf(record.data);
-    const implied = !shown && isImplied(record, hosts, disks);
+    const implied = !wrong && isImplied(record, hosts, disks);
     if (within !== undefined && (implied || isMinor(record, message))) continue;
-    const label = labels?.get(record);
     rows.push({
       time: record.time,
       host: record.host,
       message,
       event: record.data,
       ...(implied ? { implied } : {}),
-      violation: shown && options.harmless !== true,
+      violation: wrong,
       ...(label === undefined ? {} : { label }),
     });
-    if (shown && options.pastViolation !== true) break;
   }
   const lines = limit === Infinity ? rows : folded(rows);
   const kept = lines.slice(Math.max(0, lines.length - limit));
@@ -127,28 +115,4 @@ function isImplied({ host, data }: TraceRecord, hosts: ReadonlySet<string>, disk
  */
 function isMinor({ incarnation }: TraceRecord, { id }: Message): boolean {
   return id === AS_TRACED ? incarnation === 0 : !id.startsWith("event-");
-}
-
-/** Returns whether a record helps to explain the violation. @param began when the failed read began */
-function belongs(
-  record: TraceRecord,
-  within: ReadonlySet<number>,
-  violation: TraceRecord | undefined,
-  began: Duration,
-): boolean {
-  if (!within.has(record.event) || REPEATED.has(record.data.kind)) return false;
-  if (!ROUTINE.has(record.data.kind) || violation === undefined) return true;
-  return record.host === violation.host && record.time >= began;
-}
-
-/** Returns when the read that shows the violation reached its node. */
-function beginningOf(violation: TraceRecord | undefined, records: readonly TraceRecord[]): Duration {
-  const began = records.findLast(
-    ({ host, time, data }) =>
-      data.kind === "get-began" &&
-      host === violation?.host &&
-      data["key"] === violation.data["key"] &&
-      time <= violation.time,
-  );
-  return began?.time ?? 0;
 }

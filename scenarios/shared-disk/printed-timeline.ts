@@ -83,7 +83,6 @@ function asPrinted({ records }: RetainedTrace): Shown | undefined {
       record: deleted,
       context: [steps.compaction, installed, steps.manifest, opened],
       labels: printedLabels(steps),
-      alone: true,
       message: { id: "explain-printed-order", params },
     };
   }

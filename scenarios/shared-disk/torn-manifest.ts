@@ -95,7 +95,6 @@ function tornEdit({ records }: RetainedTrace): Shown | undefined {
     claim: "SD-4",
     record: whole ?? torn,
     context: [taken, torn, after("get-served")].flatMap((record) => record ?? []),
-    alone: true,
     message: { id: "explain-torn-edit", params },
   };
 }

@@ -74,8 +74,8 @@ test("replay writes the files of each machine as they were at the finding, but o
   const words = `replay scenarios/cases/stale-manifest.json --files ${files}`;
   const { code, out } = await answer(words);
   expect(code).toBe(1);
-  // The moment of the finding is the last line of the timeline.
-  const [, moment] = /\n +([\d.]+ ms) [^\n]*✘\n/.exec(out) ?? [];
+  // The moment of the finding is the marked step of the story.
+  const [, moment] = /\n +\d +([\d.]+ ms) [^\n]*✘\n/.exec(out) ?? [];
   expect(out).toContain(`files at ${moment} written to ${files}: disk`);
   expect(readdirSync(files)).toEqual(["durable", "live"]);
   expect(readFileSync(join(files, "live/disk/db/CURRENT"), "utf8")).toContain("MANIFEST-000002");

@@ -23,7 +23,7 @@ const OUTCOME = {
     operations: [],
     summary: { outage: undefined, stale: 0, oldest: undefined },
     metrics: [],
-    explanation: undefined,
+    story: undefined,
   },
 } as unknown as RunOutcome;
 

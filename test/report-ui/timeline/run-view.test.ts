@@ -27,13 +27,11 @@ function viewOf(
     operations: [],
     summary: { outage: undefined, stale: 0, oldest: undefined },
     metrics: [],
-    explanation: {
-      finding: { kind: "no-progress", claim: undefined },
+    story: {
+      finding: "no-progress",
       title: { id: "title-no-progress", params: {} },
-      claim: undefined,
-      message: { id: "title-no-progress", params: {} },
-      violation: 200,
-      context: [210, 200, 13, 13],
+      why: { id: "title-no-progress", params: {} },
+      steps: [13, 200, 210].map((record) => ({ record, wrong: record === 200 })),
     },
   });
   return new RunView(source, signal(language));

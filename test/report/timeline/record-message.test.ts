@@ -31,7 +31,7 @@ describe("the description of an event", () => {
     [{ kind: "odd\u001b[2J", text: "two\nlines" }, String.raw`odd\u001b[2J text="two\nlines"`],
     [
       { kind: "message-dropped", packet: "data", from: "n1", to: "n2", number: 3, cause: "rule" },
-      "data from n1 to n2 is lost: rule",
+      "data from n1 to n2 is lost: the link is cut",
     ],
     [{ kind: "message-dropped", from: "n2", reason: "unexpected" }, "ignores a message from n2: unexpected"],
     [{ kind: "stat-failed", path: "/db/x", code: "ENOENT", injected: false, applied: false }, "stat x: ENOENT"],

@@ -38,9 +38,11 @@ function printed(shown: ReturnType<typeof timeline>, language: Language = "en"):
     .filter(Boolean);
 }
 
+const storyAt = ({ index }: TraceRecord) => ({ steps: [{ record: index, wrong: true }] });
+
 describe("a timeline", () => {
-  test("has a column for each machine, and ends at the violation", () => {
-    expect(printed(timeline(RECORDS, { hosts: HOSTS, disks: DISKS, violation: VIOLATION }))).toEqual([
+  test("has a column for each machine, and marks the violation", () => {
+    expect(printed(timeline(RECORDS, { hosts: HOSTS, disks: DISKS, story: storyAt(VIOLATION) }))).toEqual([
       "      time  primary                       replica-1                     disk",
       "  0.000 ms  flush → 000007.sst",
       "  1.000 ms                                loads version 9: 4,5,6,7",
@@ -48,6 +50,7 @@ describe("a timeline", () => {
       "  3.000 ms  deletes 000004.sst, 000005.sst",
       "  5.000 ms                                                              −000004.sst",
       "  6.000 ms                                cannot read 000005.sst: ENOENT ✘",
+      "  7.000 ms  new WAL 000012.log",
     ]);
   });
 
@@ -56,12 +59,12 @@ describe("a timeline", () => {
       timeline(RECORDS, { hosts: HOSTS, disks: DISKS, ...options }).rows.map((row) => row.message.id);
     expect(shown({ hosts: ["disk"] })).toEqual(["event-file-unlinked"]);
     expect(shown({ from: 4_500_000, to: 6_500_000 })).toEqual(["event-file-unlinked", "event-get-failed"]);
-    expect(shown({ within: new Set([0, 5]), violation: VIOLATION })).toEqual([
+    expect(shown({ within: new Set([0, 5, 6]) })).toEqual([
       "event-flush-finished",
       "event-file-unlinked",
       "event-get-failed",
     ]);
-    expect(shown({ violation: VIOLATION, pastViolation: true }).at(-1)).toBe("event-wal-created");
+    expect(shown({ story: storyAt(VIOLATION), pastViolation: true }).at(-1)).toBe("event-wal-created");
     const last = timeline(RECORDS, { hosts: HOSTS, disks: DISKS, limit: 2 });
     expect(last.rows).toHaveLength(2);
     expect(last.omitted).toBe(5);
@@ -85,7 +88,7 @@ describe("a timeline", () => {
       record(11, "client", { kind: "client-answered", op: "read", key: "k", node: "node-6" }),
     ];
     const hosts = [...nodes, "client"];
-    const lines = printed(timeline(records, { hosts, violation: records.at(-1) as TraceRecord }));
+    const lines = printed(timeline(records, { hosts, story: storyAt(records.at(-1)) }));
     expect(lines[0]?.split(/ +/).slice(2)).toEqual(["others", "node-4", "node-6", "node-8", "client"]);
     expect(lines[1]).toMatch(/ {2}node-1: group 0: /);
     const columnOf = (line: string | undefined, text: string): number | undefined => line?.indexOf(text);

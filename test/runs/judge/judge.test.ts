@@ -5,7 +5,6 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
-import { explain } from "../../../scenarios/explain.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
@@ -16,7 +15,7 @@ import { paddedValue, valueLabel, type Plan } from "../../../runs/plan.ts";
 import { buildWorld } from "../../../runs/world.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { NamedStream } from "../../../sim/random.ts";
-import { ObservedTrace, RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";
+import { ObservedTrace, type TraceRecord } from "../../../sim/trace.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { single } from "../../../topologies/single/single.ts";
@@ -345,30 +344,6 @@ test("a value belongs to its writer even if its label contains bars", () => {
   for (const label of ["a|b", "a|5", "a|5|", "|", "", "a|5|...."]) {
     for (const bytes of [0, 5, 40]) expect(valueLabel(paddedValue({ value: label, bytes }))).toBe(label);
   }
-});
-
-describe("an explanation", () => {
-  test("refers to the read that the client made, not to another read of the same key on the same node", async () => {
-    let explained = 0;
-    for (let seed = 1; seed <= 8; seed++) {
-      const trace = new RetainedTrace();
-      const report = await runPlan(drawPlan(scenario, "shared-disk:as-written", seed), {
-        drain: new NodeDrain(),
-        trace,
-      });
-      for (const finding of report.findings) {
-        if (finding.kind !== "table-vanished") continue;
-        const { message, record: shown, context } = explain(finding, report.operations, trace);
-        expect(message.id).toBe("explain-table-vanished");
-        expect(shown?.data).toMatchObject({ kind: "get-failed", key: finding.message.params["key"], code: "ENOENT" });
-        const unlinked = context.find(({ data }) => data.kind === "file-unlinked");
-        expect(trace.causalPast(shown?.event ?? 0).has(unlinked?.event ?? -1)).toBe(true);
-        expect(message.params["gap"]).toBeGreaterThan(0);
-        explained++;
-      }
-    }
-    expect(explained).toBeGreaterThan(0);
-  });
 });
 
 describe("a run", () => {

@@ -1,11 +1,9 @@
 import { runPlan } from "../../../scenarios/run-plan.ts";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import type { Message } from "../../../checkers/message.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { raftClaims } from "../../../scenarios/claims/raft.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
-import { explain } from "../../../scenarios/explain.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import type { Plan } from "../../../runs/plan.ts";
 import { raftScenarios } from "../../../scenarios/raft/all.ts";
@@ -13,7 +11,6 @@ import { CAREFUL } from "../../../scenarios/raft/expectations.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";
 import { suites } from "../../../scenarios/suites.ts";
-import { RetainedTrace } from "../../../sim/trace.ts";
 
 const suite = suites.get("raft") as Suite;
 
@@ -40,21 +37,18 @@ test("additional seeds of suite raft go only to random faults and membership cha
 const plan = (name: string, topology: string, seed: number): Plan =>
   drawPlan(scenarios.get(name) as Scenario, topology, seed);
 
-/** Finds the first seed that shows a finding in Raft as written, and returns its explanation. */
-async function explained(name: string, finding: string): Promise<{ message: Message; seed: number }> {
+/** Finds the first seed that shows a finding in Raft as written. */
+async function seedWith(name: string, finding: string): Promise<number> {
   for (let seed = 1; seed <= 20; seed++) {
-    const trace = new RetainedTrace();
-    const report = await runPlan(plan(name, "raft:as-written", seed), { drain: new NodeDrain(), trace });
-    const found = report.findings.find(({ kind }) => kind === finding);
-    if (found !== undefined) return { message: explain(found, report.operations, trace).message, seed };
+    const { findings } = await runPlan(plan(name, "raft:as-written", seed), { drain: new NodeDrain() });
+    if (findings.some(({ kind }) => kind === finding)) return seed;
   }
   throw new Error(`no ${finding} in 20 seeds`);
 }
 
 describe("Raft as written", () => {
   test("loses writes that were acknowledged when proposed, while the careful modes keep them in the same run", async () => {
-    const { message, seed } = await explained("early-answers", "lost-write");
-    expect(message).toMatchObject({ id: "explain-write-not-agreed", params: { f: "write" } });
+    const seed = await seedWith("early-answers", "lost-write");
     for (const topology of CAREFUL) {
       const { verdict } = await runPlan(plan("early-answers", topology, seed), { drain: new NodeDrain() });
       expect(verdict, topology).toBe("holds");
@@ -62,23 +56,9 @@ describe("Raft as written", () => {
   });
 
   test("shows a change on one node after another node showed it, while ReadIndex does not", async () => {
-    const { seed } = await explained("local-reads", "nonlinearizable");
+    const seed = await seedWith("local-reads", "nonlinearizable");
     const { verdict } = await runPlan(plan("local-reads", "raft:read-index", seed), { drain: new NodeDrain() });
     expect(verdict).toBe("holds");
-  });
-
-  test("answers a read from old data: no leader that was elected before or after it is to blame", async () => {
-    for (const [topology, seed] of [
-      ["raft:as-written", 14],
-      ["sharded:as-written", 1],
-    ] as const) {
-      const trace = new RetainedTrace();
-      const report = await runPlan(plan("failover", topology, seed), { drain: new NodeDrain(), trace });
-      const found = report.findings.find(({ kind }) => kind === "nonlinearizable");
-      const explained = found && explain(found, report.operations, trace).message;
-      expect(explained?.id, topology).toBe("explain-read-behind");
-      expect(explained?.params["own"], topology).toBeLessThan(1_000);
-    }
   });
 
   test("violates its promises in the saved cases, while ReadIndex keeps them", async () => {

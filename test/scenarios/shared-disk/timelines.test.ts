@@ -1,13 +1,12 @@
+import type { Story } from "../../../report/story/story.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { languages, render } from "../../../report/messages/render.ts";
-import { timeline } from "../../../report/timeline/timeline.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
-import { explain } from "../../../scenarios/explain.ts";
-import type { FindingKind, Scenario, Shown } from "../../../runs/scenario.ts";
+import type { FindingKind, Scenario } from "../../../runs/scenario.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
+import { told } from "../../report/story/told.ts";
 
 const AS_WRITTEN = "shared-disk:as-written";
 const MAX_SEEDS = 30;
@@ -21,36 +20,23 @@ async function shownBy(
   topology: string,
   kind?: FindingKind,
   seeds = MAX_SEEDS,
-): Promise<Shown & { trace: RetainedTrace }> {
+): Promise<Story & { kinds: string[] }> {
   const scenario = scenarios.get(name) as Scenario;
   for (let seed = 1; seed <= seeds; seed++) {
-    const trace = new RetainedTrace();
-    const plan = drawPlan(scenario, topology, seed);
-    const { findings, operations } = await runPlan(plan, { drain: new NodeDrain(), trace });
-    const finding = findings.find((each) => each.kind === kind);
-    const shown = kind === undefined ? scenario.illustrate?.(trace) : finding && explain(finding, operations, trace);
-    if (shown !== undefined) return { ...shown, trace };
+    const { story, trace } = await told(drawPlan(scenario, topology, seed), kind ?? null);
+    if (story !== undefined)
+      return { ...story, kinds: story.steps.map(({ record }) => trace.records[record].data.kind) };
   }
   throw new Error(`${name} on ${topology} shows nothing in ${seeds} seeds`);
 }
 
-/** Lists the events shown, without those that led to them, such as "replica-1: event-get-served". */
-function linesOf({ record, context, labels, trace }: Shown & { trace: RetainedTrace }): string[] {
-  const hosts = [...new Set(trace.records.map(({ host }) => host))];
-  const { rows } = timeline(trace.records, {
-    hosts,
-    disks: ["disk"],
-    within: new Set(),
-    context,
-    ...(record === undefined ? {} : { violation: record }),
-    ...(labels === undefined ? {} : { labels }),
-  });
-  return rows.map(({ host, message, label }) => `${host}: ${label === undefined ? "" : `${label} `}${message.id}`);
+/** Lists the steps, such as "replica-1: get-served". */
+function linesOf({ steps, kinds }: Story & { kinds: string[] }): string[] {
+  return steps.map(({ hosts, label }, at) => `${hosts[0]}: ${label === undefined ? "" : `${label} `}${kinds[at]}`);
 }
 
-function expectTold({ message }: Shown, id: string): void {
-  expect(message.id).toBe(id);
-  for (const language of languages) expect(render(message, language)).not.toMatch(/[{}]|undefined|NaN/);
+function expectTold({ why }: Story, id: string): void {
+  expect(why.id).toBe(id);
 }
 
 test("shows the document's timeline T1 to T5, in which the replica opens the table (SD-26)", async () => {
@@ -58,11 +44,11 @@ test("shows the document's timeline T1 to T5, in which the replica opens the tab
   expectTold(shown, "explain-printed-order");
   expect(shown.claim).toBe("SD-26");
   expect(linesOf(shown)).toEqual([
-    "primary: T1 event-compaction-started",
-    "primary: T2 event-version-installed",
-    expect.stringMatching(/^replica-\d: T3 event-stale-attributes$/),
-    expect.stringMatching(/^replica-\d: T4 event-table-opened$/),
-    "disk: T5 event-file-unlinked",
+    "primary: T1 compaction-started",
+    "primary: T2 version-installed",
+    expect.stringMatching(/^replica-\d: T3 stale-attributes$/),
+    expect.stringMatching(/^replica-\d: T4 table-opened$/),
+    "disk: T5 file-unlinked",
   ]);
 });
 
@@ -92,10 +78,10 @@ test("a replica waits for the rest of an incomplete edit, and then reads it (SD-
   const shown = await shownBy("torn-manifest", AS_WRITTEN);
   expectTold(shown, "explain-torn-edit");
   expect(linesOf(shown)).toEqual([
-    "disk: event-transfer-short",
-    expect.stringMatching(/^replica-\d: event-manifest-incomplete$/),
-    expect.stringMatching(/^replica-\d: event-get-served$/),
-    expect.stringMatching(/^replica-\d: event-manifest-read$/),
+    "disk: transfer-short",
+    expect.stringMatching(/^replica-\d: manifest-incomplete$/),
+    expect.stringMatching(/^replica-\d: get-served$/),
+    expect.stringMatching(/^replica-\d: manifest-read$/),
   ]);
 });
 
@@ -106,25 +92,23 @@ test.each([
   ["writer-cache", `${AS_WRITTEN}+unsynced-tailing+unsynced-writes`, "SD-9", /^explain-unwritten-log$/],
 ])("%s on %s explains why the write was invisible", async (name, topology, claim, id) => {
   const shown = await shownBy(name, topology, "unflushed-read");
-  expect(shown.message.id).toMatch(id);
-  expectTold(shown, shown.message.id);
+  expect(shown.why.id).toMatch(id);
   expect(shown.claim).toBe(claim);
   const lines = linesOf(shown);
-  expect(lines).toContain("writer: event-client-wrote");
-  expect(lines.at(-1)).toMatch(/^replica-\d: event-get-served$/);
+  expect(lines).toContain("writer: client-invoked");
+  expect(lines.at(-1)).toMatch(/^reader-\d: client-answered$/);
 });
 
 test("a replica that opens the database for writing is refused by the LOCK (SD-10)", async () => {
   const shown = await shownBy("lock-held", `${AS_WRITTEN}+exclusive-open`, "read-refused");
   expectTold(shown, "explain-locked");
-  expect(linesOf(shown)[0]).toBe("primary: event-lock-taken");
+  expect(linesOf(shown)[0]).toBe("primary: lock-taken");
 });
 
 test("names the node that destroyed another writer's data (SD-11)", async () => {
   const shown = await shownBy("two-writers", `${AS_WRITTEN}+exclusive-open+no-lock`, "lost-write");
   expect(shown.claim).toBe("SD-11");
-  expect(shown.message.id).toMatch(/^explain-foreign-(deletion|manifest)$/);
-  expectTold(shown, shown.message.id);
+  expect(shown.why.id).toMatch(/^explain-foreign-(deletion|manifest)$/);
 });
 
 test("deleting an open table causes ESTALE on a network mount, but not on a local disk (SD-25)", async () => {

@@ -41,16 +41,14 @@ export const oneVotePerTerm: CoreInvariant = {
     const durable = new Map<string, { term: number; vote: string | undefined }>();
     const held = eachCore("", ({ id, incarnation, term, vote }, before) => {
       if (before?.incarnation !== incarnation || before.term !== term) return undefined;
-      return before.vote === undefined || before.vote === vote
-        ? undefined
-        : { kind: "invariant-vote-changed", host: id, term, vote: before.vote, other: vote };
+      return before.vote === undefined || before.vote === vote ? undefined : changedVote(id, term, before.vote, vote);
     }).watch();
     return {
       check(cores) {
         for (const { id: host, durable: now, term, vote } of cores) {
           const before = durable.get(host);
           if (before?.vote !== undefined && before.term === term && before.vote !== vote) {
-            return { kind: "invariant-vote-changed", host, term, vote: before.vote, other: vote };
+            return changedVote(host, term, before.vote, vote);
           }
           if (before?.term !== now.term || before.vote !== now.vote) {
             durable.set(host, { term: now.term, vote: now.vote });
@@ -362,3 +360,9 @@ export const coreInvariants: readonly CoreInvariant[] = [
   leasesEndInTime,
   membersAreHeard,
 ];
+
+function changedVote(host: string, term: number, vote: string, other: string | undefined): TraceEvent {
+  return other === undefined
+    ? { kind: "invariant-vote-forgotten", host, term, vote }
+    : { kind: "invariant-vote-changed", host, term, vote, other };
+}

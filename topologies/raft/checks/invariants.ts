@@ -42,9 +42,16 @@ const durableIsStored: StepInvariant = {
         const { kept, log, store } = storage;
         const isKept = term < kept.term || (term === kept.term && (vote === undefined || vote === kept.vote));
         const needed = Math.max(index, store.applied.lsn);
-        if (!isKept || needed > log.synced) {
-          return { kind: "invariant-not-stored", host, term, vote: vote ?? "nobody", needed, stored: log.synced };
-        }
+        if (!isKept)
+          return {
+            kind: "invariant-vote-not-stored",
+            host,
+            term,
+            vote: vote ?? "–",
+            stored: kept.term,
+            storedVote: kept.vote ?? "–",
+          };
+        if (needed > log.synced) return { kind: "invariant-not-stored", host, needed, stored: log.synced };
       }
       return undefined;
     },
@@ -249,8 +256,10 @@ const memoriesAgree: StepInvariant = {
           for (const [other, peer] of machinesIn(nodes)) {
             if (peer === machine || !samePosition(peer.store.applied, applied)) continue;
             next.set(machine, applied.lsn + BETWEEN_COMPARISONS);
-            if (textOf(machine.inspect().memory()) === textOf(peer.inspect().memory())) break;
-            return { kind: "invariant-memories-differ", host, other, index: applied.lsn };
+            const [own, others] = [machine.inspect().memory(), peer.inspect().memory()];
+            const what = Object.keys(own).find((part) => textOf(own[part]) !== textOf(others[part]));
+            if (what === undefined) break;
+            return { kind: "invariant-memories-differ", host, other, what, index: applied.lsn };
           }
         }
         return undefined;

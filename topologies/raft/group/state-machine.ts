@@ -17,8 +17,8 @@ export type Overlay = Map<string, Uint8Array | undefined>;
 
 /** What invariants read of a state machine. */
 export interface MachineInspection {
-  /** Returns what is kept in memory besides the data, in a fixed order, for comparison with other nodes. */
-  readonly memory: () => unknown;
+  /** Returns what is kept in memory besides the data, part by part, for comparison with other nodes. */
+  readonly memory: () => Readonly<Record<string, unknown>>;
   /** Returns the commands whose results are remembered, because their clients may repeat them. */
   readonly answeredCommands: () => readonly CommandId[];
   /** Reports whether a command would be carried out, because nothing shows that it has been. */
@@ -66,7 +66,7 @@ export class StateMachine {
   inspect(): MachineInspection {
     const { sessions } = this;
     return {
-      memory: () => sessions.content(),
+      memory: () => ({ sessions: sessions.content() }),
       answeredCommands: () => sessions.commands(),
       countsAsNew: (command) => sessions.find(command) === "new",
       neglectedSession: () => sessions.neglected,

@@ -7,7 +7,7 @@ import type { GroupInspection } from "../shard/group-state.ts";
 import { leftBehind, locksIn, outlived } from "./group-memory.ts";
 import { tracedGroups } from "./group-views.ts";
 import { newerMap, type ShardedNodeState } from "../inspection.ts";
-import { encodeRoutes, FIRST_TOKEN, overlaps } from "../route-table.ts";
+import { type Route, FIRST_TOKEN, overlaps } from "../route-table.ts";
 import { ShardMachine } from "../shard/shard-machine.ts";
 import { type ShardMap, tableOf } from "../coordinator/shard-map.ts";
 
@@ -134,8 +134,9 @@ const mapAgrees: StepInvariant = {
         if (map === undefined || map.procedures.length > 0) return undefined;
         const table = tableOf(map);
         for (const [group, ownership] of ownerships.latest) {
-          const [own, mapped] = [ownership.table, table].map((each) => JSON.stringify(encodeRoutes(each.of(group))));
-          if (own !== mapped) return { kind: "invariant-map-differs", group, own, mapped };
+          const [own = [], mapped = []] = [ownership.table, table].map((each) => each.of(group).map(describeRoute));
+          if (own.join() !== mapped.join())
+            return { kind: "invariant-map-differs", group, own: without(own, mapped), mapped: without(mapped, own) };
           const moving = ownership.leaving ?? ownership.arriving;
           if (moving !== undefined) return { kind: "invariant-move-left-open", group, procedure: moving.procedure };
         }
@@ -420,3 +421,12 @@ export const moveInvariants: readonly StepInvariant[] = [
   inEachGroup(memoryIsInOrder),
   inEachGroup(sessionsExpireForGood),
 ];
+
+function describeRoute({ from, to, epoch }: Route): string {
+  return `[${from}, ${to ?? "∞"}) epoch ${epoch}`;
+}
+
+/** Leaves out the routes that both sides agree on, since a group may have many. */
+function without(routes: readonly string[], others: readonly string[]): string {
+  return routes.filter((route) => !others.includes(route)).join(" + ") || "–";
+}

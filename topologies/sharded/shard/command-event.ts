@@ -3,6 +3,7 @@ import type { StoredChange } from "../../replication/stored-changes.ts";
 import { nameOfStored } from "../../stored-values.ts";
 import { ownKeys, type ShardCommand } from "../command.ts";
 import type { ShardOutcome } from "../outcome.ts";
+import type { ShardSeat } from "./group-state.ts";
 
 /**
  * Describes what a group has made of a command, for explanations: locks, decisions and the steps of moves show in no other
@@ -13,16 +14,21 @@ export function commandEvent(
   outcome: ShardOutcome,
   changes: readonly StoredChange[],
   entry: number,
+  { placement }: ShardSeat,
 ): TraceEvent {
   const changed = changes.flatMap(({ key }) => nameOfStored(key)?.key ?? []);
   const id = "change" in command ? command.change : "origin" in command ? command.origin : undefined;
   // Asking for the result of a change ends it only if it had none.
   const givenUp = command.do === "settle" && outcome.ok && outcome.told?.ok === false;
+  const keys = [...new Set([...keysNamed(command), ...changed])];
+  const [from, to, , owner] = "route" in command ? command.route : [];
   return {
     kind: outcome.ok ? `shard-${givenUp ? "give-up" : command.do}` : "shard-refused",
     command: command.do,
     entry,
-    keys: [...new Set([...keysNamed(command), ...changed])].join(" "),
+    keys: keys.join(" "),
+    tokens: keys.map((key) => placement.tokenOf(key)).join(" "),
+    ...(from === undefined ? {} : { from, to: to ?? undefined, owner }),
     ...(id === undefined ? {} : { change: `${id.session}.${id.sequence}` }),
     ...("procedure" in command ? { procedure: command.procedure } : {}),
     ...("part" in command ? { part: command.part } : {}),

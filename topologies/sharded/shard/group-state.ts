@@ -118,7 +118,14 @@ export abstract class GroupState extends StateMachine {
       changed,
       locks,
       ownership,
-      memory: () => [clients.content(), decisions.content(), changed.names(), locks.locks, ownership, map?.text],
+      memory: () => ({
+        sessions: clients.content(),
+        decisions: decisions.content(),
+        locks: locks.locks,
+        ranges: ownership,
+        "changed-keys": changed.names(),
+        "shard-map": map?.text,
+      }),
       answeredCommands: () => clients.commandsIn(ALL_TOKENS),
       countsAsNew: (command) => clients.find(command) === "new",
     };

@@ -81,7 +81,7 @@ export class ShardMachine extends ProcedureMachine {
     this.index = index;
     const before = changes.length;
     const outcome = await this.comeTo(command, changes, overlay);
-    this.seat.recorder?.trace(commandEvent(command, outcome, changes.slice(before), index));
+    this.seat.recorder?.trace(commandEvent(command, outcome, changes.slice(before), index, this.seat));
     return { index, term, outcome };
   }
 

@@ -1,9 +1,9 @@
-import { describeValue } from "../../checkers/describe-value.ts";
-import type { TraceRecord } from "../../sim/trace.ts";
-import { traceOfClient } from "../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
-import type { Telling } from "../../runs/scenario.ts";
-import { namesFile } from "./names-file.ts";
+import { describeValue } from "../../../checkers/describe-value.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import { traceOfClient } from "../../../runs/judge/operation-trace.ts";
+import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { Telling } from "../../../runs/scenario.ts";
+import { namesFile } from "../../../scenarios/shared-disk/names-file.ts";
 
 /**
  * Explains that another node destroyed a write: it had opened the same database for writing, and deleted the log that
@@ -48,7 +48,6 @@ export function explainForeignWriter(
     return {
       claim: "SD-11",
       context: [begun, recovery, replayed, ...clientRecords, deleted, broken].flatMap((record) => record ?? []),
-      alone: true,
       message: { id: "explain-foreign-deletion", params: { ...params, other: deleted.host } },
     };
   }
@@ -64,7 +63,6 @@ export function explainForeignWriter(
   return {
     claim: "SD-11",
     context: [begun, made, ...clientRecords, recovered],
-    alone: true,
     message: { id: "explain-foreign-manifest", params: { ...params, other: made.host, manifest } },
   };
 }

@@ -1,5 +1,5 @@
-import type { TraceRecord } from "../../sim/trace.ts";
-import type { Telling } from "../../runs/scenario.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import type { Telling } from "../../../runs/scenario.ts";
 
 /**
  * Explains that a replica refused a read because another node had locked the database.
@@ -18,7 +18,6 @@ export function explainLocked(refused: TraceRecord, records: readonly TraceRecor
   return {
     claim: "SD-10",
     context: began === undefined ? [taken] : [taken, began],
-    alone: true,
     message: { id: "explain-locked", params },
   };
 }

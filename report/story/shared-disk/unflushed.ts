@@ -1,7 +1,7 @@
-import type { TraceRecord } from "../../sim/trace.ts";
-import { traceOfCall } from "../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
-import type { Finding, Telling } from "../../runs/scenario.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
+import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { Finding, Telling } from "../../../runs/scenario.ts";
 
 /** Events in which a machine's cache answered with outdated data of a shared disk. */
 const FROM_MEMORY: ReadonlySet<string> = new Set(["stale-read", "stale-attributes", "stale-listing"]);
@@ -41,7 +41,7 @@ export function explainUnflushed(
       later === undefined
         ? { id: "explain-unflushed-read", params: files }
         : { id: "explain-flushed-later", params: { ...files, wait: later.time - record.time } };
-    return { message, context, alone: true };
+    return { message, context };
   }
   const remembered = records.filter(
     ({ host, time, data }) =>
@@ -51,7 +51,7 @@ export function explainUnflushed(
   if (log !== undefined) {
     const file = String(log.data["path"]);
     const message = { id: "explain-cached-log", params: { ...params, file, old: Number(log.data["age"]) } };
-    return { claim: "SD-9", message, context: [...context, log], alone: true };
+    return { claim: "SD-9", message, context: [...context, log] };
   }
   const synced = records.find(
     ({ time, data }) =>
@@ -60,7 +60,7 @@ export function explainUnflushed(
       data.kind === "file-synced" &&
       String(data["path"]).endsWith(".log"),
   );
-  const telling = (id: string): Telling => ({ message: { id, params }, context, alone: true });
+  const telling = (id: string): Telling => ({ message: { id, params }, context });
   if (synced === undefined) return { ...telling("explain-unwritten-log"), claim: "SD-9" };
   return { ...telling("explain-unproven-log"), claim: "SD-7", context: [...context, synced] };
 }

@@ -1,0 +1,110 @@
+import type { Message } from "../../checkers/message.ts";
+import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { messageOf } from "../timeline/record-message.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+/** How much a story needs a clue. If there are more clues than steps, the lightest go. */
+export const Weight = { BACKGROUND: 1, HELPFUL: 2, IMPORTANT: 3, ESSENTIAL: 4 } as const;
+
+/** A candidate for a step. */
+export interface Clue {
+  readonly record: TraceRecord;
+  readonly weight: number;
+  /** What the step says; by default, the record's event. */
+  readonly message?: Message | undefined;
+  /** Whether the finding shows in it. */
+  readonly wrong?: boolean;
+  readonly label?: string | undefined;
+}
+
+/** What following a finding back has turned up. */
+export interface Trail {
+  readonly clues: readonly Clue[];
+  /** The cause; undefined if the run does not show it. */
+  readonly why: Message | undefined;
+  readonly keys?: readonly string[];
+  /** The claim that it concerns, if that differs from the finding's. */
+  readonly claim?: string | undefined;
+}
+
+export type Parts = Readonly<Record<string, Message>>;
+
+/** Creates a message of the stories. @param parts the messages that its template includes */
+export function told(id: string, params: Message["params"] = {}, parts: Parts = {}): Message {
+  const nested = Object.entries(parts).flatMap(([name, part]) => [
+    [name, part.id] as const,
+    ...Object.entries(part.params).map(([field, value]) => [`${name}.${field}`, value] as const),
+  ]);
+  return { id: `story-${id}`, params: { ...params, ...Object.fromEntries(nested) } };
+}
+
+/** Joins messages to a list. */
+export function listOf([first = told("none"), ...rest]: readonly Message[]): Message {
+  return rest.length === 0 ? first : told("list", {}, { first, rest: listOf(rest) });
+}
+
+/** Returns a clue for a record, or none if there is no record. */
+export function clueAt(record: TraceRecord | undefined, weight: number, message?: Message): Clue[] {
+  return record === undefined ? [] : [{ record, weight, message }];
+}
+
+/** Says what a record shows, and on which machine. */
+export function eventAt({ host, data }: TraceRecord): Message {
+  const event = messageOf(data);
+  const { group } = data;
+  // The events of a shard name its group themselves.
+  if (group === undefined || data.kind.startsWith("shard-")) return told("event", { host }, { event });
+  return told("event-in-group", { host, group: String(group) }, { event });
+}
+
+/** Finds the record in which the client learned the outcome; if it never did, the one in which it asked. */
+export function endOf(run: ToldRun, operation: RecordedOperation): TraceRecord | undefined {
+  const { invoked, returned } = operation;
+  const records = recordsIn(run, invoked, returned?.time ?? invoked);
+  return (
+    traceOfAnswer({ ...operation, completed: returned?.time ?? Infinity }, records) ?? traceOfCall(operation, records)
+  );
+}
+
+/** The events by which a node loses its memory or its data. */
+const DOWN: ReadonlySet<string> = new Set(["host-killed", "host-lost-power", "host-wiped", "host-crashed"]);
+
+export function isDown({ data }: TraceRecord): boolean {
+  return DOWN.has(data.kind);
+}
+
+/**
+ * Returns the faults that were at work on some hosts during a span of time, the latest first. A fault that struck several
+ * hosts at once is one clue.
+ */
+export function faultClues(run: ToldRun, hosts: readonly string[], from: number, to: number, weight: number): Clue[] {
+  const past = recordsIn(run, 0, to);
+  const struck = past.filter(
+    (record) => isDown(record) || (record.data.kind === "fault-began" && record.data["fault"] !== "operator"),
+  );
+  const isOver = ({ host, index, data }: TraceRecord): boolean =>
+    past.some(
+      (later) =>
+        later.index > index &&
+        later.time < from &&
+        later.host === host &&
+        (later.data.kind === "fault-ended"
+          ? later.data["fault"] === data["fault"]
+          : later.data.kind === "host-started"),
+    );
+  const clues = new Map<number, Clue>();
+  for (const record of struck) {
+    if (!hosts.includes(record.host) || (record.time < from && isOver(record))) continue;
+    // "Loses power" says more than the fault of that name, which is traced just before it.
+    const { kind, fault } = record.data;
+    const alike = struck.filter(
+      ({ time, data }) => time === record.time && data.kind === kind && data["fault"] === fault,
+    );
+    const host = [...new Set(alike.map((each) => each.host))].join(", ");
+    const message = told("event", { host }, { event: messageOf(record.data) });
+    clues.set(record.time, { record, weight, message });
+  }
+  return [...clues.values()].reverse();
+}

@@ -1,0 +1,141 @@
+import type { Message } from "../../checkers/message.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import type { StoredKind } from "../../topologies/stored-values.ts";
+import { clueAt, told, Weight, type Clue, type Trail } from "./clues.ts";
+import { ancestorsOf, includes, isOn, lineagesOf, type Lineage, type Replica, type Version } from "./lineage.ts";
+import { followMiss } from "./missed-change.ts";
+import { isSameValue, type Place } from "./observations.ts";
+import { positionBehindData } from "./position-behind-data.ts";
+import { lastRecord, recordsIn, type ToldRun } from "./told-run.ts";
+import { holdingClue, operationClue, storeClue, valueOf } from "./value-clues.ts";
+
+/** One of two replicas that should be equal, at the record at which it was compared. */
+interface Side extends Replica {
+  readonly index: number;
+}
+
+/** Finds a key in which two replicas differ, and follows the change that only one of them has. */
+export async function followContents(run: ToldRun, finding: Finding): Promise<Trail | undefined> {
+  const { message, time, kind } = finding;
+  const compared = comparedIn(run, finding);
+  if (compared === undefined) return undefined;
+  const { host = "", other = "", place, epoch, group: number } = compared;
+  const group = typeof number === "number" ? number : undefined;
+  const at = lastRecord(run, time, [String(host)]);
+  if (at === undefined) return undefined;
+  // An invariant compares a node with what another one had when that was at the same entry.
+  const applied = recordsIn(run, 0, time).find(
+    (record) =>
+      record.host === other &&
+      record.data.kind === "applied" &&
+      record.data["group"] === group &&
+      (epoch === undefined || record.data["epoch"] === epoch) &&
+      Number(record.data["lsn"]) >= Number(place),
+  );
+  const end = recordsIn(run, 0, time).at(-1)?.index ?? 0;
+  const one: Side = { host: String(host), group, index: end };
+  const two: Side = { host: String(other), group, index: kind === "divergence" ? end : (applied?.index ?? end) };
+  for (const side of [one, two]) {
+    const trail = await positionBehindData(run, side, at);
+    if (trail !== undefined)
+      return { ...trail, clues: [{ record: at, weight: Weight.ESSENTIAL, wrong: true, message }, ...trail.clues] };
+  }
+  const lineageOf = lineagesOf(run);
+  const differences = placesIn(run).flatMap((each) => {
+    const lineage = lineageOf(each);
+    const [own, others] = [one, two].map((side) => versionOn(lineage, side)) as [Version, Version];
+    if (isSameValue(each, own.value, others.value)) return [];
+    const common = ancestorsOf(own).filter((version) => ancestorsOf(others).includes(version));
+    const [parted] = lineage.versions.filter(
+      (version) => !common.includes(version) && [own, others].some((side) => ancestorsOf(side).includes(version)),
+    );
+    return parted === undefined ? [] : { lineage, own, others, parted };
+  });
+  differences.sort((a, b) => (a.parted.record?.index ?? 0) - (b.parted.record?.index ?? 0));
+  const [found] = differences;
+  if (found === undefined) return undefined;
+  const { lineage, own, others, parted } = found;
+  const { key } = lineage.place;
+  const values = { key, host, other, value: valueOf(lineage, own), otherValue: valueOf(lineage, others) };
+  const wrong: Clue = {
+    record: at,
+    weight: Weight.ESSENTIAL,
+    wrong: true,
+    message: told(kind === "divergence" ? "differ" : "differ-at-entry", { ...values, entry: place ?? 0 }),
+  };
+  const trail =
+    reordered(lineage, [one, two]) ??
+    (await missedByOne(run, lineage, parted, at, ancestorsOf(own).includes(parted) ? [two, others] : [one, own]));
+  return { clues: [wrong, ...trail.clues], why: trail.why, keys: [key] };
+}
+
+/** Returns the replicas and the entry that a finding compares; undefined if it is about something else. */
+function comparedIn(run: ToldRun, { kind, message, host, time }: Finding): Message["params"] | undefined {
+  if (kind === "divergence" || message.id === "invariant-contents-differ") return message.params;
+  // A replica may notice the difference itself, and give its data up.
+  const own = recordsIn(run, 0, time).filter((record) => record.host === host);
+  const mismatch = own.findLast((record) => record.time === time && record.data.kind === "digest-mismatch");
+  const primary = own.findLast(({ data }) => data.kind === "stream-joined")?.data["primary"];
+  return mismatch && { host, other: String(primary), place: Number(mismatch.data["lsn"]) };
+}
+
+async function missedByOne(
+  run: ToldRun,
+  lineage: Lineage,
+  parted: Version,
+  at: TraceRecord,
+  [{ host }, shown]: readonly [Side, Version],
+): Promise<Trail> {
+  const change = parted.operation;
+  if (change === undefined) return { clues: storeClue(lineage, parted, Weight.ESSENTIAL), why: undefined };
+  const { clues, why } = await followMiss(run, { lineage, change, host, shown, at, since: at.time });
+  // If the change was lost in a failover, what is wrong is that somebody still has it.
+  const keepers = lineage.heldAt(at.index).filter(({ version }) => includes(version, change));
+  const params = { keepers: keepers.map((each) => each.host).join(", ") };
+  const began = recordsIn(run, 0, at.time).findLast(
+    ({ data }) => data.kind === "epoch-began" && Number(data["epoch"]) > 1,
+  );
+  const isKept = why !== undefined && /left-behind|deposed-writer/.test(why.id);
+  const rejoined = recordsIn(run, 0, at.time).findLast(
+    (record) =>
+      record.data.kind === "stream-joined" &&
+      record.index > (began?.index ?? Infinity) &&
+      (isKept ? keepers.some((each) => each.host === record.host) : record.host === host),
+  );
+  return {
+    clues: [
+      ...clues,
+      ...operationClue(run, change, Weight.HELPFUL, at.time),
+      ...clueAt(rejoined, Weight.ESSENTIAL),
+      ...clueAt(isKept ? undefined : rejoined && began, Weight.IMPORTANT),
+    ],
+    why: isKept ? told("why-not-undone", params, { why }) : why,
+  };
+}
+
+/** Two replicas have stored the same two values, each in another order. */
+function reordered(lineage: Lineage, sides: readonly [Side, Side]): Trail | undefined {
+  const [one = [], two = []] = sides.map((side) =>
+    lineage.holdings.filter((each) => isOn(each, side) && each.record.index <= side.index).slice(-2),
+  );
+  const isSwapped = one.length === 2 && one.every(({ version }, at) => version.value === two[1 - at]?.version.value);
+  if (!isSwapped) return undefined;
+  return {
+    clues: [...one, ...two].flatMap((holding) => holdingClue(lineage, holding, Weight.ESSENTIAL)),
+    why: told("why-reordered", { host: sides[0].host, other: sides[1].host, key: lineage.place.key }),
+  };
+}
+
+function versionOn(lineage: Lineage, side: Side): Version {
+  return lineage.heldAt(side.index).find((holding) => isOn(holding, side))?.version ?? lineage.root;
+}
+
+function placesIn({ trace }: ToldRun): Place[] {
+  const places = new Map<string, Place>();
+  for (const { data } of trace.records) {
+    const [space, key] = [data["space"] as StoredKind, String(data["key"])];
+    if (data.kind === "key-stored") places.set(`${space} ${key}`, { space, key });
+  }
+  return [...places.values()];
+}

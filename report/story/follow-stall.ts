@@ -1,0 +1,170 @@
+import type { Message } from "../../checkers/message.ts";
+import { isOfEngine } from "../../engine/base/events.ts";
+import type { TraceValue } from "../../host/trace.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { render } from "../messages/render.ts";
+import { isRoutineMessage, nameMessageOf } from "../timeline/message-name.ts";
+import { clueAt, eventAt, faultClues, isDown, listOf, told, Weight, type Clue, type Trail } from "./clues.ts";
+import type { FieldChange } from "./field-history.ts";
+import { latestKinds } from "./follow-state.ts";
+import { lastRecord, messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
+
+/** Something that happens again and again. */
+interface Repetition {
+  readonly record: TraceRecord;
+  readonly count: number;
+}
+
+/** What happens fewer times may be a part of an ordinary recovery. */
+const MIN_REPETITIONS = 3;
+
+/** What is sent in these last nanoseconds of a run may have had no time to be answered. */
+const UNANSWERED = 50_000_000;
+
+/** The events after which a node does not go on as before. */
+const TURNS =
+  /failed$|crashed$|unusable|refused$|^membership-changed|^node-removed|^disk-(full|was-lost|stalled)|^reservation-taken|^epoch-(claimed|sealed)|^promotion-began|^became-|^epoch-began/;
+
+/**
+ * Explains why a cluster made no progress: who refused the clients and with which code, what the nodes kept trying, and the
+ * last events before that began.
+ */
+export async function followStall(run: ToldRun, finding: Finding): Promise<Trail> {
+  const { nodes } = run.machines;
+  const at = lastRecord(run, finding.time, []);
+  if (at === undefined) return { clues: [], why: undefined };
+  const past = recordsIn(run, 0, finding.time);
+  const operation = run.operations[finding.operation ?? -1];
+  const healed = past.findLast(({ data }) => data.kind === "fault-ended" || data.kind === "host-started")?.time;
+  const from = operation?.invoked ?? healed ?? 0;
+  const stalled = recordsIn(run, from, finding.time);
+  const [refusal] = repetitionsIn(
+    stalled.filter(({ data }) => data.kind === "client-refused"),
+    1,
+  );
+  const isOfNodes = (record: TraceRecord): boolean => {
+    const { host, incarnation, data } = record;
+    if (!nodes.includes(host)) return data.kind === "operator-refused";
+    if (data.kind === "message-sent")
+      return "name" in data && nodes.includes(String(data["to"])) && !isRoutineMessage(record);
+    return incarnation > 0 && !isOfEngine(data) && !/^(applied|get-|mark-reached|replication-lag)/.test(data.kind);
+  };
+  const repeated = repetitionsIn(
+    stalled.filter((record) => isOfNodes(record) && record.time < finding.time - UNANSWERED),
+    MIN_REPETITIONS,
+  );
+  const all = repeated.flatMap((each) => {
+    const message = loopOf(run, each);
+    return message === undefined ? [] : { ...each, message };
+  });
+  // One of each kind. What a node asks of its peers when nobody leads follows from that, and comes last.
+  const kindOf = ({ record: { data } }: Repetition): string =>
+    `${data.kind} ${String(data["name"]).split(" ")[0] ?? ""}`;
+  const isEffect = ({ message }: { readonly message: Message }): number =>
+    Number(/not-(leader|primary)/.test(render(message)));
+  const loops = all
+    .filter((each, at) => all.findIndex((other) => kindOf(other) === kindOf(each)) === at)
+    .sort((a, b) => isEffect(a) - isEffect(b))
+    .slice(0, 2);
+  const turns = latestKinds(
+    past.filter(
+      (record) =>
+        nodes.includes(record.host) && TURNS.test(record.data.kind) && (record.incarnation > 0 || isDown(record)),
+    ),
+    3,
+  ).filter((record) => !loops.some((loop) => sameness(loop.record) === sameness(record)));
+  const fields = await run.fieldsUntil(past.at(-1)?.event ?? 0);
+  const roles = listOf(nodes.map((host) => standingOf(fields, host)));
+  const leaders = nodes.filter((host) => ["leader", "primary"].includes(String(fieldOf(fields, host, "role"))));
+  const clues: Clue[] = [
+    {
+      record: at,
+      weight: Weight.ESSENTIAL,
+      wrong: true,
+      message: told("with-states", {}, { finding: finding.message, states: roles }),
+    },
+    ...clueAt(refusal?.record, Weight.ESSENTIAL, refusal && timesOf(refusal)),
+    ...loops.map(({ record, message }) => ({ record, weight: Weight.ESSENTIAL, message })),
+    ...turns.map((record) => ({ record, weight: Weight.IMPORTANT })),
+    ...faultClues(run, [...nodes, ...run.machines.disks], 0, finding.time, Weight.HELPFUL).slice(0, 2),
+  ];
+  const [loop] = loops;
+  // With several groups, several nodes lead.
+  if (leaders.length > 1 && !fields.some(({ path }) => path.startsWith("groups.")))
+    return { clues, why: told("why-two-leaders", { leaders: leaders.join(", ") }) };
+  const isHeadless = leaders.length === 0 && fields.some(({ after }) => after === "leader" || after === "primary");
+  return { clues, why: loop && told(isHeadless ? "why-no-leader" : "why-loop", {}, { loop: loop.message }) };
+}
+
+/** Counts the records that are alike, and returns the last of each kind, the most frequent first. */
+function repetitionsIn(records: readonly TraceRecord[], min: number): Repetition[] {
+  const counts = new Map<string, Repetition>();
+  for (const record of records) {
+    const name = sameness(record);
+    counts.set(name, { record, count: (counts.get(name)?.count ?? 0) + 1 });
+  }
+  // A failure says more than an attempt, and a request more than the change of role that goes with it.
+  const rank = ({ record: { data } }: Repetition): number =>
+    /(failed|refused)$/.test(data.kind) ? 2 : Number(data.kind === "message-sent");
+  return [...counts.values()]
+    .filter(({ count }) => count >= min)
+    .sort((a, b) => rank(b) - rank(a) || b.count - a.count);
+}
+
+function sameness({ host, data }: TraceRecord): string {
+  const { kind, name, outcome, to, code, node, reason } = data;
+  return [
+    kind.startsWith("operator-") ? "" : host,
+    kind,
+    String(name).replaceAll(/\d+/g, ""),
+    outcome,
+    to,
+    code,
+    node,
+    String(reason).replaceAll(/\d+/g, ""),
+  ].join(" ");
+}
+
+function timesOf({ record, count }: Repetition): Message {
+  return count === 1 ? eventAt(record) : told("times", { count }, { event: eventAt(record) });
+}
+
+/** Describes a repetition, and for a request what the other node answered. Returns undefined for a part of a healthy exchange. */
+function loopOf(run: ToldRun, repetition: Repetition): Message | undefined {
+  const { record, count } = repetition;
+  if (record.data.kind !== "message-sent") return timesOf(repetition);
+  if ("outcome" in record.data || String(record.data["name"]).startsWith("ack")) return undefined;
+  const [host, to] = [record.host, String(record.data["to"])];
+  const answer = recordsIn(run, record.time, Infinity).find(
+    (each) =>
+      each.host === to &&
+      each.data.kind === "message-sent" &&
+      each.data["to"] === host &&
+      messageBehind(run, each)?.data["number"] === record.data["number"],
+  );
+  const name = nameMessageOf(record.data);
+  if (answer === undefined) return told("asks-in-vain", { host, to, count }, { name });
+  if (answer.data["outcome"] !== "refused") return undefined;
+  return told("asks", { host, to, count }, { name, answer: nameMessageOf(answer.data) });
+}
+
+function fieldOf(fields: readonly FieldChange[], host: string, path: string): TraceValue {
+  return fields.findLast((each) => each.host === host && each.path === path)?.after;
+}
+
+/** Says what role a node has, and in which term or epoch. */
+function standingOf(fields: readonly FieldChange[], host: string): Message {
+  const [role, inRaft, term, epoch, last, failed] = [
+    "role",
+    "core.role",
+    "fields.term",
+    "fields.epoch",
+    "core.lastIndex",
+    "fields.failed",
+  ].map((path) => fieldOf(fields, host, path));
+  if (role === undefined || failed === true || role === "none")
+    return told(role === undefined ? "is-down" : failed === true ? "has-failed" : "has-no-role", { host });
+  const params = { host, role: String(inRaft ?? role), number: Number(term ?? epoch ?? 0), last: Number(last ?? 0) };
+  return told(term !== undefined ? "role-in-term" : epoch !== undefined ? "role-in-epoch" : "role", params);
+}

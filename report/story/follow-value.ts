@@ -1,0 +1,211 @@
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { endOf, faultClues, told, Weight, type Clue, type Trail } from "./clues.ts";
+import { ancestorsOf, includes, lineagesOf, type Lineage, type Version } from "./lineage.ts";
+import { followMiss } from "./missed-change.ts";
+import { effectsOf, isAt, observationsOf, type Place } from "./observations.ts";
+import type { ToldRun } from "./told-run.ts";
+import { changeClues, commandsIn } from "./shard-steps.ts";
+import { operationClue, storeClue, valueOf } from "./value-clues.ts";
+
+/** The version of a key that an operation has read. */
+interface Sight {
+  readonly read: RecordedOperation;
+  readonly at: TraceRecord;
+  readonly lineage: Lineage;
+  readonly version: Version;
+}
+
+/** A change that a read should have included, and the operation that proves it. */
+interface Lack extends Sight {
+  readonly change: RecordedOperation;
+  /** Another read that had shown the change, or this one for another key; undefined if its acknowledgement is the proof. */
+  readonly witness?: Sight;
+}
+
+/**
+ * Follows the values that the operations of a finding have read back to where they went wrong. It does not depend on what
+ * the checker has called the anomaly: a wrong value lacks a change, has one twice, or has one that was refused.
+ */
+export async function followValue(run: ToldRun, finding: Finding): Promise<Trail> {
+  const proof = [finding.operation ?? [], ...(finding.related ?? [])].flat().flatMap((at) => run.operations[at] ?? []);
+  const lineageOf = lineagesOf(run);
+  const sightsOf = (read: RecordedOperation): Sight[] =>
+    observationsOf(read).flatMap((seen) => {
+      const [lineage, at] = [lineageOf(seen), endOf(run, read)];
+      const version = lineage.versionSeen(read, seen);
+      return version === undefined || at === undefined ? [] : { read, at, lineage, version };
+    });
+  const sights = proof.flatMap(sightsOf);
+  const reads = (place: Place): Sight[] =>
+    run.operations.filter((each) => observationsOf(each).some((seen) => isAt(seen, place))).flatMap(sightsOf);
+  if (finding.kind === "dirty-read") {
+    const trail = await undoneLater(run, sights, reads);
+    if (trail !== undefined) return trail;
+  }
+  const surplus = sights.flatMap((sight) => surplusIn(run, sight) ?? [])[0];
+  const torn = sights.flatMap((sight) => tornIn(sight, sights));
+  const missing = sights.flatMap((sight) => missingIn(sight, sights));
+  const isProven = ({ change, witness }: Lack): boolean => proof.includes(change) || witness !== undefined;
+  const named = finding.kind === "wrong-total" ? torn[0] : (missing.find(isProven) ?? torn[0]);
+  const lack = named ?? (surplus === undefined ? missing[0] : undefined);
+  // A change that was carried out twice overwrites those in between, which then look lost.
+  if (surplus !== undefined && (lack === undefined || surplus.keys?.includes(lack.lineage.place.key) === true))
+    return surplus;
+  if (lack !== undefined) return followLack(run, lack);
+  // A checker may name any of the reads that contradict each other, so look at all that have the same promise.
+  const [others] = sights.flatMap(({ read, lineage }) => {
+    const alike = reads(lineage.place).filter(
+      (each) => each.lineage === lineage && each.read.role === read.role && each.read.fresh === read.fresh,
+    );
+    const distance = (each: Sight): number => Math.abs(each.read.completed - read.completed);
+    return alike.flatMap((each) => missingIn(each, alike)).sort((a, b) => distance(a) - distance(b));
+  });
+  if (others !== undefined) return followLack(run, others);
+  // Positions can prove that a read lacks a change with which it overlaps in time.
+  const [overtaken] = sights.flatMap((sight) => {
+    const change = proof.find((each) => sight.lineage.changes.includes(each) && !includes(sight.version, each));
+    return change === undefined || change === sight.read || sight.read.op === "txn" ? [] : { ...sight, change };
+  });
+  if (overtaken !== undefined && finding.kind === "session-broken") return followLack(run, overtaken);
+  return overlapping(run, proof, sights) ?? { clues: proofClues(run, proof), why: undefined };
+}
+
+/** Returns the operations of a finding as they are. */
+function proofClues(run: ToldRun, proof: readonly RecordedOperation[]): Clue[] {
+  const clues = proof.flatMap((operation) => operationClue(run, operation, Weight.ESSENTIAL));
+  return clues.map((clue, at) => ({ ...clue, wrong: at === 0 }));
+}
+
+async function followLack(run: ToldRun, { read, at, lineage, version, change, witness }: Lack): Promise<Trail> {
+  const isTorn = witness?.read === read;
+  const miss = { lineage, change, host: read.node ?? "", shown: version, at, since: read.invoked };
+  const stored = lineage.versionBy(change);
+  const { key } = lineage.place;
+  const other = isTorn ? witness.lineage.versionBy(change) : undefined;
+  const clues = [
+    { record: at, weight: Weight.ESSENTIAL, wrong: true },
+    ...operationClue(run, change, witness === undefined ? Weight.ESSENTIAL : Weight.HELPFUL, at.time),
+    ...(isTorn ? storeClue(witness.lineage, other, Weight.ESSENTIAL) : []),
+    ...(witness === undefined || isTorn ? [] : [{ record: witness.at, weight: Weight.ESSENTIAL }]),
+  ];
+  if (isTorn && stored === undefined) {
+    const steps = changeClues(commandsIn(run.trace.records), [other?.record]);
+    const params = { key, other: witness.lineage.place.key };
+    return { clues: [...clues, ...steps], why: told("why-half-stored", params), keys: [key, params.other] };
+  }
+  const keys = [...new Set([key, witness?.lineage.place.key ?? key])];
+  const isKept = lineage.versions.some((each) => each.parent === stored) || lineage.versions.at(-1) === stored;
+  if (isTorn && stored?.parent === version && isKept && (stored.record?.time ?? 0) >= read.invoked) {
+    const params = { key, other: witness.lineage.place.key };
+    return { clues: [...clues, ...storeClue(lineage, stored, Weight.ESSENTIAL)], why: told("why-torn", params), keys };
+  }
+  const trail = await followMiss(run, miss);
+  // The write whose value the read has returned instead.
+  const former = version.operation === undefined ? [] : operationClue(run, version.operation, Weight.HELPFUL, at.time);
+  const isFirstShown =
+    witness !== undefined && !isTorn && witness.read.completed < Math.min(change.completed, read.invoked);
+  const shown = { host: witness?.read.node ?? "", key };
+  const why = isFirstShown && trail.why !== undefined ? told("why-shown-early", shown, { why: trail.why }) : trail.why;
+  return { clues: [...clues, ...former, ...trail.clues], why, keys };
+}
+
+/** Returns the changes that a read lacks, although they were acknowledged or shown to another read before it began. */
+function missingIn(sight: Sight, others: readonly Sight[]): Lack[] {
+  const { read, lineage, version } = sight;
+  const earlier = others.filter((other) => other.lineage === lineage && other.read.completed <= read.invoked);
+  return lineage.changes.flatMap((change) => {
+    if (change === read || includes(version, change) || isOverwritten(change, sight)) return [];
+    if (change.outcome === "ok" && change.completed <= read.invoked) return { ...sight, change };
+    const witness = earlier.findLast((other) => includes(other.version, change));
+    return witness === undefined ? [] : { ...sight, change, witness };
+  });
+}
+
+/** A write replaces a register whatever it held, so it does no harm if an earlier one is lost. */
+function isOverwritten(change: RecordedOperation, { lineage, version }: Sight): boolean {
+  const own = lineage.versionBy(change);
+  // Without a common log, versions do not form one line, but each replica still shows which one wins.
+  if (lineage.holdings.some((each) => each.before === version && each.version === own)) return false;
+  if (lineage.place.space !== "register" || (own !== undefined && ancestorsOf(own).includes(version))) return false;
+  return version.operation !== undefined && version.operation.completed >= change.invoked;
+}
+
+/** Returns the changes of several keys that a read includes for one of them and lacks for this one. */
+function tornIn(sight: Sight, sights: readonly Sight[]): Lack[] {
+  const siblings = sights.filter((other) => other.read === sight.read && other !== sight);
+  return sight.lineage.changes.flatMap((change) => {
+    if (effectsOf(change).length < 2 || includes(sight.version, change)) return [];
+    const witness = siblings.find(({ version }) => includes(version, change));
+    return witness === undefined ? [] : { ...sight, change, witness };
+  });
+}
+
+/** Finds a change that a read includes twice, or although its client was told that it had failed. */
+function surplusIn(run: ToldRun, { at, lineage, version }: Sight): Trail | undefined {
+  const { space, key } = lineage.place;
+  const line = ancestorsOf(version);
+  // Of a register, only the last write shows.
+  for (const each of space === "register" ? [version] : line) {
+    const { operation, record } = each;
+    if (operation === undefined || record === undefined) continue;
+    const first = ancestorsOf(each).findLast((other) => other.operation === operation);
+    if (first === each && operation.outcome !== "fail") continue;
+    const params = { key, host: record.host, code: operation.error ?? "", value: valueOf(lineage, each) };
+    const hosts = [...new Set([first?.record?.host ?? "", record.host])];
+    const between = first === each || each.parent === first ? [] : storeClue(lineage, each.parent, Weight.IMPORTANT);
+    return {
+      clues: [
+        { record: at, weight: Weight.ESSENTIAL, wrong: true },
+        ...operationClue(run, operation, Weight.ESSENTIAL, at.time),
+        ...storeClue(lineage, first, Weight.ESSENTIAL),
+        ...storeClue(lineage, each, Weight.ESSENTIAL),
+        ...between,
+        ...changeClues(commandsIn(run.trace.records), [first?.record, record]),
+        ...faultClues(run, hosts, operation.invoked, record.time, Weight.HELPFUL).slice(0, 1),
+      ],
+      why: told(first === each ? "why-refused-but-stored" : "why-twice", params),
+      keys: [key],
+    };
+  }
+  return undefined;
+}
+
+/** Explains why the value that a read returned is missing in the last read of its key. */
+async function undoneLater(
+  run: ToldRun,
+  [sight]: readonly Sight[],
+  reads: (place: Place) => Sight[],
+): Promise<Trail | undefined> {
+  const change = sight?.version.operation;
+  if (sight === undefined || change === undefined) return undefined;
+  const last = reads(sight.lineage.place).findLast(({ lineage }) => lineage === sight.lineage);
+  if (last === undefined || includes(last.version, change)) return undefined;
+  const trail = await followLack(run, { ...last, change, witness: sight });
+  const clues = trail.clues.map((clue) => ({ ...clue, wrong: clue.record === sight.at }));
+  return { ...trail, clues };
+}
+
+/** Explains transactions of which each has missed a change of another while both were running. */
+function overlapping(run: ToldRun, proof: readonly RecordedOperation[], sights: readonly Sight[]): Trail | undefined {
+  const misses = sights.flatMap((sight) => {
+    const { read, lineage, version } = sight;
+    if (read.op !== "txn") return [];
+    const change = proof.find((each) => each !== read && lineage.changes.includes(each) && !includes(version, each));
+    const stored = change && lineage.versionBy(change);
+    return stored?.record !== undefined && stored.record.time <= read.completed ? { ...sight, stored } : [];
+  });
+  const [first] = misses;
+  if (first === undefined) return undefined;
+  const { at, lineage, version, stored } = first;
+  const params = { client: at.host, key: lineage.place.key, shown: valueOf(lineage, version) };
+  return {
+    clues: [
+      ...proofClues(run, proof),
+      ...misses.flatMap((miss) => storeClue(miss.lineage, miss.stored, Weight.IMPORTANT)),
+    ],
+    why: told("why-changed-meanwhile", { ...params, value: valueOf(lineage, stored) }),
+    keys: [...new Set(misses.map((miss) => miss.lineage.place.key))],
+  };
+}

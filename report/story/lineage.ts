@@ -1,0 +1,243 @@
+import { NOTHING } from "../../runs/describe-stored.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { effectsOf, isAt, isSameValue, type Effect, type Observation, type Place } from "./observations.ts";
+import { namesKey } from "./shard-steps.ts";
+import type { ToldRun } from "./told-run.ts";
+
+/** A value of a key, and where it came from. The versions of a key form a tree, which forks where a change was lost. */
+export interface Version {
+  readonly value: string;
+  /** The version that it replaced. */
+  readonly parent: Version | undefined;
+  /** Undefined if no operation explains it. */
+  readonly operation: RecordedOperation | undefined;
+  /** Where it was stored first; undefined for the missing value with which every key begins. */
+  readonly record: TraceRecord | undefined;
+}
+
+/** One copy of the data: a node, or one group's replica on it. */
+export interface Replica {
+  readonly host: string;
+  readonly group: number | undefined;
+}
+
+/** From a record on, a replica has this version. */
+export interface Holding extends Replica {
+  readonly record: TraceRecord;
+  readonly version: Version;
+  readonly before: Version;
+  /**
+   * "copied": as a part of another replica's data. "recovered": by opening its own database again. "cleared": its group no
+   * longer owns the key.
+   */
+  readonly how: "stored" | "copied" | "recovered" | "cleared";
+}
+
+/** What a database contains of the key, by the engine's sequence numbers. */
+type Content = readonly { readonly sequence: number; readonly version: Version }[];
+
+const MOVES: ReadonlySet<string> = new Set(["shard-fill", "shard-hand-over", "shard-call-off"]);
+
+/** Follows one key through all databases of a run. */
+export class Lineage {
+  readonly place: Place;
+  readonly root: Version = { value: NOTHING, parent: undefined, operation: undefined, record: undefined };
+  readonly versions: Version[] = [this.root];
+  /** In order of time. */
+  readonly holdings: Holding[] = [];
+  /** The operations that change the key, in order of invocation. */
+  readonly changes: readonly RecordedOperation[];
+  private readonly effects = new Map<RecordedOperation, Effect>();
+  private readonly contents = new Map<string, Content>();
+  private readonly checkpoints: { readonly record: TraceRecord; readonly content: Content }[] = [];
+  private readonly opened = new Map<string, number>();
+  /** The replicas whose next store of the key is a step of a move, and no change by a client. */
+  private readonly moving = new Map<string, "copied" | "cleared">();
+  private readonly latest = new Map<string, Version>();
+  private readonly isShared: boolean;
+  private lastWritten: Content = [];
+
+  constructor({ trace, operations, machines }: ToldRun, place: Place) {
+    this.place = place;
+    this.isShared = machines.disks.length > 0;
+    for (const operation of operations) {
+      const effect = effectsOf(operation).findLast((each) => isAt(each, place));
+      if (effect !== undefined) this.effects.set(operation, effect);
+    }
+    this.changes = [...this.effects.keys()];
+    for (const record of trace.records) this.follow(record);
+  }
+
+  /** Returns the version that an operation produced first; undefined if no node ever stored one. */
+  versionBy(operation: RecordedOperation): Version | undefined {
+    return this.versions.find((version) => version.operation === operation);
+  }
+
+  /** Returns what each replica had at a record. */
+  heldAt(index: number): Holding[] {
+    const past = this.holdings.filter(({ record }) => record.index <= index);
+    return [...new Map(past.map((holding) => [nameOf(holding), holding])).values()];
+  }
+
+  /** Finds the version that a read returned. A counter may have the same value twice, so it matters who had it when. */
+  versionSeen({ invoked, completed, node }: RecordedOperation, { value }: Observation): Version | undefined {
+    const fits = (version: Version): boolean => isSameValue(this.place, version.value, value);
+    const start = this.holdings.findLast(({ record }) => record.time < invoked)?.record.index ?? -1;
+    const during = this.holdings.filter(({ record }) => record.time >= invoked && record.time <= completed);
+    const held = [...this.heldAt(start), ...during].filter(({ version }) => fits(version));
+    const newest = (some: readonly Holding[]): Version | undefined =>
+      this.versions.findLast((version) => some.some((holding) => holding.version === version));
+    return (
+      newest(held.filter(({ host }) => host === node)) ??
+      newest(held) ??
+      this.versions.findLast((version) => fits(version) && (version.record?.time ?? 0) <= completed)
+    );
+  }
+
+  private follow(record: TraceRecord): void {
+    const { kind, key, space, sequence } = record.data;
+    const isOfKey = key === this.place.key && space === this.place.space;
+    if (isOfKey && (kind === "key-stored" || (kind === "key-replayed" && this.isNew(record)))) this.stored(record);
+    else if (kind === "database-opened") this.reopened(record, Number(sequence));
+    else if (MOVES.has(kind) && namesKey(record, this.place.key))
+      this.moving.set(nameOf(replicaOf(record)), kind === "shard-fill" ? "copied" : "cleared");
+    else if (kind === "checkpoint-created")
+      this.checkpoints.push({ record, content: this.contents.get(databaseOf(record)) ?? [] });
+  }
+
+  /** Whether a write that a recovery has found in the log never became visible before the crash. */
+  private isNew(record: TraceRecord): boolean {
+    const database = databaseOf(record);
+    const known = this.contents.get(database)?.at(-1)?.sequence ?? 0;
+    return this.opened.has(database) && Number(record.data["sequence"]) > known;
+  }
+
+  private stored(record: TraceRecord): void {
+    const replica = nameOf(replicaOf(record));
+    const value = String(record.data["value"]);
+    const held = this.latest.get(replica) ?? this.root;
+    const move = this.moving.get(replica);
+    this.moving.delete(replica);
+    const moved = move === "cleared" ? this.root : move && this.versions.findLast((each) => each.value === value);
+    const version = moved?.value === value ? moved : this.versionOf(record, held, value);
+    const database = databaseOf(record);
+    this.lastWritten = [...(this.contents.get(database) ?? []), { sequence: Number(record.data["sequence"]), version }];
+    this.contents.set(database, this.lastWritten);
+    this.hold(record, version, version === moved ? (move ?? "stored") : "stored");
+  }
+
+  /** Decides whether a stored value is one that exists already, or which operation has produced it. */
+  private versionOf(record: TraceRecord, held: Version, value: string): Version {
+    const equal = this.versions.filter((version) => version.value === value);
+    const followed = equal.findLast(({ parent }) => parent === held);
+    if (followed !== undefined) return followed;
+    const create = (parent: Version, operation: RecordedOperation | undefined): Version => {
+      const version = { value, parent, operation, record };
+      this.versions.push(version);
+      return version;
+    };
+    const fresh = this.changeBehind(record, held, value, false);
+    if (fresh !== undefined) return create(held, fresh);
+    // A replica that has missed some changes of a register, or a rewind, which is synced.
+    const existing = equal.at(-1);
+    const repeated = this.changeBehind(record, held, value, true);
+    const isRepeated = repeated !== undefined && includes(held, repeated) && record.data["synced"] !== true;
+    if (isRepeated && (existing === undefined || record.time <= (repeated.returned?.time ?? Infinity)))
+      return create(held, repeated);
+    if (existing !== undefined) return existing;
+    // The value may have been computed from an older one, which loses the changes in between.
+    for (const older of ancestorsOf(held)) {
+      const operation = this.changeBehind(record, older, value, false);
+      if (operation !== undefined) return create(older, operation);
+    }
+    return create(held, repeated);
+  }
+
+  /** @param again whether to look among the operations that have produced a version already */
+  private changeBehind(
+    { time }: TraceRecord,
+    before: Version,
+    value: string,
+    again: boolean,
+  ): RecordedOperation | undefined {
+    const fitting = this.changes.filter(
+      (change) =>
+        change.invoked <= time &&
+        this.effects.get(change)?.explains(before.value, value) === true &&
+        (this.versionBy(change) !== undefined) === again,
+    );
+    const isOpen = ({ returned }: RecordedOperation): boolean => time <= (returned?.time ?? Infinity);
+    // Labels and elements are unique. Amounts and deletions are not, and one that failed long ago explains nothing.
+    const isUnique = value !== NOTHING && this.place.space !== "counter" && this.place.space !== "account";
+    return (
+      fitting.find((change) => isOpen(change) && change.outcome !== "fail") ??
+      fitting.findLast(({ outcome }) => outcome !== "fail") ??
+      fitting.find((change) => isUnique || isOpen(change))
+    );
+  }
+
+  private reopened(record: TraceRecord, sequence: number): void {
+    const database = databaseOf(record);
+    const { host, group } = replicaOf(record);
+    const since = this.opened.get(database) ?? -1;
+    this.opened.set(database, record.index);
+    const source = this.checkpoints.findLast(
+      ({ record: made }) => made.data["sequence"] === sequence && made.index > since && made.data["group"] === group,
+    );
+    const isCopy = source !== undefined && source.record.host !== host;
+    const known = this.isShared ? this.lastWritten : this.contents.get(database);
+    const origin = sequence === 0 ? [] : isCopy ? source.content : (known ?? source?.content);
+    if (origin === undefined) return;
+    const content = origin.filter((each) => each.sequence <= sequence);
+    this.contents.set(database, content);
+    const version = content.at(-1)?.version ?? this.root;
+    if (version !== (this.latest.get(nameOf({ host, group })) ?? this.root))
+      this.hold(record, version, isCopy ? "copied" : "recovered");
+  }
+
+  private hold(record: TraceRecord, version: Version, how: Holding["how"]): void {
+    const replica = replicaOf(record);
+    const before = this.latest.get(nameOf(replica)) ?? this.root;
+    this.latest.set(nameOf(replica), version);
+    this.holdings.push({ ...replica, record, version, before, how });
+  }
+}
+
+/** Returns a version and all that it has replaced, the newest first. */
+export function ancestorsOf(version: Version): Version[] {
+  const found: Version[] = [];
+  for (let each: Version | undefined = version; each !== undefined; each = each.parent) found.push(each);
+  return found;
+}
+
+/** Whether a version is the result of an operation, or has replaced that result. */
+export function includes(version: Version, operation: RecordedOperation): boolean {
+  return ancestorsOf(version).some((each) => each.operation === operation);
+}
+
+export function replicaOf({ host, data: { group } }: TraceRecord): Replica {
+  return { host, group: typeof group === "number" ? group : undefined };
+}
+
+export function isOn(one: Replica, other: Replica): boolean {
+  return one.host === other.host && one.group === other.group;
+}
+
+function nameOf({ host, group }: Replica): string {
+  return `${host} ${group ?? ""}`;
+}
+
+function databaseOf(record: TraceRecord): string {
+  return `${nameOf(replicaOf(record))} ${String(record.data["database"])}`;
+}
+
+/** Computes the lineage of each key at most once. */
+export function lineagesOf(run: ToldRun): (place: Place) => Lineage {
+  const known: Lineage[] = [];
+  return ({ space, key }) => {
+    const found = known.find(({ place }) => isAt(place, { space, key })) ?? new Lineage(run, { space, key });
+    if (!known.includes(found)) known.push(found);
+    return found;
+  };
+}

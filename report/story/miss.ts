@@ -1,0 +1,28 @@
+import type { Message } from "../../checkers/message.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import type { Holding, Lineage, Version } from "./lineage.ts";
+import type { ToldRun } from "./told-run.ts";
+
+/** A node shows a version of a key that lacks a change. */
+export interface Miss {
+  readonly lineage: Lineage;
+  readonly change: RecordedOperation;
+  readonly host: string;
+  readonly shown: Version;
+  /** The record in which it shows the version. */
+  readonly at: TraceRecord;
+  /** True time from which on it should have had the change: when the read began, or when replicas were compared. */
+  readonly since: number;
+}
+
+/** A miss whose change some node has stored. */
+export interface StoredMiss extends Miss {
+  readonly run: ToldRun;
+  /** Where the change was stored first. */
+  readonly first: TraceRecord;
+  /** The replica that the shown version was taken from; undefined if the host has no data of its own. */
+  readonly source: Holding | undefined;
+  /** The parameters that all sentences share. */
+  readonly params: Message["params"];
+}

@@ -1,0 +1,283 @@
+import type { Message } from "../../checkers/message.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { placeOf } from "../../topologies/position.ts";
+import { isRoutineMessage } from "../timeline/message-name.ts";
+import { clueAt, eventAt, faultClues, isDown, told, Weight, type Clue, type Trail } from "./clues.ts";
+import { ancestorsOf, includes, isOn, replicaOf, type Holding } from "./lineage.ts";
+import type { Miss, StoredMiss } from "./miss.ts";
+import { missedInMove } from "./missed-in-move.ts";
+import { changeClues, commandsIn, namesKey } from "./shard-steps.ts";
+import { holdingClue, storeClue, valueOf } from "./value-clues.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+const TAKEOVERS: ReadonlySet<string> = new Set(["became-leader", "epoch-began"]);
+
+/** Follows a change from the node that stored it first to the event that kept it from another, or undid it. */
+export async function followMiss(run: ToldRun, miss: Miss): Promise<Trail> {
+  const { lineage, change, host, shown, at } = miss;
+  const version = lineage.versionBy(change);
+  const params = { host, key: lineage.place.key, shown: valueOf(lineage, shown) };
+  if (version?.record === undefined) return neverStored(run, miss, params);
+  const first = version.record;
+  const held = lineage.holdings.filter((each) => each.version === shown && each.record.index <= at.index);
+  const own = lineage.heldAt(at.index).filter((each) => each.host === host);
+  // With several groups, the node that answers need not be the one that has the key.
+  const source =
+    held.findLast((each) => each.host === host) ?? (own.length > 1 ? held.at(-1) : (own[0] ?? held.at(-1)));
+  const value = valueOf(lineage, version);
+  const stored = { ...miss, run, first, source, params: { ...params, value, writer: first.host } };
+  const trail =
+    missedInMove(stored) ??
+    (await acknowledgedEarly(stored)) ??
+    takenOver(stored) ??
+    undone(stored) ??
+    notArrived(stored);
+  return { ...trail, clues: [...storeClue(lineage, version, Weight.ESSENTIAL), ...trail.clues] };
+}
+
+function neverStored(run: ToldRun, { change, at }: Miss, params: Message["params"]): Trail {
+  const { invoked, node = "", completed } = change;
+  const takeover = recordsIn(run, invoked, at.time).find(
+    ({ host, data }) => TAKEOVERS.has(data.kind) && host !== node && data["group"] === undefined,
+  );
+  const until = takeover?.time ?? Math.min(completed, at.time);
+  return {
+    clues: [...clueAt(takeover, Weight.IMPORTANT), ...faultClues(run, [node], invoked, until, Weight.HELPFUL)],
+    why:
+      takeover === undefined
+        ? told("why-never-stored", params)
+        : told("why-never-applied", { ...params, writer: node, successor: takeover.host }),
+  };
+}
+
+/** The change was acknowledged before any node had applied it. */
+async function acknowledgedEarly({ run, change, first, since, params }: StoredMiss): Promise<Trail | undefined> {
+  const { completed, node = "", position } = change;
+  if (first.time <= completed || first.time <= since || replicaOf(first).group !== undefined) return undefined;
+  const then = recordsIn(run, 0, completed).at(-1);
+  const fields = await run.fieldsUntil(then?.event ?? 0);
+  const commit = fields.findLast(({ host, path }) => host === node && path === "fields.commit")?.after;
+  const entry = position === undefined ? undefined : placeOf(position);
+  const shared = { ...params, writer: node, early: first.time - completed };
+  return {
+    clues: [],
+    why:
+      typeof commit === "number" && entry !== undefined && commit < entry
+        ? told("why-not-committed", { ...shared, entry, commit })
+        : told("why-not-applied", shared),
+  };
+}
+
+/** A node without the change has become the leader, and the change has not survived that. */
+function takenOver(miss: StoredMiss): Trail | undefined {
+  const { run, lineage, change, first, at, params } = miss;
+  const { group } = replicaOf(first);
+  const takeovers = recordsIn(run, 0, at.time).filter(
+    ({ data }) => TAKEOVERS.has(data.kind) && data["group"] === group,
+  );
+  const lacks = (record: TraceRecord): boolean => {
+    const own = lineage.holdings.filter((each) => isOn(each, replicaOf(record)));
+    const before = own.findLast((each) => each.record.index < record.index);
+    // A new leader may have the change in its log, and apply it a moment later.
+    const later = own.filter((each) => each.record.index > record.index);
+    return ![before, ...later].some((each) => each !== undefined && includes(each.version, change));
+  };
+  const before = takeovers.findLast(({ index }) => index < first.index);
+  const isDeposed = before !== undefined && before.host !== first.host && change.node === first.host && lacks(before);
+  const takeover = isDeposed ? before : takeovers.find((record) => record.index > first.index && lacks(record));
+  if (takeover === undefined) return undefined;
+  const holders = holdersOf(miss, takeover.index);
+  const hosts = [first.host, takeover.host];
+  const lost = lostBy(miss).find(({ record }) => record.index > Math.min(takeover.index, first.index));
+  const successor = takeover.host;
+  const [from, to] = [Math.min(change.invoked, takeover.time), Math.max(first.time, takeover.time)];
+  const kind = isDeposed ? "deposed-writer" : holders.length === 0 ? "all-lost" : "left-behind";
+  return {
+    clues: [
+      { record: takeover, weight: Weight.ESSENTIAL, message: told("without", params, { event: eventAt(takeover) }) },
+      ...holdingClue(lineage, lost, kind === "all-lost" ? Weight.ESSENTIAL : Weight.HELPFUL),
+      ...lostMessage(run, first, successor, takeover.time),
+      ...dataEvents(run, successor, first.time, takeover.time),
+      ...faultClues(run, hosts, from, to, Weight.IMPORTANT).slice(0, 2),
+    ],
+    why: told(`why-${kind}`, { ...params, successor, holders: holders.join(", ") }),
+  };
+}
+
+/** The node had the change, and lost it again. */
+function undone(miss: StoredMiss): Trail | undefined {
+  const { run, lineage, source, shown, first, params } = miss;
+  const line = ancestorsOf(shown);
+  const losses = lostBy(miss).filter(({ version }) => line.includes(version));
+  const own = losses.findLast((each) => source !== undefined && isOn(each, source));
+  if (own === undefined) return undefined;
+  // If all replicas store the same wrong value, the first shows why.
+  const loss = own.how === "stored" ? (losses.find(({ version }) => version === own.version) ?? own) : own;
+  const { record, version, how, host } = loss;
+  const commands = commandsIn(recordsIn(run, 0, record.time));
+  const kind = how !== "stored" ? how : version.record === record ? "computed" : "restored";
+  return {
+    clues: [
+      ...holdingClue(lineage, loss, Weight.ESSENTIAL),
+      ...(kind === "restored" ? storeClue(lineage, version, Weight.IMPORTANT) : []),
+      ...changeClues(commands, [record]),
+      ...clueAt(
+        commands.findLast((each) => each.data["group"] === loss.group && namesKey(each, lineage.place.key)),
+        Weight.IMPORTANT,
+      ),
+      ...faultClues(run, [host], first.time, record.time, how === "recovered" ? Weight.ESSENTIAL : Weight.BACKGROUND),
+      ...dataEvents(run, host, first.time, record.time),
+    ],
+    why: told(`why-undone-${kind}`, { ...params, loser: host, old: valueOf(lineage, version) }),
+  };
+}
+
+/** The change had not reached the node yet, or never did. */
+function notArrived(miss: StoredMiss): Trail {
+  const { run, lineage, change, first, source, at, since } = miss;
+  const host = replicaOf(first).group === undefined ? miss.host : (source?.host ?? miss.host);
+  const replica = { host, group: replicaOf(first).group };
+  const own = lineage.holdings.filter((each) => isOn(each, replica));
+  const arrival = own.find(({ version }) => includes(version, change));
+  const holders = holdersOf(miss, recordsIn(run, 0, Math.max(since, first.time)).at(-1)?.index ?? 0);
+  const params = { ...miss.params, host, holders: holders.join(", ") };
+  const until = Math.min(arrival?.record.time ?? Infinity, at.time);
+  const obstacles = [
+    ...lostMessage(run, first, host, until),
+    ...faultClues(run, [host], first.time, until, Weight.IMPORTANT).slice(0, 2),
+    ...dataEvents(run, host, first.time, until),
+  ];
+  if (run.machines.disks.length > 0 && host !== first.host) return fromFiles(miss, obstacles, params);
+  if (arrival !== undefined && arrival.record.time < since) {
+    return { clues: holdingClue(lineage, arrival, Weight.ESSENTIAL), why: told("why-older-state", params) };
+  }
+  const leaders = recordsIn(run, 0, first.time).filter(
+    ({ data }) => TAKEOVERS.has(data.kind) && data["group"] === replica.group,
+  );
+  const [former, successor] = [leaders.findLast((each) => each.host === host), leaders.at(-1)];
+  const hasLearned = recordsIn(run, former?.time ?? 0, since).some(
+    (each) => isOn(replicaOf(each), replica) && (STEPS_DOWN.has(each.data.kind) || isDown(each)) && each !== former,
+  );
+  const late = holdingClue(lineage, arrival, Weight.IMPORTANT);
+  if (former !== undefined && successor !== undefined && successor.host !== host && !hasLearned) {
+    return {
+      clues: [
+        ...clueAt(successor, Weight.ESSENTIAL),
+        ...clueAt(former, Weight.HELPFUL),
+        ...faultClues(run, [host], former.time, at.time, Weight.IMPORTANT).slice(0, 2),
+      ],
+      why: told("why-former-leader", { ...params, successor: successor.host }),
+    };
+  }
+  if (arrival !== undefined && (arrival.how === "stored" || since < at.time)) {
+    // Replicas are compared at the same entry, so there it is the order that differs, and not the time.
+    const why = since === at.time ? "why-other-order" : "why-lagged";
+    return { clues: [...late, ...obstacles], why: told(why, { ...params, lag: arrival.record.time - first.time }) };
+  }
+  if (since < at.time) return { clues: obstacles, why: told("why-not-there", params) };
+  return neverSent(miss, host, params) ?? { clues: obstacles, why: told("why-never-arrived", params) };
+}
+
+/** The writer did not even try to send the change to the node. */
+function neverSent({ run, first, at }: StoredMiss, to: string, params: Message["params"]): Trail | undefined {
+  const own = recordsIn(run, 0, at.time).filter(({ host }) => host === first.host);
+  const down = own.find((record) => record.index > first.index && isDown(record));
+  const key = String(first.data["key"]);
+  const sent = own.filter(
+    ({ index, data }) => index > first.index && index < (down?.index ?? Infinity) && data.kind === "message-sent",
+  );
+  const next = own.find(({ index, data }) => index > first.index && data.kind === "key-stored" && data["key"] !== key);
+  if (sent.some((record) => record.data["to"] === to && record.time <= (next?.time ?? Infinity))) return undefined;
+  const broken = own.findLast(
+    ({ index, data }) => index < first.index && /^connection-(reset|refused|timed-out)$/.test(data.kind),
+  );
+  return {
+    clues: [...clueAt(broken, Weight.IMPORTANT), ...clueAt(down, Weight.HELPFUL)],
+    why: told("why-never-sent", params),
+  };
+}
+
+const STEPS_DOWN: ReadonlySet<string> = new Set(["role-changed", "stepped-down", "demoted", "became-replica"]);
+
+/** The events in which a replica of a shared disk looks at the primary's files. */
+const LOOKS: ReadonlySet<string> = new Set(["manifest-read", "epoch-followed"]);
+const MISLED: ReadonlySet<string> = new Set(["stale-read", "stale-attributes", "stale-listing", "table-missing"]);
+
+/** A replica of a shared disk stores nothing: what matters is when it last looked, and at what. */
+function fromFiles({ run, host, first, at, since }: StoredMiss, obstacles: Clue[], params: Message["params"]): Trail {
+  const past = recordsIn(run, 0, at.time);
+  const own = past.filter((record) => record.host === host);
+  const looked = own.findLast(({ data }) => LOOKS.has(data.kind));
+  const misled = own.findLast(({ data, time }) => MISLED.has(data.kind) && time >= Math.min(since, first.time));
+  const began = past.findLast(({ data, index }) => data.kind === "epoch-began" && index < first.index);
+  const followed = own.findLast(({ data }) => data.kind === "epoch-followed");
+  const flushed = recordsIn(run, first.time, Infinity).find(
+    (record) => record.host === first.host && Number(record.data["flushed"]) >= Number(first.data["sequence"]),
+  );
+  const asked = own.findLast(({ data }) => isFileAnswer(data));
+  const trail = (id: string, ...clues: Clue[][]): Trail => ({
+    clues: [...clues.flat(), ...clueAt(looked, Weight.HELPFUL), ...obstacles],
+    why: told(id, { ...params, age: since - first.time }),
+  });
+  if (misled?.data.kind === "table-missing") return trail("why-table-skipped", clueAt(misled, Weight.ESSENTIAL));
+  const hasLooked = own.some(
+    ({ data, time }) =>
+      data.kind === "message-delivered" && run.machines.disks.includes(String(data["from"])) && time > first.time,
+  );
+  if (!hasLooked) return trail("why-not-looked", clueAt(asked, Weight.IMPORTANT));
+  if (began !== undefined && began.host !== host && Number(followed?.data["epoch"] ?? 1) < Number(began.data["epoch"]))
+    return trail("why-old-epoch", clueAt(followed, Weight.ESSENTIAL), clueAt(began, Weight.ESSENTIAL));
+  if (misled !== undefined) return trail("why-cached", clueAt(misled, Weight.ESSENTIAL));
+  if ((asked?.time ?? 0) < first.time) return trail("why-not-looked", clueAt(asked, Weight.IMPORTANT));
+  return trail(
+    (flushed?.time ?? Infinity) > (asked?.time ?? 0) ? "why-only-in-log" : "why-older-files",
+    clueAt(asked, Weight.IMPORTANT),
+    clueAt(flushed, Weight.IMPORTANT),
+  );
+}
+
+function isFileAnswer({ kind, name }: TraceRecord["data"]): boolean {
+  return kind === "message-delivered" && /MANIFEST|\.log/.test(String(name));
+}
+
+/** Returns the nodes that have the change at a record. */
+function holdersOf({ lineage, change }: StoredMiss, index: number): string[] {
+  const holders = lineage.heldAt(index).filter(({ version }) => includes(version, change));
+  return [...new Set(holders.map(({ host }) => host))].sort();
+}
+
+/** Returns each time that a replica lost the change, up to the miss. */
+function lostBy({ lineage, change, at }: StoredMiss): Holding[] {
+  return lineage.holdings.filter(
+    ({ record, before, version, how }) =>
+      record.index < at.index && how !== "cleared" && includes(before, change) && !includes(version, change),
+  );
+}
+
+/** Finds the first message after a store that did not get from the writer to another node. */
+function lostMessage(run: ToldRun, first: TraceRecord, to: string, until: number): Clue[] {
+  const lost = recordsIn(run, first.time, until).find((record) => {
+    const { kind, from, to: receiver, peer } = record.data;
+    if (kind === "connection-refused" || kind === "connection-reset") return record.host === first.host && peer === to;
+    const isStopped = kind === "message-dropped" || kind === "message-held";
+    return isStopped && from === first.host && receiver === to && !isRoutineMessage(record);
+  });
+  return clueAt(lost, Weight.IMPORTANT);
+}
+
+/** The events in which a node gives up entries or data. */
+const GIVES_UP: ReadonlySet<string> = new Set([
+  "log-truncated",
+  "log-reset",
+  "rewound",
+  "full-sync-installed",
+  "copy-unusable",
+  "disk-was-lost",
+]);
+
+function dataEvents(run: ToldRun, host: string, from: number, to: number): Clue[] {
+  return recordsIn(run, from, to)
+    .filter((record) => record.host === host && GIVES_UP.has(record.data.kind))
+    .slice(-2)
+    .map((record) => ({ record, weight: Weight.IMPORTANT }));
+}

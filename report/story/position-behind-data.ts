@@ -1,0 +1,43 @@
+import type { TraceRecord } from "../../sim/trace.ts";
+import { clueAt, faultClues, isDown, told, Weight, type Trail } from "./clues.ts";
+import { isOn, replicaOf, type Replica } from "./lineage.ts";
+import { shownValue, type Place } from "./observations.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+/** Finds a restart after which the data of a replica contained more entries of its log than it knew to have applied. */
+export async function positionBehindData(run: ToldRun, replica: Replica, at: TraceRecord): Promise<Trail | undefined> {
+  const past = recordsIn(run, 0, at.time);
+  const down = past.findLast((record) => record.host === replica.host && isDown(record));
+  const own = past.filter((record) => isOn(replicaOf(record), replica));
+  const opened = own.find(({ index, data }) => index > (down?.index ?? Infinity) && data.kind === "database-opened");
+  if (down === undefined || opened === undefined) return undefined;
+  const kept = own.findLast(
+    ({ index, data }) =>
+      index < down.index &&
+      data.kind === "key-stored" &&
+      data["database"] === opened.data["database"] &&
+      Number(data["sequence"]) <= Number(opened.data["sequence"]),
+  );
+  // A synced store is a rewind, which moves the position back on purpose.
+  if (kept === undefined || kept.data["synced"] === true) return undefined;
+  const path = `${replica.group === undefined ? "" : `groups.${replica.group}.`}fields.applied`;
+  const positions = (await run.fieldsUntil(at.event)).filter(
+    (change) => change.host === replica.host && change.path === path && change.after !== undefined,
+  );
+  const resumed = positions.find(({ event }) => event > down.event);
+  // The store belongs to an entry behind the position that the replica had reached before it.
+  const reached = positions.findLast(({ event }) => event < kept.event)?.after;
+  if (resumed === undefined || reached === undefined || Number(resumed.after) > Number(reached)) return undefined;
+  const place = kept.data as unknown as Place;
+  const value = shownValue(place, String(kept.data["value"]));
+  const params = { host: replica.host, key: place.key, value, entry: Number(resumed.after), reached: Number(reached) };
+  return {
+    clues: [
+      ...clueAt(kept, Weight.ESSENTIAL, told("stored-after", params)),
+      ...faultClues(run, [replica.host], down.time, down.time, Weight.ESSENTIAL).slice(0, 1),
+      ...clueAt(opened, Weight.ESSENTIAL, told("resumes", params)),
+    ],
+    why: told("why-position-behind-data", params),
+    keys: [place.key],
+  };
+}

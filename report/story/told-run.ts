@@ -1,0 +1,58 @@
+import type { Machines } from "../timeline/lanes.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RetainedTrace, TraceRecord } from "../../sim/trace.ts";
+import type { FieldChange } from "./field-history.ts";
+
+/** What a story is told from. */
+export interface ToldRun {
+  readonly trace: RetainedTrace;
+  readonly operations: readonly RecordedOperation[];
+  readonly machines: Machines;
+  /** Returns how the nodes' states changed up to a kernel event. This repeats the run, so few stories ask for it. */
+  fieldsUntil(event: number): Promise<readonly FieldChange[]>;
+}
+
+/** Returns the records of a span of true time, both ends included. */
+export function recordsIn({ trace: { records } }: ToldRun, from: number, to: number): readonly TraceRecord[] {
+  return records.slice(countBefore(records, from), countBefore(records, to + 1));
+}
+
+/** Returns the last record up to a time, on one of the hosts if any of them has one. */
+export function lastRecord(run: ToldRun, time: number, hosts: readonly string[]): TraceRecord | undefined {
+  const past = recordsIn(run, 0, time);
+  const isOwn = ({ host }: TraceRecord): boolean => hosts.includes(host);
+  const last = past.at(-1);
+  return last !== undefined && last.time === time
+    ? (past.findLast((record) => record.time === time && isOwn(record)) ?? last)
+    : (past.findLast(isOwn) ?? last);
+}
+
+function countBefore(records: readonly TraceRecord[], time: number): number {
+  let [from, to] = [0, records.length];
+  while (from < to) {
+    const middle = (from + to) >>> 1;
+    if ((records[middle] as TraceRecord).time < time) from = middle + 1;
+    else to = middle;
+  }
+  return from;
+}
+
+/** A message is followed back through at most this many steps of the node, such as a wait for the processor or the disk. */
+const MAX_HOPS = 6;
+/** After this many nanoseconds, a timer lies in between, and the message is no longer the reason. */
+const MAX_REACTION = 20_000_000;
+
+/** Finds the arrival of the message to which a node was reacting in a kernel event; undefined if it acted by itself. */
+export function messageBehind(run: ToldRun, { event, host, time }: TraceRecord): TraceRecord | undefined {
+  const arrivals = recordsIn(run, time - MAX_REACTION, time).filter(
+    (record) => record.host === host && record.data.kind === "message-delivered" && "name" in record.data,
+  );
+  let step: number | undefined = event;
+  for (let hops = 0; step !== undefined && hops <= MAX_HOPS; hops++) {
+    const current = step;
+    const arrival = arrivals.findLast((record) => record.event === current);
+    if (arrival !== undefined) return arrival;
+    [step] = run.trace.causesOf(step);
+  }
+  return undefined;
+}

@@ -1,0 +1,51 @@
+import type { Message } from "../../checkers/message.ts";
+import { NOTHING } from "../../runs/describe-stored.ts";
+import { traceOfCall } from "../../runs/judge/operation-trace.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { clueAt, endOf, eventAt, told, type Clue } from "./clues.ts";
+import { replicaOf, type Holding, type Lineage, type Version } from "./lineage.ts";
+import { shownValue } from "./observations.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+export function valueOf({ place }: Lineage, { value }: Version): string {
+  return shownValue(place, value);
+}
+
+/** Returns the clue in which a version is stored for the first time. */
+export function storeClue(lineage: Lineage, version: Version | undefined, weight: number): Clue[] {
+  const first = lineage.holdings.find((holding) => holding.version === version && holding.record === version.record);
+  return holdingClue(lineage, first, weight);
+}
+
+export function holdingClue(lineage: Lineage, holding: Holding | undefined, weight: number): Clue[] {
+  if (holding === undefined) return [];
+  const { record, version, before, how } = holding;
+  const params = { key: lineage.place.key, value: valueOf(lineage, version), before: valueOf(lineage, before) };
+  return [
+    {
+      record,
+      weight,
+      message: told(how === "stored" && version.value === NOTHING ? "deleted" : how, params, {
+        replica: nameOf(record),
+      }),
+    },
+  ];
+}
+
+function nameOf(record: TraceRecord): Message {
+  const { host, group } = replicaOf(record);
+  return group === undefined ? told("host", { host }) : told("host-in-group", { host, group });
+}
+
+/** Returns the clue in which a client learns how an operation ended, or in which it asks if it learns that too late. */
+export function operationClue(run: ToldRun, operation: RecordedOperation, weight: number, until = Infinity): Clue[] {
+  const { invoked, outcome, error } = operation;
+  const end = endOf(run, operation);
+  const call = traceOfCall(operation, recordsIn(run, invoked, invoked));
+  if (end !== undefined && end.time > until) return clueAt(call, weight);
+  // Only the call has the value.
+  if (outcome === "info" && call !== undefined && error !== undefined)
+    return clueAt(call, weight, told("unsure", { code: error }, { event: eventAt(call) }));
+  return clueAt(end, weight);
+}

@@ -1,0 +1,131 @@
+import { describe, expect, test } from "vitest";
+import type { Message } from "../../../checkers/message.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import { raftReadIndex } from "../../../topologies/raft/raft.ts";
+import { topologyOf } from "../../../scenarios/run-plan.ts";
+import type { StepWatch, Topology } from "../../../topologies/topology.ts";
+import { firstTold, planOf, told } from "./told.ts";
+import { untruths } from "./untruths.ts";
+
+const kindsOf = ({ story, trace }: Awaited<ReturnType<typeof told>>): string[] =>
+  story.steps.map(({ record }) => trace.records[record].data.kind);
+
+describe("a value that is wrong", () => {
+  test("was acknowledged before it was committed, so no lagging node is to blame", async () => {
+    const { story, text } = await told(planOf("failover", "raft:as-written", 1));
+    expect(story.why).toMatchObject({ id: "story-why-not-committed", params: { writer: "node-1", entry: 12 } });
+    expect(text).toContain("reading from the leader would not have helped");
+    expect(story.remedy).toMatchObject({ topology: "raft:read-index", holds: true });
+  });
+
+  test("came from a replica that had not applied the write yet; the write that it returned is shown too", async () => {
+    const { story, text } = await told(planOf("failover", "wal-stream:full:as-written", 2));
+    expect(story.why.id).toBe("story-why-lagged");
+    const [, returned] = /read k00 → (\S+) from/.exec(text);
+    expect(text).toContain(`write k00 = ${returned} ✔`);
+  });
+
+  test("came from a replica of a shard that a partition had cut off, and every machine has a column", async () => {
+    const { story, text } = await told(planOf("failover", "sharded:as-written", 1));
+    expect(story.why.id).toBe("story-why-lagged");
+    expect(text).toMatch(/AppendEntries .* is lost/);
+    expect(story.machines).toEqual(expect.arrayContaining(["node-3", "node-5"]));
+  });
+
+  test("was left behind when a replica without it was promoted", async () => {
+    const found = await firstTold("stale-promotion", "wal-stream:semi:as-written", "lost-write");
+    expect(found.story.why).toMatchObject({ id: "story-why-left-behind", params: { successor: "node-2" } });
+    expect(kindsOf(found)).toEqual(expect.arrayContaining(["key-stored", "client-answered", "epoch-began"]));
+  });
+
+  test("was never applied, because the next leader did not have the entry", async () => {
+    const { story } = await firstTold("early-answers", "raft:as-written", "lost-write");
+    expect(story.why.id).toBe("story-why-never-applied");
+  });
+
+  test("came from a leader that had been replaced", async () => {
+    const { story } = await firstTold("returning-leader", "raft:read-index+RF-11", "nonlinearizable");
+    expect(story.why.id).toBe("story-why-former-leader");
+  });
+
+  test("stayed with the former owner of a range", async () => {
+    const found = await told(planOf("moving-accounts", "sharded:read-index+SR-1", 1));
+    expect(found.story.why.id).toBe("story-why-copy-early");
+    expect(kindsOf(found)).toContain("shard-hand-over");
+  });
+});
+
+describe("replicas that differ", () => {
+  test("are told by the key, both values, and the change that one of them never got", async () => {
+    const { story, text } = await told(planOf("failover", "wal-stream:async:as-written", 1));
+    expect(text).toMatch(/at the end, node-1 has (k\d+) = \S+ and node-2 has \S+/);
+    expect(story.why).toMatchObject({ id: "story-why-never-sent", params: { writer: "node-1", host: "node-2" } });
+    expect(text).toContain("send-failed");
+  });
+
+  test("are told by the restart that separated the data from its position", async () => {
+    const { story } = await told(planOf("power-losses", "raft:read-index+RF-25", 2));
+    expect(story.why.id).toBe("story-why-position-behind-data");
+  });
+});
+
+describe("a broken invariant", () => {
+  test("is told by the field that changed and the message that changed it", async () => {
+    const { text } = await firstTold("raft-chaos", "raft:read-index+RF-2", "invariant-broken");
+    expect(text).toMatch(/on RequestVote term \d+ from \S+: .*vote/);
+    expect(text).toMatch(/It broke in this step of node-\d, on AppendEntries .*vote node-\d → –/);
+  });
+
+  test("that names nothing is told by the states of all nodes, and a user's events appear as they are", async () => {
+    const check: StepWatch["check"] = (nodes) =>
+      [...nodes.values()].some(({ fields }) => Number(fields["commit"]) >= 3) ? { kind: "three" } : undefined;
+    const startNode: Topology["startNode"] = (host, config) => {
+      host.trace({ kind: "my-event", answer: 42 });
+      return raftReadIndex.startNode(host, config);
+    };
+    const topology = { ...raftReadIndex, startNode, invariants: [{ name: "few", watch: () => ({ check }) }] };
+    const { story, text } = await told(planOf("register", topology.id, 1), undefined, topology);
+    expect(text).toMatch(/three\. node-1: role=\w+ .*commit=/);
+    expect(text).toContain("my-event answer=42");
+    expect(story.why.id).toBe("story-why-state");
+  });
+
+  test("whose cause the run does not show says so", async () => {
+    const leftovers = () => [{ kind: "leftover-copy", host: "node-2", path: "/old" }];
+    const drawn = planOf("cut-handover", raftReadIndex.id, 1);
+    const plan = { ...drawn, healing: { ...drawn.healing, rest: true } };
+    const { story } = await told(plan, "not-cleaned-up", { ...raftReadIndex, leftovers });
+    expect(story).toMatchObject({ explained: false, why: { id: "leftover-copy" } });
+  });
+});
+
+test("a cluster that does not recover is told by who refuses whom, and by the roles at the end", async () => {
+  const { story, text } = await told(planOf("removed-leader", "raft:read-index+RF-28", 18));
+  expect(story.why.id).toBe("story-why-no-leader");
+  expect(text).toMatch(/sends PreVote term \d+ to node-\d \d+ times, and is answered: pre-vote refused/);
+  expect(text).toMatch(/node-\d is follower \(term \d+, log to \d+\)/);
+});
+
+test("a vanished table is that of the client's own read, and was deleted before it", async () => {
+  const { story, trace, report } = await firstTold("compaction-race", "shared-disk:as-written", "table-vanished");
+  const records: TraceRecord[] = story.steps.map(({ record }) => trace.records[record]);
+  const failed = records.at(-1);
+  expect(failed.data).toMatchObject({ kind: "get-failed", key: report.findings[0].message.params["key"] });
+  expect(trace.causalPast(failed.event)).toContain(records.find(({ data }) => data.kind === "file-unlinked").event);
+});
+
+test("the check of stories notices a wrong value, a wrong position and a missing column", async () => {
+  const plan = planOf("failover", "raft:as-written", 1);
+  const { story, report, trace } = await told(plan);
+  const run = { topology: topologyOf(plan), plan, report, trace };
+  const changed = (message: Message, params: Message["params"]) => ({
+    ...message,
+    params: { ...message.params, ...params },
+  });
+  const steps = story.steps.map((step) => ({ ...step, message: changed(step.message, { value: "other-1" }) }));
+  expect(await untruths({ ...story, steps }, run)).toEqual([expect.stringContaining("stores k00 = other-1")]);
+  expect(await untruths({ ...story, why: changed(story.why, { commit: 3 }) }, run)).toHaveLength(1);
+  expect(await untruths({ ...story, machines: story.machines.slice(1) }, run)).toContainEqual(
+    expect.stringContaining("has no column"),
+  );
+});

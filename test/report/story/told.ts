@@ -1,0 +1,50 @@
+import { expect } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { languages, render } from "../../../report/messages/render.ts";
+import { MAX_STEPS, type Story } from "../../../report/story/story.ts";
+import { storyOfRun } from "../../../report/story/story-of-run.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import type { Plan } from "../../../runs/plan.ts";
+import { runPlanOn } from "../../../runs/run.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
+import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { RetainedTrace } from "../../../sim/trace.ts";
+import { untruths } from "./untruths.ts";
+
+export const planOf = (scenario: string, topology: string, seed: number): Plan =>
+  drawPlan(scenarios.get(scenario), topology, seed);
+
+/**
+ * Runs a plan and tells its story, which must agree with the run.
+ *
+ * @param kind the finding to tell; by default the first, and null for what the scenario illustrates
+ */
+export async function told(plan: Plan, kind?: string | null, topology = topologyOf(plan)) {
+  const trace = new RetainedTrace();
+  const drain = new NodeDrain();
+  const report = await runPlanOn(topology, plan, { drain, trace });
+  const finding = report.findings.find((each) => kind === undefined || each.kind === kind);
+  const traced = { topology, plan, report, trace };
+  const story = finding === undefined && kind !== null ? undefined : await storyOfRun(traced, finding, { drain });
+  if (story !== undefined) {
+    expect(story.steps.length).toBeLessThanOrEqual(MAX_STEPS);
+    expect(await untruths(story, traced)).toEqual([]);
+    for (const language of languages)
+      expect(textOf(story, language)).not.toMatch(/\{\w+(:\w+)?\}|undefined|NaN|story-/);
+  }
+  return { story, report, trace, text: story === undefined ? "" : textOf(story) };
+}
+
+/** Returns the first story of a kind in the seeds of a scenario. */
+export async function firstTold(scenario: string, topology: string, kind: string) {
+  for (let seed = 1; seed <= 20; seed++) {
+    const found = await told(planOf(scenario, topology, seed), kind);
+    if (found.story !== undefined) return found;
+  }
+  throw new Error(`no ${kind} in 20 seeds`);
+}
+
+function textOf({ title, steps, why, remedy }: Story, language = "en"): string {
+  const messages = [title, ...steps.map(({ message }) => message), why, ...(remedy ? [remedy.message] : [])];
+  return messages.map((message) => render(message, language)).join("\n");
+}
