@@ -122,6 +122,44 @@ async function runInWorker(page, subject) {
   return page.evaluate(`${RUN_IN_WORKER}(${JSON.stringify(subject)})`);
 }
 
+/** Counts the frames that the browser draws in three seconds, and the picture's changes among them. */
+const COUNT_FRAMES = `new Promise((resolve) => {
+  const times = [];
+  let changes = 0;
+  new MutationObserver(() => changes++).observe(document.querySelector(".story figure svg"), { subtree: true, attributes: true });
+  const next = (now) => {
+    times.push(now);
+    if (now - times[0] < 3000) requestAnimationFrame(next);
+    else resolve({ rate: (1000 * (times.length - 1)) / (now - times[0]), frames: times.length, changes });
+  };
+  requestAnimationFrame(next);
+})`;
+
+/**
+ * Plays the picture of nine nodes from the middle of their run.
+ *
+ * @param {Browser} browser
+ * @param {string} address
+ * @returns {Promise<{ readonly rate: number, readonly work: number }>} frames per second, and the milliseconds of processor time
+ *   that the page's main thread needs for each
+ */
+async function playNineNodes(browser, address) {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  await page.goto(`${address}#m1/0/nine-nodes/sharded:read-index/1`);
+  await page.locator(".story .is-node").nth(8).waitFor({ timeout: 120_000 });
+  await page.locator(".story-lanes").click();
+  await page.locator(".story-controls .primary").click();
+  const session = await page.context().newCDPSession(page);
+  await session.send("Performance.enable", { timeDomain: "threadTicks" });
+  const busy = async () =>
+    (await session.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration")?.value ?? NaN;
+  const before = await busy();
+  /** @type {{ rate: number, frames: number, changes: number }} */
+  const { rate, frames, changes } = await page.evaluate(COUNT_FRAMES);
+  if (changes < frames / 4) throw new Error(`the picture changed in only ${changes} of ${frames} frames`);
+  return { rate, work: (1000 * ((await busy()) - before)) / frames };
+}
+
 const folder = mkdtempSync(join(tmpdir(), "faultline-ui-"));
 const [given] = process.argv.slice(2);
 await buildPage();
@@ -136,6 +174,9 @@ try {
     (await compareRuns(browser, address, folder)).toFixed(2),
     "at least 0.33",
   );
+  const { rate, work } = await playNineNodes(browser, address);
+  print("picture of nine nodes, frames per second", rate.toFixed(0), "60");
+  print("picture of nine nodes, processor time per frame", `${work.toFixed(1)} ms`, "below 16.6 ms");
 } finally {
   await browser.close();
   rmSync(folder, { recursive: true });

@@ -187,7 +187,7 @@ function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal
 /** Formats a violation with the events that led to it, and a link that opens its run in the report page. */
 function explanation({ build }: SuiteReport, { entry, seed, text }: ExplainedSeed, page = "", out: Terminal): string {
   const { scenario, topology } = entry;
-  const code = formatMomentCode({ build, scenario, topology, seed, screen: "timeline" });
+  const code = formatMomentCode({ build, scenario, topology, seed, screen: "story" });
   // Only an address that Markdown cannot misread becomes a link. Otherwise readers enter the code in the page.
   const link = /^https?:\/\/[^\s<>]+$/.test(page)
     ? `[${out.say("github-open-run")}](<${page}#${code}>)`

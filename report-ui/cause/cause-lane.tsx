@@ -30,6 +30,7 @@ export function CauseButton({ view, outcome }: { readonly view: RunView; readonl
   const begin = (): void => {
     const search = new CauseSearch(page.helpers, broken);
     cause.value = search;
+    location.hash = page.addressOf("timeline");
     const span = spanOf(outcome, view.source.violation?.time);
     const margin = (span.to - span.from) * MARGIN;
     const range = { from: span.from - margin, to: span.to + margin };

@@ -20,7 +20,7 @@ export function BrokenLink({ broken }: { readonly broken: NonNullable<Hunt["brok
   const { scenario, topology } = entry;
   // A saved case has a plan of its own, which no seed draws.
   return entry.case === null ? (
-    <SeedLink of={{ scenario, topology, seed }} class="bad">
+    <SeedLink of={{ scenario, topology, seed }} finding={broken.kind} class="bad">
       ✘ {brokenText(broken, page.language.value)} #{seed}
     </SeedLink>
   ) : (

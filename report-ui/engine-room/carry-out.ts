@@ -63,6 +63,7 @@ export async function carryOut({ subject, wanted, finding }: ToEngineRoom, aroun
     elapsed: around.now() - begun,
     findings: report.findings.map(inWords),
     undecided: [...report.undecided, ...gaps.map(gapMessage)],
+    tested: report.tested,
     faults: report.faults,
     faultsFrom: report.faultsFrom ?? readyBefore(report.operations, plan),
     healedAt: report.healedAt,

@@ -10,6 +10,7 @@ import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Verdict } from "../../runs/run.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
+import type { Tested } from "../../runs/tested.ts";
 import type { PlanDraft } from "../../scenarios/complete-scenario.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 
@@ -88,6 +89,8 @@ export interface RunOutcome {
   readonly elapsed: number;
   readonly findings: readonly OutcomeFinding[];
   readonly undecided: readonly Message[];
+  /** What was checked. */
+  readonly tested: Tested;
   /** The planned faults and what became of each. */
   readonly faults: readonly FaultReport[];
   /** True time from which the times of planned faults count. */

@@ -3,8 +3,8 @@ import { nameOf } from "../run/run-session.ts";
 import { codeOf } from "../shell/plan-address.ts";
 import { formatRoute } from "../shell/route.ts";
 
-/** Returns the address that shows two runs next to each other. */
-export function pairAddress(one: RunSubject, other: RunSubject): string {
+/** Returns the address that shows two runs next to each other. @param finding of the first, at which to compare them */
+export function pairAddress(one: RunSubject, other: RunSubject, finding?: string): string {
   const [left, right] = [nameOf(one), nameOf(other)];
   return formatRoute({
     at: "pair",
@@ -14,6 +14,7 @@ export function pairAddress(one: RunSubject, other: RunSubject): string {
       right: right.topology,
       seed: String(left.seed),
       ...(right.seed === left.seed ? {} : { other: String(right.seed) }),
+      ...(finding === undefined ? {} : { finding }),
       ...("plan" in one ? { "left-plan": codeOf(one.plan) } : {}),
       ...("plan" in other ? { "right-plan": codeOf(other.plan) } : {}),
     },
@@ -24,5 +25,9 @@ export function pairAddress(one: RunSubject, other: RunSubject): string {
 export function onAnotherDesign(subject: RunSubject): RunSubject {
   const { topology } = nameOf(subject);
   const other = topology.startsWith("raft:") && topology !== "raft:as-written" ? "wal-stream:semi" : "raft:read-index";
-  return "plan" in subject ? { plan: { ...subject.plan, topology: other } } : { ...subject, topology: other };
+  return onTopology(subject, other);
+}
+
+export function onTopology(subject: RunSubject, topology: string): RunSubject {
+  return "plan" in subject ? { plan: { ...subject.plan, topology } } : { ...subject, topology };
 }

@@ -1,23 +1,40 @@
 import { useMemo } from "preact/hooks";
-import type { RunSubject } from "../engine-room/messages.ts";
+import { formatMoment } from "../../report/format.ts";
+import type { Recording, RunOutcome, RunSubject } from "../engine-room/messages.ts";
+import type { Mark } from "../picture/marks.ts";
+import { Picture } from "../picture/picture.tsx";
+import type { Playback } from "../picture/playback.ts";
+import { Words } from "../picture/words.ts";
 import { nameOf, type RunSession } from "../run/run-session.ts";
 import { usePage } from "../shell/page.ts";
 import { SeedLink } from "../shell/seed-link.tsx";
 import { VerdictWord } from "../shell/verdict-word.tsx";
+import { marksOf } from "../story/steps.ts";
 import { layOut } from "../timeline/layout.ts";
 import { Overview } from "../timeline/overview.tsx";
 import { Plot } from "../timeline/plot.tsx";
 import type { RunView } from "../timeline/run-view.ts";
+import type { Side } from "./pairing.ts";
 
-/** Shows one of two runs: its name, which the reader can change, its result and its timeline. */
+/** From this width of the window on, both pictures have the same height, which fits below their titles on a laptop. */
+const SIDE_BY_SIDE = 1024;
+const HEIGHT = 490;
+
+/** Shows one of two runs: its name, which the reader can change, its result, and its picture or its timeline. */
 export function PairedRun({
   subject,
   session,
+  side,
+  playback,
+  showsLanes,
   topologies,
   onChange,
 }: {
   readonly subject: RunSubject;
   readonly session: RunSession;
+  readonly side: Side | undefined;
+  readonly playback: Playback | undefined;
+  readonly showsLanes: boolean;
   readonly topologies: readonly string[];
   readonly onChange: (topology: string, seed: string) => void;
 }) {
@@ -57,13 +74,15 @@ export function PairedRun({
         {state.is === "done" ? (
           <p>
             <VerdictWord verdict={state.outcome.verdict} />{" "}
-            {state.outcome.findings[0] !== undefined && page.words(state.outcome.findings[0].title)}{" "}
+            {state.outcome.recording?.story?.finding !== undefined && page.words(state.outcome.recording.story.title)}{" "}
             {"plan" in subject ? (
               <button type="button" class="link" onClick={() => page.show({ subject })}>
                 {page.say("pair-open")}
               </button>
             ) : (
-              <SeedLink of={subject}>{page.say("pair-open")}</SeedLink>
+              <SeedLink of={subject} finding={state.outcome.recording?.story?.finding}>
+                {page.say("pair-open")}
+              </SeedLink>
             )}
           </p>
         ) : state.is === "refused" ? (
@@ -76,8 +95,52 @@ export function PairedRun({
           </p>
         )}
       </div>
-      {state.is === "done" && state.view !== undefined && <Lanes view={state.view} />}
+      {state.is === "done" && state.view !== undefined && showsLanes && <Lanes view={state.view} />}
+      {state.is === "done" && side && playback && !showsLanes && (
+        <Pictured outcome={state.outcome} side={side} playback={playback} />
+      )}
     </section>
+  );
+}
+
+function Pictured({
+  outcome,
+  side,
+  playback,
+}: {
+  readonly outcome: RunOutcome;
+  readonly side: Side;
+  readonly playback: Playback;
+}) {
+  const page = usePage();
+  const { film, moment, operation } = side;
+  const { story, records } = outcome.recording as Recording;
+  const language = page.language.value;
+  const hasArrived = playback.moment.value === moment;
+  const step = story?.steps.find(({ wrong }) => wrong);
+  const record = records[step?.record ?? -1];
+  // Each run may have a finding of its own, elsewhere.
+  const isWrong = step !== undefined && step.record >= (operation?.invoked ?? moment) && step.record <= moment;
+  const marks: Mark[] = isWrong && record ? marksOf(step, record, film.at(moment), (id) => page.say(id)) : [];
+  const tone = isWrong ? "wrong" : outcome.verdict === "holds" && operation?.outcome === "ok" ? "good" : "look";
+  if (operation !== undefined && operation.host !== step?.hosts[0]) marks.push({ on: { host: operation.host }, tone });
+  const said = isWrong
+    ? page.words(step.message)
+    : operation && `${operation.host}: ${new Words(language).operation(operation)}`;
+  return (
+    <div class="paired-picture">
+      <p class={`paired-said is-${tone}`}>
+        <time>{formatMoment(records[moment]?.time ?? 0)}</time> {said}
+      </p>
+      <Picture
+        film={film}
+        moment={playback.moment}
+        topology={outcome.plan.topology}
+        language={language}
+        height={innerWidth < SIDE_BY_SIDE ? undefined : HEIGHT}
+        marks={hasArrived ? marks : []}
+      />
+    </div>
   );
 }
 

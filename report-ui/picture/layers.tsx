@@ -203,7 +203,7 @@ export function Reads({ scene, stage }: Omit<LayerProps, "words">) {
 }
 
 /** More labelled messages than this cover each other, so the older ones become dots. */
-const MAX_NAMED = 6;
+const MAX_NAMED = 4;
 
 export function Messages({ scene, stage, words }: LayerProps) {
   const cardOf = (host: string): Card | undefined => stage.cards.find(({ id }) => id === host);

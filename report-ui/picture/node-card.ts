@@ -24,6 +24,8 @@ export interface Drawing {
 
 export const HEAD = 30;
 const LABELS = 65;
+/** In a narrower card, a row has room for its name or its content, but not for both. */
+const NARROW = 200;
 const CHIP = 22;
 const CELL = 28;
 /** The advance of a letter in the small lines of cells and tables. */
@@ -43,8 +45,15 @@ export function nodeCard(node: NodeScene, width: number, drawing: Drawing): Cont
   const [store] = node.stores;
   let y = HEAD + 2;
   const row = (id: string, text: string, height: number, fill: (box: Box) => readonly Shape[]): void => {
-    const box = { x: LABELS, y, width: width - LABELS - PAD, height };
-    shapes.push({ id, look: "", ...box }, label(`label ${id}`, text, PAD, y, "label", height), ...fill(box));
+    const x = width < NARROW ? PAD : LABELS;
+    const box = { x, y, width: width - x - PAD, height };
+    const content = fill(box);
+    const isNamed = width >= NARROW || content.length === 0;
+    shapes.push(
+      { id, look: "", ...box },
+      ...(isNamed ? [label(`label ${id}`, text, PAD, y, "label", height)] : []),
+      ...content,
+    );
     y += height + 6;
   };
   if (store?.group !== undefined) {
@@ -87,8 +96,10 @@ export function lookOf({ power, role }: NodeScene): string {
 export function headOf(node: NodeScene, width: number, { scene, words }: Drawing): Shape[] {
   const name = fitted(node.host, width / 2, 8);
   const sign = node.power === "off" ? "⚡ " : "";
-  const standing = fitted(sign + words.standing(node), width - widthOf(name, 8) - 3 * PAD, SMALL);
-  const size = widthOf(standing, SMALL) + 14;
+  const room = width - widthOf(name, 8.6) - 3 * PAD;
+  const whole = sign + words.standing(node);
+  const standing = fitted(widthOf(whole, 6.4) > room ? whole.replace(/ · .*/, "") : whole, room, 6.4);
+  const size = widthOf(standing, 6.4) + 14;
   const shapes: Shape[] = [label("name", name, PAD, 5, "name")];
   if (standing !== "")
     shapes.push({ id: "role", look: "chip role", text: standing, x: width - size - 6, y: 6, width: size, height: 20 });
@@ -121,9 +132,12 @@ export function valueChip(value: ValueScene, room: number, { keys, words }: Draw
   return { id: `${prefix} ${value.key}`, look: `chip value ${look}`, text, title, width: widthOf(text) + 12 };
 }
 
-function memoryRow({ memory, frozen, memoryCount }: StoreScene, box: Box, drawing: Drawing): Shape[] {
+function memoryRow({ memory, frozen, memoryCount, values, tables }: StoreScene, box: Box, drawing: Drawing): Shape[] {
   const { keys } = drawing;
   const all = [...memory, ...frozen.filter(({ key }) => !memory.some((each) => each.key === key))];
+  // That an acknowledged write has not arrived at all must be seen as well as an old value.
+  const held = [...all, ...tables.flatMap(({ answers }) => answers)];
+  all.push(...values.filter(({ key, outdated }) => outdated && !held.some((each) => each.key === key)));
   all.sort((one, other) => Number(keys.includes(other.key)) - Number(keys.includes(one.key)));
   const chips = all.map((value) => valueChip(value, box.width, drawing));
   const more = all.length < 12 ? 0 : Math.max(0, memoryCount - memory.length);
@@ -225,7 +239,7 @@ function tableRow(tables: readonly TableScene[], box: Box, words: Words): Shape[
   const weight = ({ state, answers }: TableScene): number =>
     (answers.length > 0 ? 4 : 0) +
     (state === "missing" || state === "unfinished"
-      ? 3
+      ? 5
       : state === "writing"
         ? 2
         : state === "live" || state === "merging"
@@ -265,13 +279,16 @@ function groupRow(store: StoreScene, box: Box, drawing: Drawing): Shape[] {
     text: `${leads ? "★" : ""}g${group}`,
     title,
   };
+  const peers = scene.nodes.flatMap(({ stores }) => stores).filter((peer) => peer.group === group);
+  // Every group lacks the keys of the others, which is nothing to show.
+  const owns = (key: string): boolean =>
+    peers.some((peer) => peer.values.some((each) => each.key === key && each.value !== null));
   const chipsOf = (all: readonly ValueScene[]): Unplaced[] =>
     all
-      .filter(({ value }) => value !== null && shows("memory"))
+      .filter(({ key }) => owns(key) && shows("memory"))
       .slice(0, 2)
-      .map((value) => valueChip(value, box.width / 2, drawing, `key of ${group}`));
+      .map((value) => valueChip(value, box.width * 0.55, drawing, `key of ${group}`));
   // The logs of a group begin at the same place on all nodes.
-  const peers = scene.nodes.flatMap(({ stores }) => stores).filter((peer) => peer.group === group);
   const room = Math.min(
     box.width - 70,
     Math.max(...peers.map((peer) => chipsOf(peer.values).reduce((sum, { width }) => sum + width + GAP, 0))),

@@ -11,6 +11,8 @@ const REST = 1_700;
 /** Moves through a film. Pass `moment` to a picture, and call {@link pause} when the picture goes away. */
 export class Playback {
   readonly moment: Signal<number>;
+  /** Where it is heading, or else where it is. */
+  readonly goal: Signal<number>;
   readonly playing = signal(false);
   /** A factor. */
   speed = 1;
@@ -21,12 +23,14 @@ export class Playback {
   constructor(film: Film, moment = 0) {
     this.film = film;
     this.moment = signal(moment);
+    this.goal = signal(moment);
   }
 
   /** Goes to a moment at once. */
   jumpTo(moment: number): void {
     this.pause();
     this.moment.value = moment;
+    this.goal.value = moment;
   }
 
   /** Goes to the next or the previous beat. */
@@ -42,9 +46,10 @@ export class Playback {
   }
 
   /** Plays each beat from here on, up to a moment or the end. */
-  play(until = this.film.momentAt(Infinity), onEnd?: () => void): void {
+  play(until = this.film.beats.at(-1) ?? 0, onEnd?: () => void): void {
     this.pause();
     this.playing.value = true;
+    this.goal.value = this.moment.peek();
     this.run(this.film.beatOf(this.moment.peek()), until, () => {
       this.playing.value = false;
       onEnd?.();
@@ -76,6 +81,7 @@ export class Playback {
 
   private approach(moment: number, onEnd: () => void): void {
     const { film } = this;
+    this.goal.value = moment;
     if (moment <= this.moment.peek() || prefersStill()) {
       this.moment.value = moment;
       onEnd();
@@ -88,6 +94,8 @@ export class Playback {
       const beat = from + passed / BEAT;
       const goesOn = beat < this.film.beatOf(until);
       this.moment.value = goesOn ? this.film.momentAt(isStill ? Math.floor(beat) : beat) : until;
+      // On the way to a goal, this changes nothing.
+      this.goal.value = Math.max(this.goal.peek(), this.moment.peek());
       return goesOn;
     }, onEnd);
   }

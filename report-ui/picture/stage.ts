@@ -17,7 +17,11 @@ export interface Stage {
 const MARGIN = 14;
 const BETWEEN = 16;
 const NODE_WIDTH = { min: 176, good: 240, max: 300 };
-const CLIENT_WIDTH = { min: 120, max: 240 };
+const CLIENT_WIDTH = { min: 160, max: 260 };
+/** This many clients are drawn even if they take two rows. */
+const MIN_CLIENTS = 4;
+/** A narrower drawing has too little room for values and log entries. */
+const GOOD_WIDTH = 780;
 /** Below this, texts cannot be read. A picture that would have to shrink more gets taller instead. */
 const MIN_SCALE = 0.62;
 
@@ -34,7 +38,8 @@ export function stageOf(
 ): Stage {
   const { nodes, sides } = drawing.scene;
   const opened = nodes.find(({ host }) => host === zoom);
-  if (opened !== undefined) return zoomed(opened, drawing, room.width);
+  if (opened !== undefined)
+    return zoomed(opened, drawing, Math.min(room.width, room.height < Infinity ? 900 : Infinity));
   const half = Math.max(1, Math.floor(nodes.length / 2));
   const isLeft = (node: NodeScene, place: number): boolean =>
     sides.length > 1 ? sides[0]?.includes(node.host) === true : place < half;
@@ -44,9 +49,12 @@ export function stageOf(
   const most = max(groups, ({ length }) => length) ?? 1;
   let best: { readonly stage: Stage; readonly score: number } | undefined;
   for (let rows = most; rows >= Math.min(most, 2); rows--) {
-    const stage = arranged(groups, rows, drawing, room.width);
+    let stage = arranged(groups, rows, drawing, room.width);
+    // With height to spare, a narrower drawing is shown larger.
+    const narrower = Math.max(GOOD_WIDTH, (room.width * stage.height) / room.height);
+    if (narrower < room.width && room.height < Infinity) stage = arranged(groups, rows, drawing, narrower);
     const [across, down] = [room.width / stage.width, room.height / stage.height];
-    const score = across < MIN_SCALE ? across - 1 : Math.min(1, across, down);
+    const score = across < MIN_SCALE ? across - 1 : Math.min(1.1, across, down);
     if (best === undefined || score > best.score + 0.03) best = { stage, score };
   }
   return (best as { readonly stage: Stage }).stage;
@@ -113,10 +121,12 @@ function zoomed(node: NodeScene, drawing: Drawing, room: number): Stage {
   return { width, height: y + content.height + MARGIN, cards, sides: [] };
 }
 
-/** Clients that do not fit into two rows are left out, with their messages. */
+/** Of many clients, only those that were active last are drawn, so that their operations can be read. */
 function clientRow(drawing: Drawing, width: number): Card[] {
-  const fit = Math.floor((width - 2 * MARGIN + 8) / (CLIENT_WIDTH.min + 8));
-  const clients = drawing.shows("clients") ? drawing.scene.clients.slice(0, 2 * fit) : [];
+  const fit = Math.max(1, Math.floor((width - 2 * MARGIN + 8) / (CLIENT_WIDTH.min + 8)));
+  const all = drawing.shows("clients") ? drawing.scene.clients : [];
+  const latest = [...all].sort((one, other) => (other.operation?.invoked ?? -1) - (one.operation?.invoked ?? -1));
+  const clients = all.filter((client) => latest.indexOf(client) < Math.max(MIN_CLIENTS, fit));
   const each = Math.ceil(clients.length / Math.ceil(clients.length / fit));
   const step = (width - 2 * MARGIN + 8) / each;
   const size = Math.min(CLIENT_WIDTH.max, step - 8);

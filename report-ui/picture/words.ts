@@ -35,7 +35,7 @@ export class Words {
   }
 
   pair({ key, value }: Pair): string {
-    return value === null ? `${key} ✕` : `${key} = ${value}`;
+    return `${key} = ${this.value(value)}`;
   }
 
   /** "leader · term 2", or why the node does nothing. */

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { CauseButton } from "../cause/cause-lane.tsx";
+import type { RunOutcome } from "../engine-room/messages.ts";
 import { formatCount, formatDuration } from "../../report/format.ts";
 import { glyphLabel } from "../../report/timeline/glyph-label.ts";
 import type { MessageId } from "../../report/messages/english.ts";
@@ -16,7 +17,7 @@ import { VerdictWord } from "../shell/verdict-word.tsx";
 import { nameOf, type OpenedRun } from "./run-session.ts";
 import { Shrink } from "./shrink.tsx";
 
-/** Shows which run is open, its result, whether that matches the known result, and links to share it. */
+/** Shows the result of a run, whether that matches the known result, and links to share it. */
 export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonly screen: RunScreen }) {
   const page = usePage();
   const state = page.run.state.value;
@@ -24,11 +25,7 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
   const outcome = state.is === "done" ? state.outcome : undefined;
   const { view } = page.run;
   return (
-    <header class="run-bar">
-      <h1>
-        {scenario} <span class="sep">·</span> <span class="mono">{topology}</span> <span class="sep">·</span>{" "}
-        {opened.file ?? <span class="run-seed">{page.say("run-seed", { seed })}</span>}
-      </h1>
+    <div class="run-bar">
       {outcome !== undefined && (
         <dl class="run-facts">
           <Fact name="run-verdict">
@@ -46,31 +43,11 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
           </Fact>
         </dl>
       )}
-      {outcome !== undefined && <Disagreement opened={opened} />}
-      {outcome?.failure !== undefined && <p class="bad">{outcome.failure}</p>}
-      {outcome?.verdict === "unknown" &&
-        outcome.undecided.map((reason, place) => (
-          <p key={place} class="warn">
-            {page.words(reason)}
-          </p>
-        ))}
-      {outcome?.shownBy !== undefined && (
-        <p class="run-warning" role="note">
-          <span aria-hidden="true">△</span> {page.say("run-shown-by")}
-        </p>
-      )}
       <div class="run-actions">
-        {opened.before !== undefined && (
-          <a class="button" href={pairAddress(opened.before, opened.subject)}>
-            {page.say("run-before")}
-          </a>
-        )}
         <a class="button" href={pairAddress(opened.subject, onAnotherDesign(opened.subject))}>
           {page.say("run-pair")}
         </a>
-        {outcome !== undefined && view !== undefined && screen === "timeline" && (
-          <CauseButton view={view} outcome={outcome} />
-        )}
+        {outcome !== undefined && view !== undefined && <CauseButton view={view} outcome={outcome} />}
         {outcome?.verdict === "violated" && <Shrink opened={opened} outcome={outcome} />}
         <CopyButton label={page.say("run-copy-code")} text={() => page.momentCode(screen)} />
         <CopyButton label={page.say("run-copy-command")} text={() => replayLine(opened, page)} />
@@ -99,7 +76,29 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
           </button>
         )}
       </div>
-    </header>
+    </div>
+  );
+}
+
+/** Says what a reader must know before trusting the result. */
+export function RunWarnings({ opened, outcome }: { readonly opened: OpenedRun; readonly outcome: RunOutcome }) {
+  const page = usePage();
+  return (
+    <>
+      <Disagreement opened={opened} />
+      {outcome.failure !== undefined && <p class="bad">{outcome.failure}</p>}
+      {outcome.verdict === "unknown" &&
+        outcome.undecided.map((reason, place) => (
+          <p key={place} class="warn">
+            {page.words(reason)}
+          </p>
+        ))}
+      {outcome.shownBy !== undefined && (
+        <p class="run-warning" role="note">
+          <span aria-hidden="true">△</span> {page.say("run-shown-by")}
+        </p>
+      )}
+    </>
   );
 }
 

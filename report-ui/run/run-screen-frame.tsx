@@ -1,15 +1,16 @@
+import { effect } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { CauseLane } from "../cause/cause-lane.tsx";
 import type { RunOutcome } from "../engine-room/messages.ts";
 import { Events } from "../events/events.tsx";
 import { PlanEditor } from "../plan/plan-editor.tsx";
-import { Moment } from "../moment/moment.tsx";
 import { AskAnotherRun } from "../shell/ask-another-run.tsx";
-import { RUN_SCREENS, type MomentCode, type RunScreen } from "../../report/timeline/moment-code.ts";
+import type { MomentCode, RunScreen } from "../../report/timeline/moment-code.ts";
 import { usePage } from "../shell/page.ts";
+import { StoryScreen } from "../story/story-screen.tsx";
 import { Timeline } from "../timeline/timeline.tsx";
 import type { RunView } from "../timeline/run-view.ts";
-import { RunBar } from "./run-bar.tsx";
+import { RunHead } from "./run-head.tsx";
 import { RunProgress } from "./run-progress.tsx";
 import { nameOf, type OpenedRun } from "./run-session.ts";
 import "./run.css";
@@ -27,7 +28,7 @@ const SCREENS: Readonly<
       )}
     </Timeline>
   ),
-  moment: Moment,
+  story: StoryScreen,
   events: Events,
 };
 
@@ -47,6 +48,7 @@ export function RunScreenFrame({
     document.title = opened === undefined ? "Faultline" : `${titleOf(opened)} · Faultline`;
     return () => void (document.title = "Faultline");
   }, [opened]);
+  useAddressOfMoment(screen);
   if (opened === undefined) {
     return (
       <section class="notice">
@@ -59,28 +61,43 @@ export function RunScreenFrame({
   const Screen = SCREENS[screen];
   return (
     <section class="run">
-      <RunBar opened={opened} screen={screen} />
+      <RunHead opened={opened} screen={screen} />
       {code !== undefined && code.build !== page.build && (
         <p class="run-warning" role="note">
           <span aria-hidden="true">△</span> {page.say("run-other-build", { build: code.build, here: page.build })}
         </p>
       )}
       {state.is === "done" ? (
-        <>
-          <nav class="run-tabs" aria-label={page.say("run-screens")}>
-            {RUN_SCREENS.map((each) => (
-              <a key={each} href={page.addressOf(each)} aria-current={each === screen ? "page" : undefined}>
-                {page.say(`${each}-title`)}
-              </a>
-            ))}
-          </nav>
-          {state.view === undefined ? null : <Screen view={state.view} outcome={state.outcome} />}
-        </>
+        state.view && <Screen key={state.view} view={state.view} outcome={state.outcome} />
       ) : (
         <RunProgress opened={opened} state={state} />
       )}
     </section>
   );
+}
+
+/** Browsers limit how often a page may change its address, so it waits for a pause of this many milliseconds. */
+const SETTLE = 200;
+
+/** Keeps the current moment in the address, so that a reload or a bookmark returns to it. */
+function useAddressOfMoment(screen: RunScreen): void {
+  const page = usePage();
+  const { view } = page.run;
+  const route = page.route.value;
+  useEffect(() => {
+    if (view === undefined) return undefined;
+    let known = location.hash;
+    return effect(() => {
+      const address = page.momentAddress(screen);
+      const timer = setTimeout(() => {
+        // The reader may have followed a link that the browser has not reported yet.
+        if (location.hash !== known) return;
+        history.replaceState(null, "", address);
+        known = location.hash;
+      }, SETTLE);
+      return () => clearTimeout(timer);
+    });
+  }, [view, route]);
 }
 
 function titleOf({ file, subject }: OpenedRun): string {

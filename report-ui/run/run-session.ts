@@ -22,6 +22,8 @@ export interface OpenedRun {
   readonly known?: KnownRun | undefined;
   /** The run whose plan was changed to get this one. */
   readonly before?: RunSubject | undefined;
+  /** The kind of finding to tell the story of, if the run has it. By default, the one that matters most. */
+  readonly finding?: string | undefined;
 }
 
 export type RunState =
@@ -68,10 +70,17 @@ export class RunSession {
   }
 
   /** Returns whether this run is open. */
-  isOpen({ subject, file }: OpenedRun): boolean {
+  isOpen({ subject, file, finding }: OpenedRun): boolean {
     const { opened } = this;
     const now = opened.peek();
-    return now !== undefined && now.file === file && sameSubject(now.subject, subject);
+    return now !== undefined && now.file === file && sameSubject(now.subject, subject) && this.tells(finding);
+  }
+
+  /** Returns whether the open run tells, or is going to tell, the story of this finding. */
+  tells(finding: string | undefined): boolean {
+    const state = this.state.peek();
+    if (finding === this.opened.peek()?.finding) return true;
+    return finding !== undefined && state.is === "done" && state.outcome.recording?.story?.finding === finding;
   }
 
   /** Executes a run and replaces the open one with it. */
@@ -83,9 +92,12 @@ export class RunSession {
       this.edit.value = undefined;
       this.state.value = { is: "running", events: 0, phase: "running" };
     });
-    const answer = await this.engine.run({ subject: run.subject, wanted: "recording" }, (events, phase) => {
-      if (turn === this.asked) this.state.value = { is: "running", events, phase };
-    });
+    const answer = await this.engine.run(
+      { subject: run.subject, wanted: "recording", finding: run.finding },
+      (events, phase) => {
+        if (turn === this.asked) this.state.value = { is: "running", events, phase };
+      },
+    );
     // Ignore the result if another run has been requested in the meantime.
     if (turn !== this.asked) return;
     this.state.value = this.stateAfter(answer);

@@ -182,7 +182,7 @@ function Consistency({ mode, scenario }: { readonly mode: ComparedMode; readonly
     return <span class="warn">? {page.say("matrix-undecided")}</span>;
   }
   return (
-    <SeedLink of={{ scenario, topology, seed: broken.seed }} class="broken">
+    <SeedLink of={{ scenario, topology, seed: broken.seed }} finding={broken.kind} class="broken">
       <span aria-hidden="true">✘</span> {brokenText(broken, page.language.value)}{" "}
       <span class="figures">#{broken.seed}</span>
     </SeedLink>

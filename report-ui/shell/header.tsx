@@ -61,7 +61,7 @@ export function Header() {
           </a>
         ))}
         {opened !== undefined && (
-          <a href={page.addressOf("timeline")} aria-current={inRun ? "page" : undefined}>
+          <a href={page.addressOf("story")} aria-current={inRun ? "page" : undefined}>
             {page.say("screen-run")}
           </a>
         )}

@@ -14,5 +14,5 @@ export function figureAddress(figure: FigureId, design: string, settings: Settin
 
 /** Returns the address at which a plan runs. */
 export function planAddress(plan: Plan, file?: string): string {
-  return formatRoute({ at: "open-run", screen: "timeline", run: { plan, file } });
+  return formatRoute({ at: "open-run", screen: "story", run: { plan, file } });
 }

@@ -4,6 +4,7 @@ import { useContext } from "preact/hooks";
 import type { Message } from "../../checkers/message.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, type Language } from "../../report/messages/render.ts";
+import { momentAtTime, timeOf } from "../../report/picture/history.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
@@ -124,7 +125,7 @@ export class Page {
   }
 
   /** Opens a run and shows one of its screens. */
-  show(opened: OpenedRun, screen: RunScreen = "timeline"): void {
+  show(opened: OpenedRun, screen: RunScreen = "story"): void {
     const { subject } = opened;
     if ("plan" in subject) this.shown.set(codeOf(subject.plan), opened);
     void this.run.open({ ...opened, subject: this.runOf(subject).subject });
@@ -132,25 +133,37 @@ export class Page {
   }
 
   /** Returns the address of a screen of the open run, at its finding or at a moment. */
-  addressOf(screen: RunScreen, moment: Pick<MomentCode, "time" | "selected"> = {}): string {
+  addressOf(screen: RunScreen, moment: Pick<MomentCode, "time" | "selected" | "finding"> = {}): string {
     const opened = this.run.opened.value;
     if (opened === undefined) return formatRoute({ at: "open-run", screen });
-    const { subject, file, before } = opened;
+    const { subject, file, before, finding } = opened;
     return "plan" in subject
-      ? formatRoute({ at: "open-run", screen, run: { plan: subject.plan, file, before, ...moment } })
-      : formatRoute({ at: "moment-code", code: { build: this.build, screen, ...nameOf(subject), ...moment } });
+      ? formatRoute({ at: "open-run", screen, run: { plan: subject.plan, file, before, finding, ...moment } })
+      : formatRoute({ at: "moment-code", code: { build: this.build, screen, ...nameOf(subject), finding, ...moment } });
+  }
+
+  /** Returns the address of the current moment. It names the finding, since another build may think another one more important. */
+  momentAddress(screen: RunScreen): string {
+    const { view } = this.run;
+    if (view === undefined) return this.addressOf(screen);
+    const state = this.run.state.value;
+    const finding = state.is === "done" ? state.outcome.recording?.story?.finding : undefined;
+    // Several records can have the same time. The picture shows exactly one of them, whether it is selected or not.
+    const selected = screen === "story" ? view.cursor.value : view.selected.value;
+    return this.addressOf(screen, { time: timeOf(view.moment, view.records), selected, finding });
+  }
+
+  /** Returns a link to the current moment, for whoever can open this page at the same place. */
+  momentLink(screen: RunScreen): string {
+    return location.href.replace(/#.*$/, "") + this.momentAddress(screen);
   }
 
   /** Returns a code for the current moment, or a link to it if others can open this page. */
   momentCode(screen: RunScreen): string {
-    const { view } = this.run;
-    const time = view?.records[view.cursor.value]?.time;
-    // Several records can have the same time. The state view shows exactly one of them, whether it is selected or not.
-    const selected = screen === "moment" ? view?.cursor.value : view?.selected.value;
-    const fragment = this.addressOf(screen, { time, selected });
-    const { protocol, hostname, href } = location;
+    const fragment = this.momentAddress(screen);
+    const { protocol, hostname } = location;
     const isPublic = protocol.startsWith("http") && !["127.0.0.1", "localhost"].includes(hostname);
-    return isPublic ? href.replace(/#.*$/, "") + fragment : fragment.slice(1);
+    return isPublic ? this.momentLink(screen) : fragment.slice(1);
   }
 
   private drop(event: DragEvent): void {
@@ -168,16 +181,16 @@ export class Page {
     return { subject: { ...subject, drawn }, known: knownRunOf(this.report, subject) };
   }
 
-  private follow({ scenario, topology, seed }: MomentCode): void {
-    const opened = this.runOf({ scenario, topology, seed });
+  private follow({ scenario, topology, seed, finding }: MomentCode): void {
+    const opened = { ...this.runOf({ scenario, topology, seed }), finding };
     if (!this.run.isOpen(opened)) void this.run.open(opened);
   }
 
-  private followPlan({ plan, file, before }: PlanAddress): void {
+  private followPlan({ plan, file, before, finding }: PlanAddress): void {
     const now = this.run.opened.peek()?.subject;
     const code = codeOf(plan);
-    if (now !== undefined && "plan" in now && codeOf(now.plan) === code) return;
-    void this.run.open(this.shown.get(code) ?? { subject: { plan }, file, before });
+    if (now !== undefined && "plan" in now && codeOf(now.plan) === code && this.run.tells(finding)) return;
+    void this.run.open({ ...(this.shown.get(code) ?? { subject: { plan }, file, before }), finding });
   }
 
   /** Goes to the moment of the code in the address once its run has finished. */
@@ -194,12 +207,7 @@ export class Page {
       else view.select(selected);
       // Several records can have the same time: the selected one is then the exact moment.
       if (time === undefined || view.records[view.cursor.peek()]?.time === time) return;
-      view.moveTo(
-        Math.max(
-          0,
-          view.records.findLastIndex((record) => record.time <= time),
-        ),
-      );
+      view.moveToMoment(momentAtTime(time, view.records));
     });
   }
 }

@@ -13,6 +13,8 @@ export interface PlanAddress {
   /** True time in nanoseconds, and the index of the selected trace record. */
   readonly time?: number | undefined;
   readonly selected?: number | undefined;
+  /** The kind of finding that the story is about. */
+  readonly finding?: string | undefined;
 }
 
 /** The longest code of a plan in an address. Browsers shorten or refuse much longer ones. */
@@ -28,7 +30,7 @@ export function codeOf(plan: Plan): string {
 }
 
 /** Returns the settings of an address; "" if the plan is too long for one. */
-export function formatPlanAddress({ plan, file, before, time, selected }: PlanAddress): string {
+export function formatPlanAddress({ plan, file, before, time, selected, finding }: PlanAddress): string {
   if (codeOf(plan).length > LONGEST) return "";
   const settings = new URLSearchParams();
   const add = (name: string, value: string | number | undefined): void => {
@@ -37,6 +39,7 @@ export function formatPlanAddress({ plan, file, before, time, selected }: PlanAd
   add("file", file);
   add("time", time);
   add("selected", selected);
+  add("finding", finding);
   add("before", before === undefined ? undefined : subjectCode(before));
   add("plan", codeOf(plan));
   return settings.toString();
@@ -56,6 +59,7 @@ export function parsePlanAddress(settings: string): PlanAddress | undefined {
     before: before === null ? undefined : parseSubject(before),
     time: natural(given.get("time")),
     selected: natural(given.get("selected")),
+    finding: given.get("finding") ?? undefined,
   };
 }
 

@@ -1,8 +1,8 @@
 import {
   formatMomentCode,
-  isRunScreen,
   MomentCodeError,
   parseMomentCode,
+  runScreenNamed,
   type MomentCode,
   type RunScreen,
 } from "../../report/timeline/moment-code.ts";
@@ -38,9 +38,9 @@ export function parseRoute(fragment: string): Route {
     const isAboutScenario = name === "comparison" && ("scenario" in given || "sort" in given);
     return { at: isAboutScenario ? "scenario" : name, settings: given };
   }
-  const [, screen = ""] = /^run\/(.*)$/.exec(name) ?? [];
+  const screen = runScreenNamed(/^run\/(.*)$/.exec(name)?.[1] ?? "");
   try {
-    if (isRunScreen(screen)) return { at: "open-run", screen, run: parsePlanAddress(settings) };
+    if (screen !== undefined) return { at: "open-run", screen, run: parsePlanAddress(settings) };
     return { at: "moment-code", code: parseMomentCode(text) };
   } catch (error) {
     if (error instanceof MomentCodeError) return { at: "nowhere", error };

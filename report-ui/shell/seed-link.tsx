@@ -12,15 +12,18 @@ export interface SeedOf {
 /** A link that runs a seed and shows it. */
 export function SeedLink({
   of: { scenario, topology, seed },
+  finding,
   class: name,
   children = `#${seed}`,
 }: {
   readonly of: SeedOf;
+  /** The kind of finding that the link names. A run may have several. */
+  readonly finding?: string | undefined;
   readonly class?: string;
   readonly children?: ComponentChildren;
 }) {
   const page = usePage();
-  const code = { build: page.build, scenario, topology, seed, screen: "timeline" } as const;
+  const code = { build: page.build, scenario, topology, seed, screen: "story", finding } as const;
   return (
     <a
       class={name}

@@ -1,4 +1,4 @@
-import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from "@preact/signals";
+import { batch, computed, effect, signal, untracked, type ReadonlySignal, type Signal } from "@preact/signals";
 import type { Message } from "../../checkers/message.ts";
 import { Weight } from "../../report/timeline/glyph.ts";
 import type { LaneKind } from "../../report/timeline/lanes.ts";
@@ -35,6 +35,9 @@ export class RunView {
   readonly language: ReadonlySignal<Language>;
   /** The current moment: the rank of the last record that has happened. */
   readonly cursor: Signal<number>;
+  /** How far the moment is on the way to the next record, from 0 to 1. Only the picture shows what happens in between. */
+  private readonly beyond = signal(0);
+  private hasMoved = false;
   readonly selected = signal<number | undefined>(undefined);
   /** The position up to which the run has been played; undefined while it is not playing. */
   readonly playhead = signal<number | undefined>(undefined);
@@ -98,6 +101,25 @@ export class RunView {
     return new Set(machines.nodes.filter((node) => !explained.includes(node)));
   }
 
+  /** The cursor with its fraction; see report/picture/history.ts. */
+  get moment(): number {
+    return this.cursor.value + this.beyond.value;
+  }
+
+  /** Whether neither the reader nor an address has chosen a moment yet. */
+  get isAtOpening(): boolean {
+    return !this.hasMoved;
+  }
+
+  moveToMoment(moment: number): void {
+    untracked(() =>
+      batch(() => {
+        this.moveTo(Math.floor(moment));
+        this.beyond.value = moment - Math.floor(moment);
+      }),
+    );
+  }
+
   get moments(): Moments {
     const { records, machines, states } = this.source;
     return (this.knownMoments ??= new Moments(records, machines, states));
@@ -148,6 +170,8 @@ export class RunView {
   /** Moves the cursor without changing the selection. */
   moveTo(rank: number): void {
     batch(() => {
+      this.hasMoved = true;
+      this.beyond.value = 0;
       this.cursor.value = Math.min(Math.max(rank, 0), Math.max(0, this.records.length - 1));
       this.range.value = including(this.range.peek(), this.whole, this.place);
     });
@@ -158,6 +182,8 @@ export class RunView {
     batch(() => {
       this.clear();
       this.playhead.value = place;
+      this.hasMoved = true;
+      this.beyond.value = 0;
       this.cursor.value = Math.max(0, this.model.scales.rankAt(place, this.scale.peek()));
     });
   }

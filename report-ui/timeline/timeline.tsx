@@ -1,7 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import type { LaneKind } from "../../report/timeline/lanes.ts";
-import { CalmNote } from "./calm-note.tsx";
 import { Legend } from "./legend.tsx";
 import { Overview } from "./overview.tsx";
 import { Plot } from "./plot.tsx";
@@ -36,7 +35,6 @@ export function Timeline({
   return (
     <section class="timeline" aria-label={view.say("timeline-title")}>
       <ViolationNote view={view} />
-      {view.source.violation === undefined && <CalmNote view={view} />}
       <Toolbar view={view} layers={children === undefined ? LAYERS : LAYERS.filter((layer) => layer !== "faults")} />
       <div class="run-body">
         <div class="timeline-main">

@@ -30,13 +30,16 @@ export function ViolationNote({ view }: { readonly view: RunView }) {
         )}
       </p>
       <p class="violation-sentence">{render(message, language)}</p>
-      <div class="violation-body">
-        {/* A read that failed returned no value, so there is nothing to compare. */}
-        {record === undefined || title === undefined || record.data.kind === "get-failed" ? null : (
-          <KeyHistory view={view} violation={record} />
-        )}
-        {context.length === 0 ? null : <Mentioned view={view} records={context} />}
-      </div>
+      <details>
+        <summary>{view.say("timeline-explained")}</summary>
+        <div class="violation-body">
+          {/* A read that failed returned no value, so there is nothing to compare. */}
+          {record === undefined || title === undefined || record.data.kind === "get-failed" ? null : (
+            <KeyHistory view={view} violation={record} />
+          )}
+          {context.length === 0 ? null : <Mentioned view={view} records={context} />}
+        </div>
+      </details>
     </div>
   );
 }

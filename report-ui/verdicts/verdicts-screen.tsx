@@ -251,7 +251,7 @@ function Cell({
       title={testedText(entry.counts, page.language.value).join("\n")}
       disabled={opened === undefined || verdict === "not-run"}
       onClick={() => {
-        if (opened !== undefined) page.show(opened);
+        if (opened !== undefined) page.show({ ...opened, finding: broken?.kind });
       }}
     >
       <span class="verdict">

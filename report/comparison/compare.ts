@@ -30,7 +30,8 @@ export interface Consistency {
    * The violation to examine first, the share of runs that show it, and the smallest seed of these; undefined if the promise held
    * or is undecided.
    */
-  readonly broken: { readonly title: Message; readonly share: number; readonly seed: number } | undefined;
+  readonly broken:
+    { readonly kind: string; readonly title: Message; readonly share: number; readonly seed: number } | undefined;
 }
 
 /** A mode in one scenario. */
@@ -118,6 +119,7 @@ export function consistencyOf({ topology, counts, expectation, agreement }: Suit
       worst === undefined
         ? undefined
         : {
+            kind: worst.kind,
             title: { id: `title-${worst.kind}`, params: {} },
             share: worst.seeds / counts.seeds,
             seed: worst.smallestSeed,

@@ -34,6 +34,7 @@ import { planChinese } from "./plan.ts";
 import { runScreensChinese } from "./run-screens.ts";
 import { storedChinese } from "./stored.ts";
 import { storyChinese } from "./story.ts";
+import { storyScreenChinese } from "./story-screen.ts";
 import { tableClaimsChinese } from "./table-claims.ts";
 import { testedChinese } from "./tested.ts";
 import { traceChinese } from "./trace.ts";
@@ -236,6 +237,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...runScreensChinese,
   ...storedChinese,
   ...storyChinese,
+  ...storyScreenChinese,
   ...testedChinese,
   ...traceChinese,
   ...tracesChinese,

@@ -33,6 +33,7 @@ import { planEnglish } from "./plan.ts";
 import { runScreensEnglish } from "./run-screens.ts";
 import { storedEnglish } from "./stored.ts";
 import { storyEnglish } from "./story.ts";
+import { storyScreenEnglish } from "./story-screen.ts";
 import { tableClaimsEnglish } from "./table-claims.ts";
 import { testedEnglish } from "./tested.ts";
 import { traceEnglish } from "./trace.ts";
@@ -251,6 +252,7 @@ const messages = {
   ...runScreensEnglish,
   ...storedEnglish,
   ...storyEnglish,
+  ...storyScreenEnglish,
   ...testedEnglish,
   ...traceEnglish,
   ...tracesEnglish,

@@ -74,7 +74,6 @@ export const pageEnglish = {
   "pair-title": "Two runs compared",
   "pair-difference": "First difference that clients saw",
   "pair-same": "Clients saw the same in both runs.",
-  "pair-never": "never came to this step",
   "pair-open": "open this run",
   "pair-own-plan": "a plan of its own, with {faults:count} faults",
   "run-other-build":
@@ -264,7 +263,6 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "pair-title": "两次运行的对比",
   "pair-difference": "客户端看到的第一处差异",
   "pair-same": "两次运行中客户端看到的完全相同。",
-  "pair-never": "没有执行到这一步",
   "pair-open": "打开此运行",
   "pair-own-plan": "自有计划，含 {faults:count} 个故障",
   "run-other-build": "此代码来自构建 {build}，而本页运行的是构建 {here}。运行过程和其中的时刻都可能不同。",

@@ -8,7 +8,7 @@ import { countUpTo } from "../timeline/track.ts";
 import { Histories, History, timeOf } from "./history.ts";
 import { linkName, type Pair } from "./insides.ts";
 import { cellAt, columnsOf } from "./log-history.ts";
-import { isRunning, RunIndex, type RecordedRun } from "./run-index.ts";
+import { indexOf, isRunning, type RecordedRun, type RunIndex } from "./run-index.ts";
 import type {
   DiskScene,
   Focus,
@@ -38,7 +38,7 @@ interface Flight {
   readonly end: number;
 }
 
-const indexes = new WeakMap<RecordedRun, { readonly index: RunIndex; readonly stores: readonly StoreFilm[] }>();
+const storeFilms = new WeakMap<RecordedRun, readonly StoreFilm[]>();
 
 /**
  * A recorded run as a sequence of scenes. Messages take a tenth of a millisecond and timeouts take seconds, so a film does not
@@ -60,37 +60,33 @@ export class Film {
   private readonly byClient = new Histories<OperationScene>();
   /** By key: the acknowledged write that was invoked last. */
   private readonly acknowledged = new Histories<OperationScene>();
-  /** By key and value: when the last write of it ended; Infinity if its outcome is unknown. */
-  private readonly written = new Map<string, number>();
+  /** By key and value: when the writes of it that have begun will all have ended; Infinity if its outcome is unknown. */
+  private readonly written = new Histories<number>();
   /** In order of their ends. */
   private readonly flights: readonly Flight[];
   private readonly flightEnds: readonly number[];
   private still: { readonly beat: number; readonly scene: Scene } | undefined;
 
   constructor(run: RecordedRun, { machines, keys = [] }: Focus = {}) {
-    let known = indexes.get(run);
-    if (known === undefined) {
-      const index = new RunIndex(run);
-      const stores = run.insides.stores.map((store) => new StoreFilm(store, index));
-      indexes.set(
-        run,
-        (known = { index, stores: stores.sort((one, other) => (one.group ?? -1) - (other.group ?? -1)) }),
-      );
-    }
-    const { index } = known;
+    const index = indexOf(run);
+    const stores =
+      storeFilms.get(run) ??
+      run.insides.stores
+        .map((store) => new StoreFilm(store, index))
+        .sort((one, other) => (one.group ?? -1) - (other.group ?? -1));
+    storeFilms.set(run, stores);
     const isShown = (host: string): boolean => machines?.includes(host) ?? true;
     this.index = index;
     this.keys = keys;
     this.nodes = run.machines.nodes.filter((host) => isShown(host) && index.power.has(host));
-    this.stores = known.stores;
+    this.stores = stores;
     this.cuts = History.of(run.insides.cuts, run.records);
     this.maps = History.of(run.insides.shardMaps, run.records);
     const concerns = ({ key, op }: OperationScene): boolean =>
       keys.length === 0 || op === "scan" || key.split(" ").some((each) => keys.includes(each));
     this.operations = index.operations.filter((each) => isShown(each.host) && concerns(each));
     for (const operation of this.operations) this.byClient.of(operation.host).set(operation.invoked, operation);
-    const callers = new Set([...run.machines.clients, ...this.byClient.keys()]);
-    this.clients = [...callers].filter((host) => this.byClient.has(host) || machines?.includes(host) === true);
+    this.clients = run.machines.clients.filter((host) => this.byClient.has(host) || machines?.includes(host) === true);
     this.indexWrites();
     const arrows = this.arrowsInFocus();
     this.beats = this.findBeats(arrows.flatMap(({ sent, end }) => [sent.index, end]));
@@ -252,7 +248,9 @@ export class Film {
     const latest = this.acknowledged.get(key)?.at(moment);
     if (latest === undefined || resultOf(latest) === value) return false;
     // Only a write that ended before the other began is certainly older. A key begins without a value.
-    return (this.written.get(JSON.stringify([key, value])) ?? (value === null ? -1 : Infinity)) < latest.invoked;
+    return (
+      (this.written.get(JSON.stringify([key, value]))?.at(moment) ?? (value === null ? -1 : Infinity)) < latest.invoked
+    );
   }
 
   private indexWrites(): void {
@@ -260,8 +258,8 @@ export class Film {
     const endOf = ({ outcome, answered }: OperationScene): number =>
       outcome === "ok" ? (answered ?? Infinity) : Infinity;
     for (const write of writes) {
-      const name = JSON.stringify([write.key, resultOf(write)]);
-      this.written.set(name, Math.max(this.written.get(name) ?? 0, endOf(write)));
+      const history = this.written.of(JSON.stringify([write.key, resultOf(write)]));
+      history.set(write.invoked, Math.max(history.values.at(-1) ?? 0, endOf(write)));
     }
     for (const write of writes
       .filter(({ outcome }) => outcome === "ok")

@@ -20,7 +20,17 @@ export function momentOf({ rank, time }: Sample<unknown>, records: readonly Trac
 export function timeOf(moment: number, records: readonly TraceRecord[]): number {
   const rank = Math.floor(moment);
   const from = records[rank]?.time ?? 0;
-  return Math.round(from + ((records[rank + 1]?.time ?? from) - from) * (moment - rank));
+  return Math.ceil(from + ((records[rank + 1]?.time ?? from) - from) * (moment - rank));
+}
+
+/** Returns the last moment that has this true time. */
+export function momentAtTime(time: number, records: readonly TraceRecord[]): number {
+  const rank = Math.max(
+    0,
+    records.findLastIndex((record) => record.time <= time),
+  );
+  const [from = 0, to] = [records[rank]?.time, records[rank + 1]?.time];
+  return to === undefined || time <= from ? rank : rank + (time - from) / (to - from);
 }
 
 /** A value over a run. Each change is a checkpoint, so any moment is found by bisection, without replaying anything. */

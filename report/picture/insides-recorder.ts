@@ -49,7 +49,9 @@ interface Store {
   readonly history: StoreHistory;
   /** The databases that were opened, the newest last. While a node installs a copy, two of them serve. */
   open: Instance[];
-  log?: { readonly log: ReplicatedLog; readonly opening: number } | undefined;
+  log?: { readonly log: ReplicatedLog; readonly opening: number; readonly directory: string } | undefined;
+  /** Where the log of the latest sample is. */
+  sampledIn?: string;
   /** Entries that were appended in this step. Their format is known only once the node has been inspected. */
   readonly appended: LogEntry[];
 }
@@ -85,7 +87,8 @@ export class InsidesRecorder extends RetainedTrace {
     const exhibit = shown as Exhibit & (EngineExhibit | LogExhibit | CutExhibit);
     if (exhibit.kind === "cut") return void this.cutters.push(exhibit);
     const store = this.storeOf(host, exhibit.group);
-    if (exhibit.kind === "log") store.log = { log: exhibit.log, opening: ++this.openings };
+    if (exhibit.kind === "log")
+      store.log = { log: exhibit.log, opening: ++this.openings, directory: exhibit.directory };
     else if (exhibit.kind === "log-entries") store.appended.push(...exhibit.entries);
     else this.takeFromEngine(store, exhibit);
   }
@@ -170,7 +173,10 @@ export class InsidesRecorder extends RetainedTrace {
     if (levels !== seen?.levels) instance.tables = this.tablesOf(store.history, levels);
     const { frozen, tables } = instance;
     if (last?.tables !== tables || last.sequence !== sequence || last.frozen !== frozen || last.flushed !== flushed) {
-      databases.push({ ...when, value: { directory, writes, flushed, frozen, sequence, tables } });
+      databases.push({
+        ...when,
+        value: { directory, follows: !look.writes, writes, flushed, frozen, sequence, tables },
+      });
     }
     if (!look.writes) return;
     while (unsynced[0] !== undefined && unsynced[0].end <= unsynced[0].log.syncedOffset) unsynced.shift();
@@ -257,10 +263,14 @@ function takeBatch(instance: Instance, record: Uint8Array, log: LogProgress | un
   instance.unsynced.push({ log, end: log.offset, first });
 }
 
-function sampleLog({ log: open, history }: Store, when: When): void {
+function sampleLog(store: Store, when: When): void {
+  const { log: open, history } = store;
   if (open === undefined) return;
   const { log, opening } = open;
   const { first, synced, last } = log;
+  // A log in a new place is empty until it is told where the old one ended. Nothing has been lost meanwhile.
+  if (last.lsn === 0 && open.directory !== (store.sampledIn ?? open.directory)) return;
+  store.sampledIn = open.directory;
   const before = history.replicatedLogs.at(-1)?.value;
   const epochs = log.epochs();
   const hasSameEpochs =

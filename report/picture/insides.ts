@@ -24,6 +24,8 @@ export interface StoredTable {
 
 export interface DatabaseState {
   readonly directory: string;
+  /** Whether it only reads what another node writes. */
+  readonly follows: boolean;
   /** All changes of clients' keys that this instance ever took, in order. The states of an instance share the list. */
   readonly writes: readonly StoredWrite[];
   /** The writes up to `flushed` are in tables, those up to `frozen` wait for a flush, and reads see those up to `sequence`. */

@@ -48,7 +48,7 @@ export class RunIndex {
   readonly locks = new Histories<string | undefined>();
   /** By {@link storeName}. */
   readonly compactions = new Histories<Job | undefined>();
-  /** The numbers of the tables that were written by flushes, by {@link storeName}. */
+  /** The tables that flushes wrote: {@link storeName} and number. */
   readonly flushes = new Set<string>();
   /** In order of invocation, each with its end. */
   readonly operations: OperationScene[] = [];
@@ -58,6 +58,7 @@ export class RunIndex {
     this.run = run;
     const { records, states } = run;
     this.arrows = buildArrows(records);
+    for (const { host, rank, state } of states) this.states.of(host).set(this.startOfStep(rank), state);
     const waiting = new Map<string, number>();
     for (const record of records) {
       if (record.data.kind.startsWith("message-")) continue;
@@ -65,7 +66,6 @@ export class RunIndex {
       this.takeEngine(record);
       this.takeOperation(record, waiting);
     }
-    for (const { host, rank, state } of states) this.states.of(host).set(this.startOfStep(rank), state);
   }
 
   /** Returns the first record of the step that a record belongs to. A step changes a machine all at once. */
@@ -81,7 +81,7 @@ export class RunIndex {
     const power = POWER.get(data.kind);
     if (power !== undefined) {
       this.power.of(host).set(this.startOfStep(index), power);
-      if (!isRunning(power)) this.reading.of(host).set(index, undefined);
+      if (!isRunning(power)) this.endReading(host, index);
     }
     if (data.kind === "fault-began" || data.kind === "fault-ended") {
       const faults = [...(this.faults.of(host).at(index) ?? [])];
@@ -112,13 +112,19 @@ export class RunIndex {
         return this.compactions.of(store).set(index, undefined);
       case "table-opened":
       case "table-missing":
+        // A primary opens tables for its flushes and compactions, too.
+        if (this.states.get(host)?.at(index)?.role !== "replica") return;
         return this.reading.of(host).set(index, `${String(data["database"])}/${String(data["file"])}`);
       case "get-began":
-      case "manifest-read":
-      case "version-installed":
-        return this.reading.of(host).set(index, undefined);
+      case "get-served":
+        return this.endReading(host, index);
       default:
     }
+  }
+
+  private endReading(host: string, moment: number): void {
+    const reading = this.reading.of(host);
+    if (reading.values.at(-1) !== undefined) reading.set(moment, undefined);
   }
 
   private takeOperation({ host, index, data }: TraceRecord, waiting: Map<string, number>): void {
@@ -135,6 +141,8 @@ export class RunIndex {
     const place = waiting.get(caller) ?? -1;
     const begun = this.operations[place];
     if (begun === undefined || (data.kind !== "client-answered" && data.kind !== "client-refused")) return;
+    // A read that has failed stays in the picture until its client has heard of it.
+    if (data["node"] !== undefined) this.endReading(String(data["node"]), index + 0.5);
     const isOk = data.kind === "client-answered";
     this.operations[place] = {
       ...begun,
@@ -154,6 +162,15 @@ export class RunIndex {
     );
     return history.moments[place] ?? -1;
   }
+}
+
+const indexes = new WeakMap<RecordedRun, RunIndex>();
+
+/** Returns the index of a run, which all its films share. */
+export function indexOf(run: RecordedRun): RunIndex {
+  const index = indexes.get(run) ?? new RunIndex(run);
+  indexes.set(run, index);
+  return index;
 }
 
 /** Whether a node's memory is intact. */

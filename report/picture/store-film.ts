@@ -86,7 +86,9 @@ export class StoreFilm {
 
   /** Returns the log that matters: the one that is replicated, once there is one. */
   logAt(moment: number): ReturnType<LogHistory["at"]> {
-    return this.replicated.at(moment) ?? this.own.at(moment);
+    return (
+      this.replicated.at(moment) ?? (this.lastDatabase(moment)?.follows === true ? undefined : this.own.at(moment))
+    );
   }
 
   replicatesAt(moment: number): boolean {
@@ -140,9 +142,13 @@ export class StoreFilm {
       onDisk.delete(path);
       return { ...table, path, state: isGone ? "missing" : inputs.includes(table.number) ? "merging" : "live" };
     });
+    // A read keeps the version in which it began, even if the node has loaded a newer one since.
+    const read = running ? index.reading.get(host)?.at(moment) : undefined;
+    const old = read !== undefined && onDisk.get(read)?.state === "gone" ? this.named.get(read) : undefined;
+    if (read !== undefined && old !== undefined)
+      tables.push({ number: old.number, level: old.level, writes: old.writes, path: read, state: "missing" });
     // The other tables on a shared disk are the writer's business.
-    const writes = index.run.machines.disks.length === 0 || this.lastRole(moment) === "primary";
-    for (const { path, state, since } of writes ? onDisk.values() : []) {
+    for (const { path, state, since } of database.follows ? [] : onDisk.values()) {
       const file = parseFileName(path.slice(database.directory.length + 1));
       if (file?.kind !== "table" || (state === "gone" && since < this.versions.since(moment))) continue;
       const { number } = file;
@@ -159,10 +165,6 @@ export class StoreFilm {
       });
     }
     return tables.sort((one, other) => one.level - other.level || one.number - other.number);
-  }
-
-  private lastRole(moment: number): string | undefined {
-    return lastKnown(this.members, moment, (member) => member !== undefined && member.role !== "none")?.role;
   }
 
   private lastDatabase(moment: number): DatabaseState | undefined {

@@ -1,7 +1,7 @@
 import { shortened } from "../format.ts";
 
 /** The screens that show a single run. */
-export const RUN_SCREENS = ["timeline", "moment", "events"] as const;
+export const RUN_SCREENS = ["story", "timeline", "events"] as const;
 
 export type RunScreen = (typeof RUN_SCREENS)[number];
 
@@ -17,6 +17,8 @@ export interface MomentCode {
   readonly time?: number | undefined;
   /** The index of the selected trace record. */
   readonly selected?: number | undefined;
+  /** The kind of finding that the story is about; undefined for the one that matters most. */
+  readonly finding?: string | undefined;
 }
 
 /** The version of the format. Increase it whenever old codes would be misread. */
@@ -38,10 +40,10 @@ export class MomentCodeError extends Error {
 
 /** Formats a code: "m1/4f2c9a1/compaction-race/shared-disk:as-written/3/timeline/312684000/118". */
 export function formatMomentCode(code: MomentCode): string {
-  const { build, scenario, topology, seed, screen, time, selected } = code;
-  const parts = [build, scenario, topology, String(seed), screen];
-  if (time !== undefined || selected !== undefined) parts.push(time === undefined ? "-" : String(time));
-  if (selected !== undefined) parts.push(String(selected));
+  const { build, scenario, topology, seed, screen, time, selected, finding } = code;
+  const optional = [time, selected, finding];
+  const given = optional.slice(0, optional.findLastIndex((part) => part !== undefined) + 1);
+  const parts = [build, scenario, topology, String(seed), screen, ...given.map((part) => String(part ?? "-"))];
   return [`m${VERSION}`, ...parts.map(escape)].join("/");
 }
 
@@ -55,17 +57,20 @@ export function parseMomentCode(text: string): MomentCode {
   const start = code.indexOf("#");
   const [head = "", ...rest] = code.slice(start + 1).split("/");
   const [, version] = /^m(\d{1,4})$/.exec(head) ?? [];
-  if (version === undefined || rest.length < 4 || rest.length > 7)
+  if (version === undefined || rest.length < 4 || rest.length > 8)
     throw new MomentCodeError("code-none", shortened(code));
   if (Number(version) > VERSION) throw new MomentCodeError("code-newer", head);
   if (Number(version) < VERSION) throw new MomentCodeError("code-none", head);
-  const [build = "", scenario = "", topology = "", seed = "", screen = "timeline", time = "-", selected = "-"] =
+  const [build = "", scenario = "", topology = "", seed = "", name = "story", time = "-", selected = "-", finding] =
     rest.map(unescape);
   if (!/^[0-9a-f]{1,64}$/.test(build)) throw new MomentCodeError("code-part", shortened(build));
   for (const name of [scenario, topology]) {
     if (name === "" || name.length > 200) throw new MomentCodeError("code-part", shortened(name));
   }
-  if (!isRunScreen(screen)) throw new MomentCodeError("code-part", shortened(screen));
+  const screen = runScreenNamed(name);
+  if (screen === undefined) throw new MomentCodeError("code-part", shortened(name));
+  if (finding !== undefined && !/^[a-z][a-z0-9-]{0,60}$/.test(finding))
+    throw new MomentCodeError("code-part", shortened(finding));
   return {
     build,
     scenario,
@@ -74,11 +79,13 @@ export function parseMomentCode(text: string): MomentCode {
     screen,
     time: time === "-" ? undefined : natural(time),
     selected: selected === "-" ? undefined : natural(selected),
+    finding,
   };
 }
 
-export function isRunScreen(text: string): text is RunScreen {
-  return (RUN_SCREENS as readonly string[]).includes(text);
+/** Older codes name the screen "moment", whose tables the picture of the story has replaced. */
+export function runScreenNamed(name: string): RunScreen | undefined {
+  return name === "moment" ? "story" : RUN_SCREENS.find((screen) => screen === name);
 }
 
 /** Escapes a part for a URL, but keeps the colons and plus signs of mode names, so that the code stays readable. */

@@ -83,32 +83,36 @@ export async function doReaderTasks(language, { check, say, open, address }) {
 
   // Why not the shared disk?
   await reader.click(page.getByRole("link", { name: say("watch-why-not") }));
-  await page.getByText(say("title-table-vanished")).first().waitFor();
+  await page.locator(".story .arrow.fails .head").first().waitFor();
   within("watches a read fail on the shared disk", reader, 1);
 
   // Find the cause of a violating seed, step back, and send the moment to a colleague.
   reader = await start();
   await reader.click(page.getByRole("link", { name: say("watch-why-not") }));
-  await reader.click(page.locator(".violation-context .chip").last());
-  const seen = await page.locator(".selection-said").textContent();
-  await reader.click(page.getByRole("button", { name: say("run-copy-code") }));
+  await reader.click(page.locator(".story-steps button").first());
+  const current = '.story-steps [aria-current="step"]';
+  const seen = await page.locator(current).textContent();
+  await reader.click(page.getByRole("button", { name: say("told-copy-link") }));
   await page.waitForSelector(".copied:not(:empty)");
   within("finds a cause, steps back and copies the moment", reader, 3);
-  const code = String(await page.evaluate("navigator.clipboard.readText()"));
+  const link = String(await page.evaluate("navigator.clipboard.readText()"));
   const colleague = await open();
-  await colleague.page.goto(`${address}#${code}`);
-  const shown = await colleague.page.locator(".selection-said").textContent();
-  check(`${language}: a colleague sees the same event`, shown === seen, [shown, seen]);
+  await colleague.page.goto(link);
+  const shown = await colleague.page.locator(current).textContent();
+  check(`${language}: a colleague sees the same step`, shown === seen, [shown, seen]);
   await colleague.page.close();
 
   // Add a partition to a run.
-  reader = await start("#m1/0/failover/wal-stream:semi/1");
+  reader = await start("#m1/0/failover/wal-stream:semi/1/timeline");
   await page.waitForSelector(".plot-canvas");
   const partitions = page.locator(`.plan-fault[aria-label*="${say("fault-partition")}"]`);
   const before = await partitions.count();
   await reader.drag(page.locator(".plan-chip").first(), page.locator(".gutter-node").nth(1));
   await reader.click(page.getByRole("button", { name: say("plan-run") }));
   await page.getByRole("link", { name: say("run-before") }).waitFor();
+  const changes = await page.locator(".run-changes").textContent();
+  check(`${language}: the run says what was changed`, changes?.includes(say("fault-partition")) === true, changes);
+  await page.getByRole("link", { name: say("timeline-title") }).click();
   await page.waitForSelector(".plot-canvas");
   const after = await partitions.count();
   check(`${language}: the run has the partition that was dropped on it`, after === before + 1, [before, after]);

@@ -48,7 +48,7 @@ const LANGUAGES = /** @type {const} */ ([
   lang,
   run: textOf("lesson-run-seeds", lang),
   on: `${textOf("lesson-next", lang)} →`,
-  back: textOf("moment-back", lang),
+  back: textOf("told-previous", lang),
 }));
 
 /**
@@ -160,17 +160,20 @@ async function walk(page, address, { topology, seed, fingerprint }) {
     await waitForRun(page);
     check(
       `${name}: a cell of the matrix opens its seed, with the reported result`,
-      await page.isVisible(".agreement-same"),
+      (await page.locator(".agreement-same").count()) === 1,
     );
-    for (const [place, screen] of ["timeline", "moment", "events"].entries()) {
+    for (const [place, screen] of ["story", "timeline", "events"].entries()) {
       await page.locator(".run-tabs a").nth(place).click();
       await page.waitForSelector(`.${screen}`);
       await checkAccess(page, `${screen}, ${name}`);
     }
-    await page.locator(".run-tabs a").nth(1).click();
-    const before = await page.locator(".moment-time").textContent();
+    await page.locator(".run-tabs a").first().click();
+    const step = () => page.locator('.story-steps [aria-current="step"]').textContent();
+    const before = await step();
     await page.getByRole("button", { name: back }).click();
-    check(`${name}: steps back in time`, (await page.locator(".moment-time").textContent()) !== before, before);
+    check(`${name}: steps back in the story`, (await step()) !== before, before);
+    await page.keyboard.press("PageDown");
+    check(`${name}: a presenter's clicker steps on`, (await step()) === before, await step());
 
     await page.goto(`${address}#lesson`);
     await page.click('a[href="#lesson?name=vanishing-table"]');
@@ -202,17 +205,17 @@ async function walk(page, address, { topology, seed, fingerprint }) {
   await waitForRun(page);
   const shown = await page.locator(".run-facts .mono").textContent();
   check("a violating seed has the same fingerprint as in Node", shown === fingerprint, shown);
-  check("a violating run opens at its finding", await page.isVisible(".selection-said"));
+  check("a violating run opens at its finding", await page.isVisible('.story-steps .is-wrong [aria-current="step"]'));
+  await page.getByText(textOf("told-details")).click();
   await page.getByRole("button", { name: textOf("cause-find") }).click();
   await page.waitForSelector(".cause-point");
   await page.getByRole("button", { name: textOf("cause-stop"), exact: true }).click();
   check("other futures of a violating run are tried", (await page.locator(".cause-point").count()) > 0);
   await page.getByRole("link", { name: textOf("run-pair") }).click();
-  await page.waitForSelector(".pair-difference, .pair-same");
-  check(
-    "the same seed on another design is shown next to it",
-    (await page.locator(".paired .plot-canvas").count()) === 2,
-  );
+  await page.waitForSelector(".pair-lead");
+  check("the same seed on another design is shown next to it", (await page.locator(".paired .picture").count()) === 2);
+  await page.getByLabel(textOf("pair-timelines")).check();
+  await page.locator(".paired .plot-canvas").nth(1).waitFor();
   await checkAccess(page, "two runs");
   await page.click('a[href="#comparison"]');
   await page.getByRole("button", { name: textOf("compare-copy-markdown") }).click();
@@ -253,8 +256,7 @@ async function decide(context, address) {
   check("an older address keeps its needs", (await page.inputValue('select[name="rpo"]')) === "1s");
   await page.selectOption('select[name="rpo"]', "");
   await page.locator(".decision-designs tr", { hasText: "wal-stream:async" }).locator(".reasons a").first().click();
-  await page.waitForSelector(".plot-canvas");
-  const noticed = await page.locator(".violation-context").textContent();
+  const noticed = await page.locator(".story-noticed").textContent();
   check("a missed need opens the run that shows it", /writes lost: \d/.test(noticed ?? ""), noticed);
   await page.goto(`${address}#comparison`);
   await page.locator('[data-figure="writes-back"] a').first().click();
@@ -281,13 +283,21 @@ async function decide(context, address) {
 async function followCode(context, address, build) {
   const { page, problems } = await openPage(context);
   await page.goto(`${address}#m1/${build}/compaction-race/shared-disk:as-written/3/moment/300000000`);
-  await page.waitForSelector(".moment-time");
-  const time = await page.locator(".moment-time").textContent();
+  await page.waitForSelector(".story-time");
+  const time = await page.locator(".story-time").textContent();
   // The page shows the last event up to that moment.
-  const [, milliseconds = "0"] = /^At (\d+\.\d{3}) ms$/.exec(time ?? "") ?? [];
+  const [, milliseconds = "0"] = /^(\d+\.\d{3}) ms$/.exec(time ?? "") ?? [];
   check("a link opens its moment", Number(milliseconds) > 0 && Number(milliseconds) <= 300, time);
-  await page.getByRole("button", { name: textOf("moment-back") }).click();
-  const earlier = await page.locator(".moment-time").textContent();
+  await page.getByRole("slider").press("ArrowLeft");
+  const earlier = await page.locator(".story-time").textContent();
+  await page.waitForURL((url) => !url.hash.includes("/300000000"));
+  await page.reload();
+  check(
+    "the address follows the moment",
+    (await page.locator(".story-time").textContent()) === earlier && earlier !== time,
+    [time, earlier],
+  );
+  await page.getByText(textOf("told-details")).click();
   await page.getByRole("button", { name: textOf("run-copy-code") }).click();
   await page.waitForSelector(".copied:not(:empty)");
   const code = await page.evaluate("navigator.clipboard.readText()");
@@ -295,8 +305,8 @@ async function followCode(context, address, build) {
   await page.reload();
   await page.locator(".ask-code input").fill(String(code));
   await page.locator(".ask-code button").click();
-  await page.waitForSelector(".moment-time");
-  const opened = await page.locator(".moment-time").textContent();
+  await page.waitForSelector(".story-time");
+  const opened = await page.locator(".story-time").textContent();
   check("a copied code opens the same moment in a page that was reloaded", opened === earlier, [code, opened]);
   await page.goto(`${address}#m1/${build}/compaction-race/nowhere/3`);
   await page.waitForSelector(".run-progress .bad");
@@ -309,6 +319,43 @@ async function followCode(context, address, build) {
   await page.goto(`${address}#m1/${build}/compaction-race/single/1`);
   await waitForRun(page);
   check("a run goes on that is opened while two others are being compared", true);
+  check("none of this caused errors or requests", problems.length === 0, problems);
+  await page.close();
+}
+
+/**
+ * Reads the story of a read that fails on the shared disk, in a run that has other findings too.
+ *
+ * @param {Context} context
+ * @param {string} address
+ * @param {string} build
+ */
+async function readStory(context, address, build) {
+  const { page, problems } = await openPage(context);
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await page.goto(`${address}#m1/${build}/failover/shared-disk:as-written/3/story/-/-/table-vanished`);
+  await page.waitForSelector(".story .mark.wrong");
+  const title = await page.locator("h1").textContent();
+  check(
+    "a link opens the finding that it names",
+    title?.includes(textOf("story-title-table-vanished")) === true,
+    title,
+  );
+  check("the picture shows the deleted file and who reads it", await page.isVisible(".story .arrow.fails .head"));
+  const lanes = await page.locator(".story-lanes").boundingBox();
+  check("picture, steps and timeline fit into 1280 by 800", lanes !== null && lanes.y + lanes.height <= 800, lanes);
+  await page.locator(".story .is-node").first().press("Enter");
+  check("a node opens with the keyboard", await page.isVisible(".story .opened"));
+  await checkAccess(page, "the inside of a node");
+  await page.getByRole("link", { name: textOf("told-with-remedy") }).click();
+  await page.waitForSelector(".paired .mark.good");
+  const said = await page.locator(".paired-said").allTextContents();
+  check("with the remedy, the same operation succeeds", await page.isVisible(".paired-said.is-wrong"), said);
+  await checkAccess(page, "a run with and without its remedy");
+  await page.goBack();
+  await page.locator(".run-others a").first().click();
+  await page.locator(".run-others a", { hasText: textOf("title-table-vanished") }).waitFor();
+  check("the other findings have stories of their own", (await page.locator("h1").textContent()) !== title);
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
 }
@@ -365,6 +412,7 @@ async function openFiles(context, address, build) {
   await waitForRun(page);
   const edited = await page.locator(".run-warning").textContent();
   check("an edited plan is a new run, not a defect", edited?.includes("was changed") === true, edited);
+  await page.getByText(textOf("told-details")).click();
   await page.locator(".planned-faults summary").click();
   check("a fault that the design does not tolerate is listed as withheld", await page.isVisible(".fate-withheld"));
   check("none of this caused errors or requests", problems.length === 0, problems);
@@ -423,7 +471,7 @@ async function playOwnScenario(context, folder) {
   await page.goto(`${pathToFileURL(html)}#verdicts`);
   await page.locator(".matrix-cell").first().click();
   await waitForRun(page);
-  check("a seed of a user's own scenario runs in the page", await page.isVisible(".agreement-same"));
+  check("a seed of a user's own scenario runs in the page", (await page.locator(".agreement-same").count()) === 1);
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
 }
@@ -449,7 +497,7 @@ async function visitSmall(browser, address) {
   await page.goto(`${address}#verdicts`);
   await page.locator(".matrix-cell.verdict-violated").first().click();
   await waitForRun(page);
-  for (const [place, screen] of ["timeline", "moment", "events"].entries()) {
+  for (const [place, screen] of ["story", "timeline", "events"].entries()) {
     await page.locator(".run-tabs a").nth(place).click();
     await page.waitForSelector(`.${screen}`);
     await checkSmall(page, screen);
@@ -491,6 +539,7 @@ try {
       check("the page caused no errors and no requests", problems.length === 0, problems);
       await page.close();
       await decide(context, address);
+      await readStory(context, address, report.build);
     }),
     asReader(async (context, browser) => {
       await followCode(context, address, report.build);

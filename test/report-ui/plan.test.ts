@@ -73,7 +73,7 @@ describe("a plan that the reader changes", () => {
 
   test("has an address, also for the run before", () => {
     const before = { scenario: "failover", topology: "wal-stream:semi", seed: 3 };
-    const route = { at: "open-run", screen: "moment", run: { plan, before, time: 5, file: "a b.json" } } as const;
+    const route = { at: "open-run", screen: "story", run: { plan, before, time: 5, file: "a b.json" } } as const;
     expect(parseRoute(formatRoute(route))).toMatchObject(route);
     expect(unpackPlan(packPlan(plan))).toEqual(plan);
     expect(parseRoute("#run/timeline")).toEqual({ at: "open-run", screen: "timeline", run: undefined });

@@ -49,11 +49,11 @@ test("the job's summary explains a violation and links its run", () => {
   };
   const summary = summaryWith("https://example.test/report/");
   expect(summary).toContain("#### ✘ compaction-race · single · seed 7\n");
-  expect(summary).toContain("(<https://example.test/report/#m1/abc1234/compaction-race/single/7/timeline>)");
+  expect(summary).toContain("(<https://example.test/report/#m1/abc1234/compaction-race/single/7/story>)");
   // Nothing in the text can end its block.
   expect(summary).toMatch(/\n````text\nreplica ```js``` <b>reads\n````\n/);
   for (const page of [undefined, "", "javascript:alert(1)", "https://a> <b"]) {
-    expect(summaryWith(page)).toContain("report page: `m1/abc1234/compaction-race/single/7/timeline`");
+    expect(summaryWith(page)).toContain("report page: `m1/abc1234/compaction-race/single/7/story`");
   }
 });
 

@@ -94,7 +94,7 @@ describe("the page", () => {
     await vi.waitFor(() => expect(page.run.view).toBeDefined());
     for (const rank of [12, 13, 14]) {
       page.run.view?.moveTo(rank);
-      const other = open(`#${page.momentCode("moment")}`);
+      const other = open(`#${page.momentCode("story")}`);
       await vi.waitFor(() => expect(other.run.view?.cursor.value).toBe(rank));
     }
   });

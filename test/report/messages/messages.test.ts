@@ -75,8 +75,8 @@ describe("message catalogues", () => {
   });
 
   test("have no space between Chinese characters, but one next to Latin ones", () => {
-    const created = (role: string) => render({ id: "moment-role", params: { role } }, "zh-CN");
-    expect(created("leader")).toBe("角色：Leader");
+    const created = (role: string) => render({ id: "story-role", params: { host: "n1", role } }, "zh-CN");
+    expect(created("leader")).toBe("n1 是 Leader");
     const read = (value: string) =>
       render(
         { id: "finding-stale-read", params: { host: "n1", f: "read", key: "k", value, newer: "2", age: 1 } },

@@ -1,21 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
-import type { Recording } from "../../../report-ui/engine-room/messages.ts";
 import { Film } from "../../../report/picture/film.ts";
 import type { Scene, StoreScene } from "../../../report/picture/scene.ts";
-
-const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
-const known = new Map<string, Recording>();
-
-async function recorded(scenario: string, topology: string, seed: number): Promise<Recording> {
-  const name = `${scenario} ${topology} ${seed}`;
-  const recording =
-    known.get(name) ??
-    (await carryOut({ subject: { scenario, topology, seed }, wanted: "recording" }, around)).recording;
-  known.set(name, recording as Recording);
-  return recording as Recording;
-}
+import { outcomeOf, recorded } from "../support/recorded.ts";
 
 function storesOf(scene: Scene, node: string | undefined): readonly StoreScene[] {
   return scene.nodes.find(({ host }) => host === node)?.stores ?? [];
@@ -47,9 +33,8 @@ describe.each(RUNS)("the film of %s on %s, seed %i", (scenario, topology, seed) 
   });
 
   test("is recorded without changing the run", async () => {
-    const subject = { scenario, topology, seed };
-    const plain = await carryOut({ subject, wanted: "verdict" }, around);
-    const watched = await carryOut({ subject, wanted: "recording" }, around);
+    const plain = await outcomeOf(scenario, topology, seed, "verdict");
+    const watched = await outcomeOf(scenario, topology, seed, "recording");
     expect([watched.fingerprint, watched.verdict]).toEqual([plain.fingerprint, plain.verdict]);
   });
 });
@@ -139,4 +124,38 @@ test("a write is in the page cache before it is durable, and a table is being wr
   const first = stores.find(({ tables }) => tables.length > 0)?.tables[0]?.number;
   const life = statesOf(stores.map(({ tables }) => tables.find(({ number }) => number === first)?.state));
   expect(life).toEqual(["writing", "live", "merging", "obsolete", "deleted"]);
+});
+
+test("an upgrade that begins a new log where the old one ended loses no entry", async () => {
+  const recording = await recorded("upgrade-to-raft", "upgrade:semi", 1);
+  const film = new Film(recording);
+  const changes = recording.records.filter(({ data }) => data.kind === "protocol-changed");
+  const during = film.beats.filter((moment) => changes.some(({ index }) => Math.abs(moment - index) < 150));
+  const cells = during.flatMap((moment) => film.at(moment).nodes.flatMap(({ stores }) => stores[0]?.log ?? []));
+  expect(cells.length).toBeGreaterThan(0);
+  expect(cells.filter(({ state }) => state === "lost" || state === "stranded")).toEqual([]);
+});
+
+test("no entry that Raft has committed is ever drawn as stranded", async () => {
+  const film = new Film(await recorded("rival-logs", "raft:read-index", 1));
+  const committed = new Set<string>();
+  let gone = 0;
+  for (const moment of film.beats) {
+    const cells = film.at(moment).nodes.flatMap(({ stores }) => stores[0]?.log ?? []);
+    for (const { index, term } of cells.filter((cell) => cell.committed)) committed.add(`${term}/${index}`);
+    const stranded = cells.filter(({ state }) => state === "stranded");
+    expect(stranded.filter(({ index, term }) => committed.has(`${term}/${index}`))).toEqual([]);
+    gone += stranded.length + cells.filter(({ state }) => state === "lost").length;
+  }
+  expect(gone).toBeGreaterThan(0);
+});
+
+test("a value is old from the acknowledgement of a later write on, whatever is written afterwards", async () => {
+  const recording = await recorded("failover", "wal-stream:full:as-written", 3);
+  const { keys = [], steps = [] } = recording.story ?? {};
+  const read = recording.records[steps.find(({ wrong }) => wrong)?.record ?? 0];
+  const film = new Film(recording, { keys });
+  const valueAt = (moment = 0): unknown => storesOf(film.at(moment), String(read?.data["node"]))[0]?.values[0];
+  expect(valueAt(steps[0]?.record)).toMatchObject({ value: null, outdated: false });
+  expect(valueAt(read?.index)).toMatchObject({ value: null, outdated: true });
 });

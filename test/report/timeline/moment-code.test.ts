@@ -14,7 +14,7 @@ const CODE: MomentCode = {
   scenario: "compaction-race",
   topology: "shared-disk:as-written+leases",
   seed: 3,
-  screen: "moment",
+  screen: "story",
   time: 312_684_000,
   selected: 118,
 };
@@ -42,7 +42,7 @@ function refusal(text: string): string {
 describe("the code of a moment", () => {
   test("is readable", () => {
     expect(formatMomentCode(CODE)).toBe(
-      "m1/4f2c9a1/compaction-race/shared-disk:as-written+leases/3/moment/312684000/118",
+      "m1/4f2c9a1/compaction-race/shared-disk:as-written+leases/3/story/312684000/118",
     );
   });
 
@@ -58,13 +58,27 @@ describe("the code of a moment", () => {
     expect(parseMomentCode(` file:///tmp/out/report.html#${formatMomentCode(CODE)}\n`)).toEqual(CODE);
   });
 
+  test("of the former screen of tables opens the picture at its moment", () => {
+    expect(parseMomentCode("m1/4f2c9a1/failover/single/12/moment/5/3")).toMatchObject({
+      screen: "story",
+      time: 5,
+      selected: 3,
+    });
+  });
+
+  test("can name a finding without a moment", () => {
+    const code = { ...CODE, time: undefined, selected: undefined, finding: "table-vanished" };
+    expect(formatMomentCode(code)).toMatch(/\/story\/-\/-\/table-vanished$/);
+    expect(parseMomentCode(formatMomentCode(code))).toEqual(code);
+  });
+
   test("may end with the seed", () => {
     expect(parseMomentCode("m1/4f2c9a1/failover/single/12")).toEqual({
       build: "4f2c9a1",
       scenario: "failover",
       topology: "single",
       seed: 12,
-      screen: "timeline",
+      screen: "story",
       time: undefined,
       selected: undefined,
     });
@@ -111,10 +125,11 @@ describe("the page's address", () => {
   });
 
   test("is unchanged after parsing and formatting", () => {
-    for (const fragment of ["#comparison", "#playground", "#lesson", "#run/moment", `#${formatMomentCode(CODE)}`]) {
+    for (const fragment of ["#comparison", "#playground", "#lesson", "#run/story", `#${formatMomentCode(CODE)}`]) {
       const route = parseRoute(fragment);
       if (route.at === "nowhere") throw route.error;
       expect(formatRoute(route)).toBe(fragment);
     }
+    expect(parseRoute("#run/moment")).toEqual(parseRoute("#run/story"));
   });
 });

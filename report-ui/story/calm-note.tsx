@@ -1,4 +1,4 @@
-import type { RunView } from "./run-view.ts";
+import type { RunView } from "../timeline/run-view.ts";
 
 /** Events that report a step of an operator, as in the metric "operator-steps". */
 const STEPS: ReadonlySet<string> = new Set(["operator-done", "operator-step"]);
@@ -10,11 +10,9 @@ export function CalmNote({ view }: { readonly view: RunView }) {
   const steps = view.records.filter(({ data }) => STEPS.has(data.kind) && data["step"] !== "waits");
   const outageAt = outage === undefined ? undefined : view.records.findIndex(({ time }) => time >= outage.from);
   return (
-    <div class="violation harmless" role="note">
-      <p class="violation-title">
-        <strong>{view.say("calm-title")}</strong>
-      </p>
-      <ul class="violation-context">
+    <div class="story-noticed">
+      <h2>{view.say("calm-title")}</h2>
+      <ul>
         {lostWrites > 0 && <li class="bad">{view.say("calm-lost", { count: lostWrites })}</li>}
         <Remark
           view={view}
@@ -54,7 +52,7 @@ function Remark({
       {at === undefined ? (
         text
       ) : (
-        <button type="button" class="chip" onClick={() => view.focus(at)}>
+        <button type="button" class="link" onClick={() => view.focus(at)}>
           {text}
         </button>
       )}

@@ -1,0 +1,72 @@
+import { testedLines } from "../../report/describe-tested.ts";
+import type { Story } from "../../report/story/story.ts";
+import { activationsOf } from "../../runs/faults/fault-report.ts";
+import type { RunOutcome } from "../engine-room/messages.ts";
+import { onTopology, pairAddress } from "../pair/pair-address.ts";
+import { CopyButton } from "../shell/copy-button.tsx";
+import { claimAddress } from "../shell/links.ts";
+import { usePage } from "../shell/page.ts";
+import { CalmNote } from "./calm-note.tsx";
+import type { RunView } from "../timeline/run-view.ts";
+
+/** What stands below the steps: why it happened and what helps, or else what was checked. */
+export function StoryNotes({
+  story,
+  outcome,
+  view,
+}: {
+  readonly story: Story | undefined;
+  readonly outcome: RunOutcome;
+  readonly view: RunView;
+}) {
+  const page = usePage();
+  const subject = page.run.opened.value?.subject;
+  const { remedy, claim, finding } = story ?? {};
+  const counts = { seeds: 1, faults: activationsOf(outcome.faults), tested: outcome.tested };
+  return (
+    <div class="story-notes">
+      {story !== undefined && (
+        <>
+          <h2>{page.say(story.explained ? "told-why" : "told-seen")}</h2>
+          <p class="story-why">
+            {page.words(story.why)}{" "}
+            {claim !== undefined && <a href={claimAddress(claim)}>{page.say("told-claim", { claim })}</a>}
+          </p>
+        </>
+      )}
+      {remedy !== undefined && (
+        <>
+          <h2>{page.say("told-remedy")}</h2>
+          <p>
+            {page.words(remedy.message)}{" "}
+            {remedy.holds === false && <span class="warn">{page.say("told-remedy-fails")}</span>}
+          </p>
+        </>
+      )}
+      {finding === undefined && (
+        <>
+          <CalmNote view={view} />
+          <h2>{page.say("told-checked")}</h2>
+          <ul class="story-checked">
+            {testedLines(counts, page.language.value).map(({ title, count, text }) => (
+              <li key={title}>
+                <b>
+                  {title} {count}
+                </b>{" "}
+                {text}
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
+      <div class="story-actions">
+        {remedy !== undefined && subject !== undefined && (
+          <a class="button primary" href={pairAddress(subject, onTopology(subject, remedy.topology), finding)}>
+            {page.say("told-with-remedy")}
+          </a>
+        )}
+        <CopyButton label={page.say("told-copy-link")} text={() => page.momentLink("story")} />
+      </div>
+    </div>
+  );
+}

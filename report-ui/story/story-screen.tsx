@@ -1,0 +1,255 @@
+import { effect, untracked, useComputed, useSignal } from "@preact/signals";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { familyOf } from "../../report/designs/family.ts";
+import { formatMoment } from "../../report/format.ts";
+import { Film } from "../../report/picture/film.ts";
+import { timeOf } from "../../report/picture/history.ts";
+import { decisiveStep, type StoryStep } from "../../report/story/story.ts";
+import type { Recording, RunOutcome } from "../engine-room/messages.ts";
+import { Picture, PictureLegend } from "../picture/picture.tsx";
+import { Playback } from "../picture/playback.ts";
+import { usePage } from "../shell/page.ts";
+import type { RunView } from "../timeline/run-view.ts";
+import { focusOf, marksOf, operationOf, stepsOf } from "./steps.ts";
+import { lanesHeight, StoryLanes } from "./story-lanes.tsx";
+import { StoryNotes } from "./story-notes.tsx";
+import "./story.css";
+
+/** The height of everything but the picture and the lanes: the page's header, the title and the controls. */
+const FRAME = 200;
+const PICTURE = { min: 330, max: 660 };
+/** Below this width, the steps follow the picture instead of standing beside it; see story.css. */
+const TWO_COLUMNS = 900;
+const MAX_LANES = 7;
+/** A whole run has thousands of beats, and is played this many times faster than the way to a step. */
+const FAST = 2;
+
+/** Shows a run as a picture, with the steps that led to its finding and a small timeline. */
+export function StoryScreen({ view, outcome }: { readonly view: RunView; readonly outcome: RunOutcome }) {
+  const page = usePage();
+  const recording = outcome.recording as Recording;
+  const { story, records, machines } = recording;
+  const [showsAll, setShowsAll] = useState(false);
+  const [zoom, setZoom] = useState<string>();
+  const steps = useMemo(() => stepsOf(recording), [recording]);
+  const film = useMemo(() => new Film(recording, showsAll ? {} : focusOf(recording)), [showsAll]);
+  const playback = useMemo(
+    () =>
+      new Playback(
+        film,
+        untracked(() => view.moment),
+      ),
+    [],
+  );
+  playback.film = film;
+  const lanes = useMemo(() => {
+    const others =
+      story === undefined
+        ? [...film.nodes.slice(0, 3), ...film.clients.slice(0, 1)]
+        : [operationOf(recording)?.host, ...story.machines];
+    const kept = [...new Set([...steps.map(({ hosts }) => hosts[0]), ...others])].filter(Boolean).slice(0, MAX_LANES);
+    return [...machines.clients, ...machines.nodes, ...machines.disks].filter((host) => kept.includes(host));
+  }, []);
+  // Two steps may show the same record, so the moment alone does not tell which one the reader has chosen.
+  const chosen = useSignal(-1);
+  const placeAt = (moment: number): number =>
+    steps[chosen.value]?.record === moment ? chosen.value : steps.findLastIndex(({ record }) => record <= moment);
+  const goTo = (place: number): void => {
+    const step = steps[place];
+    if (step === undefined) return;
+    chosen.value = place;
+    view.selected.value = step.record;
+    playback.travelTo(step.record);
+  };
+  const goBy = (by: 1 | -1): void => {
+    const goal = playback.goal.peek();
+    const place = placeAt(goal);
+    goTo(by === -1 && steps[place]?.record !== goal ? place : place + by);
+  };
+  useLayoutEffect(() => {
+    if (view.isAtOpening && steps.length > 0) {
+      // Show the last moves before the finding, so that the reader sees it happen.
+      const place = Math.max(
+        0,
+        steps.findIndex((step) => step === decisiveStep(story)),
+      );
+      playback.jumpTo(0);
+      goTo(place);
+    } else if (view.isAtOpening) {
+      // At the end of a run, nothing moves any more.
+      playback.jumpTo(film.operations[film.operations.length >> 1]?.invoked ?? 0);
+    }
+    return followEachOther(view, playback);
+  }, [playback]);
+  useStepKeys(goBy, playback);
+  const current = useComputed(() => placeAt(playback.goal.value)).value;
+  const hasArrived = useComputed(() => steps.some(({ record }) => record === playback.moment.value)).value;
+  const step = steps[current];
+  const record = hasArrived ? records[step?.record ?? -1] : undefined;
+  const marks = step && record && marksOf(step, record, film.at(step.record), (id) => page.say(id));
+  const language = page.language.value;
+  const onNode = useMemo(
+    () => ({
+      label: (host: string) =>
+        zoom === undefined ? page.say("told-open-node", { host }) : page.say("told-close-node"),
+      act: (host: string) => setZoom(zoom === undefined ? host : undefined),
+    }),
+    [zoom, language],
+  );
+  const { innerWidth, innerHeight } = useWindow();
+  const height =
+    innerWidth < TWO_COLUMNS
+      ? undefined
+      : Math.max(PICTURE.min, Math.min(PICTURE.max, innerHeight - FRAME - lanesHeight(lanes.length)));
+  const { topology } = outcome.plan;
+  const play = (): void => {
+    const from = current + 1 < steps.length && step?.wrong !== true ? current + 1 : 0;
+    playback.speed = steps.length > 0 && !showsAll ? 1 : FAST;
+    if (steps.length > 0 && !showsAll)
+      playback.tour(
+        steps.slice(from).map((each) => each.record),
+        (stop) => (chosen.value = from + stop),
+      );
+    else {
+      if (film.beatOf(playback.goal.peek()) >= film.beats.length - 1) playback.jumpTo(0);
+      playback.play();
+    }
+  };
+  const isPlaying = playback.playing.value;
+  return (
+    <section class="story" data-design={familyOf(topology)} aria-label={page.say("story-title")}>
+      <div class="story-stage">
+        <div class="story-controls">
+          <button type="button" aria-label={page.say("told-previous")} onClick={() => goBy(-1)}>
+            ←
+          </button>
+          <button
+            type="button"
+            class="primary"
+            onClick={() => (isPlaying ? playback.jumpTo(playback.moment.peek()) : play())}
+          >
+            <span aria-hidden="true">{isPlaying ? "❚❚" : "▶"}</span> {page.say(isPlaying ? "play-pause" : "play")}
+          </button>
+          <button type="button" aria-label={page.say("told-next")} onClick={() => goBy(1)}>
+            →
+          </button>
+          <Clock playback={playback} />
+          {zoom !== undefined && (
+            <button type="button" class="link" onClick={() => setZoom(undefined)}>
+              {page.say("told-close-node")}
+            </button>
+          )}
+          {steps.length > 0 && zoom === undefined && (
+            <label title={page.say("told-all-hint")}>
+              <input type="checkbox" checked={showsAll} onChange={() => setShowsAll(!showsAll)} />{" "}
+              {page.say("told-all-machines")}
+            </label>
+          )}
+          <PictureLegend topology={topology} language={language} />
+        </div>
+        {step !== undefined && (
+          <p class="story-now" aria-hidden="true">
+            <b>{current + 1}</b> {page.words(step.message)}
+          </p>
+        )}
+        <Picture
+          film={film}
+          moment={playback.moment}
+          topology={topology}
+          language={language}
+          height={height}
+          zoom={zoom}
+          marks={marks}
+          onNode={onNode}
+        />
+      </div>
+      <div class="story-side">
+        <div class="story-text">
+          <Steps steps={steps} current={current} isTold={story !== undefined} goTo={goTo} />
+          <StoryNotes story={story} outcome={outcome} view={view} />
+        </div>
+      </div>
+      <StoryLanes playback={playback} lanes={lanes} steps={steps} onStep={goTo} />
+      <p class="hidden-text" role="status">
+        {step && `${current + 1}. ${page.words(step.message)}`}
+      </p>
+    </section>
+  );
+}
+
+function Steps({
+  steps,
+  current,
+  isTold,
+  goTo,
+}: {
+  readonly steps: readonly StoryStep[];
+  readonly current: number;
+  readonly isTold: boolean;
+  readonly goTo: (place: number) => void;
+}) {
+  const page = usePage();
+  return (
+    <ol class="story-steps" aria-label={page.say("told-steps")}>
+      {steps.map(({ message, wrong, label, hosts }, place) => (
+        <li key={place} class={wrong ? "is-wrong" : undefined}>
+          <button type="button" aria-current={place === current ? "step" : undefined} onClick={() => goTo(place)}>
+            <span class="step-number">{place + 1}</span>
+            <span>
+              {label !== undefined && <b>{label} </b>}
+              {!isTold && <b>{hosts[0]} </b>}
+              {page.words(message)}
+              {wrong && <span class="hidden-text"> ({page.say("told-wrong")})</span>}
+            </span>
+          </button>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function Clock({ playback: { moment, film } }: { readonly playback: Playback }) {
+  return <time class="story-time">{formatMoment(timeOf(moment.value, film.index.run.records))}</time>;
+}
+
+/** Keeps the picture and the run's other screens at the same moment. @returns a function that ends this */
+function followEachOther(view: RunView, playback: Playback): () => void {
+  const stops = [
+    effect(() => view.moveToMoment(playback.goal.value)),
+    effect(() => {
+      const { moment } = view;
+      untracked(() => moment !== playback.goal.value && playback.jumpTo(moment));
+    }),
+  ];
+  return () => {
+    for (const stop of stops) stop();
+    playback.pause();
+  };
+}
+
+/** Arrow keys and a presenter's clicker step through the story, wherever the focus is. */
+function useStepKeys(goBy: (by: 1 | -1) => void, playback: Playback): void {
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent): void => {
+      const isTaken =
+        event.target instanceof Element && event.target.matches("select, textarea, input:not([type=checkbox])");
+      if (isTaken || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey) return;
+      if (event.key === "ArrowRight" || event.key === "PageDown") goBy(1);
+      else if (event.key === "ArrowLeft" || event.key === "PageUp") goBy(-1);
+      else return;
+      event.preventDefault();
+    };
+    addEventListener("keydown", onKeyDown);
+    return () => removeEventListener("keydown", onKeyDown);
+  }, [playback]);
+}
+
+function useWindow(): { readonly innerWidth: number; readonly innerHeight: number } {
+  const [size, setSize] = useState({ innerWidth, innerHeight });
+  useEffect(() => {
+    const measure = (): void => setSize({ innerWidth, innerHeight });
+    addEventListener("resize", measure);
+    return () => removeEventListener("resize", measure);
+  }, []);
+  return size;
+}

@@ -1,0 +1,58 @@
+import { describe, expect, test } from "vitest";
+import type { Box } from "../../../report-ui/picture/shapes.ts";
+import { stageOf, type Stage } from "../../../report-ui/picture/stage.ts";
+import { Words } from "../../../report-ui/picture/words.ts";
+import { Film } from "../../../report/picture/film.ts";
+import type { Scene } from "../../../report/picture/scene.ts";
+import { recorded } from "../../report/support/recorded.ts";
+
+const words = new Words("en");
+
+function staged(scene: Scene, width: number, zoom?: string): Stage {
+  return stageOf({ scene, keys: ["k01"], words, shows: () => true }, { width, height: 420 }, zoom);
+}
+
+function overlap(one: Box, other: Box): boolean {
+  return (
+    one.x < other.x + other.width &&
+    other.x < one.x + one.width &&
+    one.y < other.y + other.height &&
+    other.y < one.y + one.height
+  );
+}
+
+describe.each(["wal-stream:async", "shared-disk:careful", "sharded:read-index"])("the picture of %s", (topology) => {
+  test("keeps machines apart and their content inside them, on a phone and on a wide screen", async () => {
+    const film = new Film(await recorded("failover", topology, 1), { keys: ["k01"] });
+    for (const moment of film.beats.filter((_, beat) => beat % 97 === 0)) {
+      const scene = film.at(moment);
+      for (const { cards } of [staged(scene, 360), staged(scene, 900), staged(scene, 360, film.nodes[0])]) {
+        expect(cards.filter((card) => cards.some((other) => other !== card && overlap(card, other)))).toEqual([]);
+        expect(
+          cards.flatMap(({ shapes, width }) => shapes.filter((shape) => shape.x + shape.width > width + 0.01)),
+        ).toEqual([]);
+      }
+    }
+  });
+});
+
+test("a partition puts its sides left and right, so that 2 | 3 looks different from 1 | 4", async () => {
+  const film = new Film(await recorded("failover", "wal-stream:async", 1));
+  const leftOf = (side: readonly string[]): string[] => {
+    const sides = [side, film.nodes.filter((node) => !side.includes(node))];
+    const stage = staged({ ...film.at(0), sides }, 900);
+    return stage.cards.filter(({ kind, x }) => kind === "node" && x < (stage.sides[1]?.x ?? 0)).map(({ id }) => id);
+  };
+  expect(leftOf(["node-4"])).toEqual(["node-4"]);
+  expect(leftOf(["node-3", "node-5"])).toEqual(["node-3", "node-5"]);
+});
+
+test("a design that does not use the engine shows its roles and fields, also to a screen reader", async () => {
+  const run = await recorded("failover", "wal-stream:async", 1);
+  const scene = new Film({ ...run, insides: { ...run.insides, stores: [] } }).at(run.records.length - 1);
+  const texts = staged(scene, 900)
+    .cards.find(({ id }) => id === "node-1")
+    ?.shapes.map(({ text }) => text);
+  expect(texts).toEqual(expect.arrayContaining(["node-1", "primary", "epoch"]));
+  expect(words.scene(scene)).toContainEqual(expect.stringMatching(/^node-1: primary; .*epoch = 1/));
+});
