@@ -191,7 +191,9 @@ export function Reads({ scene, stage }: Omit<LayerProps, "words">) {
             const [from, to] = [placeOf({ host: reader }, stage.cards), placeOf({ host, file: path }, stage.cards)];
             if (from === undefined || to === undefined) return undefined;
             const [start, leaving] = routeOf(from.card, to.card, stage);
-            const [, , arriving, end] = dropOf(from.box, to.box);
+            const end = [to.box.x + to.box.width / 2, to.box.y] as const;
+            // It goes down the aisle first, so that it crosses no other node.
+            const arriving = [leaving[0], to.card.y - 10] as const;
             return (
               <Arrow key={reader} route={[start, leaving, arriving, end]} look={state === "gone" ? "fails" : "reads"} />
             );
