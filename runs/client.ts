@@ -1,6 +1,6 @@
 import type { HistoryValue } from "../checkers/history.ts";
 import type { Host } from "../host/host.ts";
-import { MILLISECOND } from "../host/time.ts";
+import { MILLISECOND, type Duration } from "../host/time.ts";
 import { keysOf, type DataValue } from "../topologies/operation.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../topologies/topology.ts";
 import { lackOf } from "./incomplete-answer.ts";
@@ -29,6 +29,8 @@ export interface ClientSurroundings extends Recorder {
   readonly caller: Caller;
   /** Whether the cluster is ready. Clients wait for this before their first step. */
   readonly ready: () => boolean;
+  /** Waits for the `at` of a step. */
+  readonly until: (at: Duration) => Promise<void>;
 }
 
 /** Runs a client: it carries out its planned steps one after the other. */
@@ -38,12 +40,13 @@ export async function runClient(
   plan: ClientPlan,
   surroundings: ClientSurroundings,
 ): Promise<void> {
-  while (!surroundings.ready()) await host.clock.sleep(READY_POLL);
+  while (plan.steps[0]?.at === undefined && !surroundings.ready()) await host.clock.sleep(READY_POLL);
   // Few plans need this, and it takes time for every answer.
   const known = plan.steps.some(({ operation }) => expectsKnown(operation)) ? new KnownValues() : undefined;
   const observed = known?.observing(client) ?? client;
   for (const step of plan.steps) {
-    await host.clock.sleep(step.wait);
+    if (step.at !== undefined) await surroundings.until(step.at);
+    if (step.at === undefined || step.wait > 0) await host.clock.sleep(step.wait);
     const resolved = known === undefined ? step : { ...step, operation: known.resolve(step.operation) };
     await carryOut(host, observed, resolved, surroundings.caller, surroundings);
   }

@@ -31,6 +31,8 @@ export class Phases {
   private readonly participants: Participants;
   private begunAt: number | undefined;
   private healed: Healing | undefined;
+  /** Called with the time from which faults count, once it is known. */
+  private readonly awaitingBegin: ((begunAt: number) => void)[] = [];
 
   constructor(plan: Plan, participants: Participants) {
     this.plan = plan;
@@ -52,6 +54,17 @@ export class Phases {
     return this.healed;
   }
 
+  /** Lets a machine's code wait for a time that counts like those of faults. */
+  until(at: Duration, machine: Machine): Promise<void> {
+    const { kernel } = this.participants.simulation;
+    return new Promise((resolve) => {
+      const wakeAfter = machine.alarm(resolve);
+      const arm = (begunAt: number): void => wakeAfter(Math.max(0, begunAt + at - kernel.now));
+      if (this.begunAt === undefined) this.awaitingBegin.push(arm);
+      else arm(this.begunAt);
+    });
+  }
+
   /** Begins the next phase if it is time, and checks again soon if there is another one. */
   watch(): void {
     const { cluster, nemesis, clients, simulation } = this.participants;
@@ -59,6 +72,7 @@ export class Phases {
     if (!this.faultsBegan && cluster.ready) {
       this.begunAt = simulation.kernel.now;
       nemesis.begin();
+      for (const arm of this.awaitingBegin) arm(this.begunAt);
       if (healing !== undefined) simulation.at(healing.after, () => this.heal());
     }
     if (this.faultsBegan && clients.every((client) => client.mainFinished)) this.heal();

@@ -77,6 +77,7 @@ const operation = v.variant("op", [
 
 const step = v.strictObject({
   wait: duration,
+  at: v.exactOptional(duration),
   operation,
   target: v.exactOptional(target),
   sync: v.exactOptional(v.picklist(["async", "semi", "full"])),
@@ -109,6 +110,8 @@ const fault = v.variant(
   ),
 ) as v.GenericSchema<Fault>;
 
+const subjectRole = v.picklist([...roles, "node", "client"]);
+
 const plannedFault = v.strictObject({
   at: duration,
   lasts: duration,
@@ -116,10 +119,11 @@ const plannedFault = v.strictObject({
   duringChange: v.exactOptional(v.picklist(SHARD_CHANGES)),
   moment: v.exactOptional(v.strictObject({ kind: v.picklist(MOMENT_KINDS), nth: v.pipe(natural, v.minValue(1)) })),
   on: v.strictObject({
-    role: v.picklist([...roles, "node", "client"]),
+    role: subjectRole,
     choice: natural,
     count: v.exactOptional(v.pipe(natural, v.minValue(1))),
     zones: v.exactOptional(v.pipe(natural, v.minValue(1))),
+    and: v.exactOptional(v.strictObject({ role: subjectRole, choice: natural })),
   }),
   fault,
 });
@@ -219,7 +223,9 @@ function* inconsistencies({ cluster, clients, disks, limit, load }: Plan): Gener
   }
   const overload = load === undefined ? undefined : loadProblem(load, limit);
   if (overload !== undefined) yield overload;
-  const idle = clients.find(({ steps }) => steps.reduce((sum, { wait }) => sum + wait, 0) >= limit);
+  const idle = clients.find(
+    ({ steps }) => steps.reduce((sum, { wait, at = 0 }) => Math.max(sum, at) + wait, 0) >= limit,
+  );
   // Such a client cannot finish in time, and the design would be blamed for it.
   if (idle !== undefined) yield msg`clients: the waits of '${idle.name}' alone exceed the limit`;
   const problem = problemOf(clients);

@@ -41,6 +41,11 @@ export const LARGEST_VALUE = OPERATION_LIMITS.value;
 export interface ClientStep {
   /** The pause before it, on the client's clock. */
   readonly wait: Duration;
+  /**
+   * The pause does not begin before this time, counted like the times of faults. Waiting for it leaves no mark on a run, so
+   * such a step can be added to a plan without changing what happens before.
+   */
+  readonly at?: Duration;
   readonly operation: PlannedOperation;
   /** Which node a read asks. Default the primary. */
   readonly target?: ReadTarget;

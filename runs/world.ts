@@ -117,7 +117,7 @@ export function buildWorld(topology: Topology, planned: Plan, options: WorldOpti
   const clients: readonly Machine[] =
     load?.clients ??
     [...clientsByMachine(plan)].map(([name, processes]) => {
-      const machine = simulation.host(name, async (host) => {
+      const machine: Machine = simulation.host(name, async (host) => {
         const connection = topology.connect(host, plan.cluster, processes[0]?.[1].patience);
         await Promise.all(
           processes.map(([process, client]) =>
@@ -125,6 +125,7 @@ export function buildWorld(topology: Topology, planned: Plan, options: WorldOpti
               ...recorder,
               caller: { process, by: "client", workload: client.workload },
               ready,
+              until: (at) => phases.until(at, machine),
             }),
           ),
         );
@@ -198,7 +199,8 @@ export function buildWorld(topology: Topology, planned: Plan, options: WorldOpti
 
   const phases: Phases = new Phases(plan, { simulation, cluster, nemesis, clients });
   // Without faults, there are no phases to lead: the clients themselves wait until the cluster is ready.
-  if (plan.faults.length > 0 || plan.healing !== undefined || onCall !== undefined) {
+  const isTimed = plan.clients.some(({ steps }) => steps.some(({ at }) => at !== undefined));
+  if (isTimed || plan.faults.length > 0 || plan.healing !== undefined || onCall !== undefined) {
     simulation.at(POLL, () => phases.watch());
   }
 

@@ -95,6 +95,18 @@ export class Machine {
     return this.incarnations;
   }
 
+  /**
+   * Returns a function that calls `wake` in the current task after exactly some true time. Unlike a timer of the node, it
+   * draws no delay, so it changes nothing in a run before it is due.
+   */
+  alarm(wake: () => void): (delay: Duration) => void {
+    const { current: incarnation, kernel } = this;
+    if (incarnation === undefined) throw new MachineStateError(`${this.name} is not running`);
+    const task = incarnation.currentTask;
+    return (delay) =>
+      void kernel.schedule(delay, EventKind.TIMER, task, { fire: () => incarnation.deliver(task, wake) });
+  }
+
   /** Starts or restarts the node. @throws MachineStateError if it is running */
   restart(): void {
     if (this.current !== undefined)

@@ -10,6 +10,8 @@ import { sendForeignMessages } from "./foreign-messages.ts";
 
 /** A disk that does everything a million times slower would not finish one call within a run. */
 const SLOWEST = 1_000_000;
+/** "between" is for plans that name both ends of a link. */
+const DRAWN_SHAPES = PARTITION_SHAPES.filter((shape) => shape !== "between");
 const SYNC_FAILURES = ["stays-dirty", "marked-clean", "reported-once"] as const;
 
 /** Of a million packets, how many are struck. */
@@ -57,7 +59,7 @@ export const FAULTS = {
     strikes: "network",
     causesOutage: true,
     separates: true,
-    settings: { shape: setting(v.picklist(PARTITION_SHAPES), PARTITION_SHAPES, "isolate") },
+    settings: { shape: setting(v.picklist(PARTITION_SHAPES), DRAWN_SHAPES, "isolate") },
     strikeTogether: (subjects, { shape }, { simulation, hosts, healed }) => [
       cut(simulation.network, shape, subjects, hosts, healed),
     ],

@@ -30,6 +30,8 @@ export interface FaultSubject {
    * placement. Default: none.
    */
   readonly zones?: number;
+  /** One more host, such as the other end of a link. */
+  readonly and?: Pick<FaultSubject, "role" | "choice">;
 }
 
 /** The length of a fault that outlasts everything that clients do. It ends when the run is healed. */

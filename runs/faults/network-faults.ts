@@ -15,6 +15,7 @@ import { countedEffect, type Effect } from "./effect.ts";
  * - `from-nodes`: cuts the subjects off from the other servers; clients still reach them.
  * - `from-clients`: cuts the subjects off from clients; servers still reach them.
  * - `incoming`, `outgoing`: loses what others send to the subjects, or what they send; the other direction works.
+ * - `between`: cuts only the links between the subjects themselves. For a single one, it does the same as `from-nodes`.
  * - `halves`: splits the servers into a majority and a minority with the subject; clients reach both.
  * - `bridge`: splits the servers into two sides that are connected only through the subject.
  * - `ring`: lets each server reach only its neighbours. Of three servers all are neighbours, so each reaches only itself.
@@ -31,6 +32,7 @@ export const PARTITION_SHAPES = [
   "halves",
   "bridge",
   "ring",
+  "between",
 ] as const;
 
 export type PartitionShape = (typeof PARTITION_SHAPES)[number];
@@ -90,6 +92,9 @@ function rulesOf(shape: PartitionShape, subjects: readonly string[], { servers, 
       return [oneWay(subjects, clients), oneWay(clients, subjects)];
     case "from-nodes":
       return [partition(subjects, others)];
+    case "between":
+      if (subjects.length < 2) return [partition(subjects, others)];
+      return subjects.map((host, place) => partition([host], subjects.slice(place + 1)));
     default:
       break;
   }

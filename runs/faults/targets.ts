@@ -112,7 +112,8 @@ export function hostsOf(subject: FaultSubject, population: Population): string[]
     { length: count },
     (_, index) => candidates[(subject.choice + index) % candidates.length] as string,
   );
-  const { zones } = subject;
+  const { zones, and } = subject;
+  if (and !== undefined) chosen.push(...hostsOf(and, population).filter((host) => !chosen.includes(host)));
   if (zones === undefined) return chosen.sort();
   const { nodes } = population;
   const struck = new Set(nodes.flatMap((node, place) => (chosen.includes(node) ? [place % zones] : [])));

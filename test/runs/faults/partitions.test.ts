@@ -68,6 +68,7 @@ const EXPECTED: Readonly<Record<PartitionShape, Readonly<Record<1 | 2 | 3 | 5, s
     5: between("b", "acdexy"),
   },
   "from-nodes": { 1: [], 2: between("b", "a"), 3: between("b", "ac"), 5: between("b", "acde") },
+  between: { 1: [], 2: between("b", "a"), 3: between("b", "ac"), 5: between("b", "acde") },
   "from-clients": {
     1: between("a", "xy"),
     2: between("b", "xy"),
@@ -112,6 +113,10 @@ describe.each(PARTITION_SHAPES)("a partition of shape %s", (shape) => {
       for (const link of links) expect(link).toContain("x");
     }
   });
+});
+
+test("a partition between two hosts cuts their link and no other", async () => {
+  expect([...(await cutBy("between", ["b", "d"], 5)).links].sort()).toEqual(between("b", "d").sort());
 });
 
 test("a partition around several hosts cuts each of them off, but shapes that cut them from others leave them connected", async () => {
