@@ -38,6 +38,13 @@ function at({ x, y }: { readonly x: number; readonly y: number }): CSSProperties
   return { transform: `translate(${x}px,${y}px)` };
 }
 
+/** A partition moves nodes to other sides. Their elements must stay in place, or they would lose the keyboard's focus. */
+export function inStableOrder(cards: readonly Card[], { clients, nodes, disks }: Scene): Card[] {
+  const hosts = [...clients, ...nodes, ...disks].map(({ host }) => host);
+  const placeIn = ({ id }: Card): number => (hosts.includes(id) ? hosts.indexOf(id) : hosts.length);
+  return [...cards].sort((one, other) => placeIn(one) - placeIn(other));
+}
+
 export function CardView({
   card,
   action,
@@ -118,7 +125,7 @@ export function Network({
 }: LayerProps & { readonly action: Action<[from: string, to: string]> | undefined }) {
   const { cuts, sides, clients, nodes, disks } = scene;
   const isCut = (from: Card, to: Card): boolean => cuts.some((cut) => cut.from === from.id && cut.to === to.id);
-  const machines = stage.cards.filter(({ kind }) => kind !== "ranges");
+  const machines = inStableOrder(stage.cards, scene).filter(({ kind }) => kind !== "ranges");
   const [left, right] = sides.length > 1 ? stage.sides : [];
   const isAcross = (one: Card, other: Card): boolean =>
     one.kind === "node" &&

@@ -4,7 +4,7 @@ import { familyOf } from "../../report/designs/family.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { Film } from "../../report/picture/film.ts";
 import { useSize } from "../shell/use-size.ts";
-import { CardView, Marks, Messages, Network, Reads, type Action } from "./layers.tsx";
+import { CardView, inStableOrder, Marks, Messages, Network, Reads, type Action } from "./layers.tsx";
 import type { Mark } from "./marks.ts";
 import type { Part } from "./shapes.ts";
 import { stageOf } from "./stage.ts";
@@ -26,6 +26,7 @@ export interface PictureProps {
   readonly zoom?: string | undefined;
   readonly marks?: readonly Mark[] | undefined;
   readonly onNode?: Action<[host: string]> | undefined;
+  readonly onDisk?: Action<[host: string]> | undefined;
   readonly onLink?: Action<[from: string, to: string]> | undefined;
 }
 
@@ -40,6 +41,7 @@ export function Picture({
   zoom,
   marks = [],
   onNode,
+  onDisk,
   onLink,
 }: PictureProps) {
   const element = useRef<HTMLElement>(null);
@@ -55,13 +57,17 @@ export function Picture({
     () => (
       <>
         <Network scene={scene} stage={stage} words={words} action={onLink} />
-        {stage.cards.map((card) => (
-          <CardView key={card.id} card={card} action={card.kind === "node" ? onNode : undefined} />
+        {inStableOrder(stage.cards, scene).map((card) => (
+          <CardView
+            key={card.id}
+            card={card}
+            action={card.kind === "node" ? onNode : card.kind === "disk" ? onDisk : undefined}
+          />
         ))}
         <Reads scene={scene} stage={stage} />
       </>
     ),
-    [stage, onNode, onLink],
+    [stage, onNode, onDisk, onLink],
   );
   const told = useMemo(() => words.scene(scene).map((sentence, place) => <li key={place}>{sentence}</li>), [stage]);
   const canPress = onNode !== undefined || onLink !== undefined;
