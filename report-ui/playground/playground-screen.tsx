@@ -1,224 +1,240 @@
-import { useComputed, useSignal, type Signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
-import { scenarioSummary, topologySummary } from "../../report/messages/catalogue.ts";
+import { useComputed } from "@preact/signals";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { SECOND } from "../../host/time.ts";
+import { familyOf } from "../../report/designs/family.ts";
+import { topologySummary } from "../../report/messages/catalogue.ts";
 import { isMessageId } from "../../report/messages/english.ts";
-import { grouped, scenarioGroupOf } from "../../report/scenario-groups.ts";
-import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { keptCases } from "../../scenarios/kept-cases.ts";
-import type { Expectation } from "../../runs/scenario.ts";
-import { replayLine } from "../run/replay-line.ts";
-import type { OpenedRun } from "../run/run-session.ts";
-import { AskAnotherRun } from "../shell/ask-another-run.tsx";
-import { CopyButton } from "../shell/copy-button.tsx";
-import { keptRun } from "../shell/known-runs.ts";
+import type { Action } from "../picture/layers.tsx";
+import { Picture, PictureLegend } from "../picture/picture.tsx";
 import { usePage } from "../shell/page.ts";
-import { FileRefusedError, LARGEST_FILE, openFile } from "./open-file.ts";
+import { Controls, deedWords, linkDeed, powerDeed } from "./controls.tsx";
+import { Journal } from "./journal.tsx";
+import { LiveRun } from "./live-run.ts";
+import { OtherRuns } from "./other-runs.tsx";
+import { sessionOf, settingsOf } from "./session-address.ts";
+import { MODES, newSession, topologyOf, type Deed, type Session } from "./session.ts";
 import "./playground.css";
 
-/** The largest seed, as on the command line. */
-const MAX_SEED = 999_999_999_999;
+const NODE_COUNTS = [2, 3, 4, 5];
+const SPEEDS = [0.25, 1, 4];
+/** Milliseconds. A tab in the background gets no frames, and must not skip what it has missed. */
+const MAX_FRAME = 100;
 
-/** Runs any seed of any scenario on any design, and runs saved in files. */
+/** A running cluster that the reader can use and hurt. */
 export function PlaygroundScreen() {
   const page = usePage();
+  const { session, invalid } = sessionOf(page.settings);
+  const engine = page.helpers[0] ?? page.engine;
+  const [{ live, turn }, setRun] = useState(() => ({ live: new LiveRun(engine, session), turn: 0 }));
+  const begin = (next: Session): void => {
+    live.dispose();
+    setRun({ live: new LiveRun(engine, next), turn: turn + 1 });
+  };
+  const address = addressOf(session);
+  useEffect(() => {
+    // Another address than the run's own comes from a link, or from going back.
+    const isCurrent = page.route.peek().at === "playground" && addressOf(sessionOf(page.settings).session) === address;
+    if (isCurrent && address !== addressOf(live.session.peek())) begin(session);
+  }, [address]);
+  useEffect(() => () => live.dispose(), [live]);
+  const choose = (next: Session): void => {
+    begin(next);
+    page.set(settingsOf(next));
+  };
   return (
     <article class="playground">
       <header>
         <h1>{page.say("screen-playground")}</h1>
         <p class="lead">{page.say("playground-lead")}</p>
       </header>
-      <div class="playground-parts">
-        <SeedForm />
-        <div>
-          <Files />
-          <section>
-            <h2>{page.say("playground-code")}</h2>
-            <AskAnotherRun />
-          </section>
-        </div>
-      </div>
+      {invalid !== undefined && (
+        <p role="alert" class="refusal">
+          {page.say(`playground-invalid-${invalid.name}`, { value: invalid.value.slice(0, 60) })}
+        </p>
+      )}
+      <DesignChoice session={live.session.peek()} choose={choose} />
+      <Cluster key={turn} live={live} restart={() => choose(newSession(session.design, session.nodes))} />
+      <OtherRuns />
     </article>
   );
 }
 
-function SeedForm() {
+function addressOf(session: Session): string {
+  return JSON.stringify(settingsOf(session));
+}
+
+function DesignChoice({
+  session: { design, nodes },
+  choose,
+}: {
+  readonly session: Session;
+  readonly choose: (session: Session) => void;
+}) {
   const page = usePage();
-  const scenario = useSignal([...scenarios.keys()][0] ?? "");
-  const topology = useSignal([...(scenarios.get(scenario.value)?.expectations.keys() ?? [])][0] ?? "");
-  const seed = useSignal("3");
-  const problem = useComputed(() => seedOf(seed.value) === undefined);
-  const about = scenarios.get(scenario.value);
-  const expectation = about?.expectations.get(topology.value);
-  const opened = (): OpenedRun | undefined => {
-    const number = seedOf(seed.value);
-    if (number === undefined) return undefined;
-    return page.runOf({ scenario: scenario.value, topology: topology.value, seed: number });
-  };
-  const run = (event: Event): void => {
-    event.preventDefault();
-    const asked = opened();
-    if (asked !== undefined) page.show(asked);
+  const family = familyOf(design);
+  const modes = [...new Set([...(family === "other" ? [] : MODES[family]), design])];
+  const nameOf = (mode: string): string => {
+    const id = `playground-mode-${mode}`;
+    return isMessageId(id) ? page.say(id) : mode;
   };
   return (
-    <form class="seed-form" onSubmit={run}>
-      <h2>{page.say("playground-seed")}</h2>
-      <label>
-        {page.say("playground-scenario")}
-        <select value={scenario.value} onChange={({ currentTarget }) => (scenario.value = currentTarget.value)}>
-          {grouped([...scenarios.keys()], scenarioGroupOf).map(({ group, members }) => (
-            <optgroup key={group} label={page.say(`scenario-group-${group}`)}>
-              {members.map((name) => (
-                <option key={name} value={name}>
-                  {name}
+    <div class="design-choice">
+      <div class="design-tabs" role="group" aria-label={page.say("playground-design")}>
+        {(Object.keys(MODES) as (keyof typeof MODES)[]).map((each) => (
+          <button
+            key={each}
+            type="button"
+            data-design={each}
+            aria-pressed={each === family}
+            onClick={() => choose(newSession(MODES[each][0], nodes))}
+          >
+            {page.say(each === "single" ? "playground-single" : `design-name-${each}`)}
+          </button>
+        ))}
+      </div>
+      {family !== "single" && (
+        <>
+          <label>
+            {page.say("playground-mode")}
+            <select value={design} onChange={({ currentTarget }) => choose(newSession(currentTarget.value, nodes))}>
+              {modes.map((mode) => (
+                <option key={mode} value={mode}>
+                  {nameOf(mode)}
                 </option>
               ))}
-            </optgroup>
-          ))}
-        </select>
-      </label>
-      <p class="hint">{about === undefined ? "" : scenarioSummary(about.name, about.summary, page.language.value)}</p>
-      <label>
-        {page.say("playground-topology")}
-        <Select value={topology} options={[...topologies.keys()]} />
-      </label>
-      <p class="hint">
-        {topologySummary(topology.value, topologies.get(topology.value)?.summary ?? "", page.language.value)}{" "}
-        <Foreseen expectation={expectation} />
-      </p>
-      <label>
-        {page.say("playground-seed-label")}
-        <span class="seed-field">
-          <input
-            inputMode="numeric"
-            class="figures"
-            value={seed.value}
-            aria-invalid={problem.value}
-            onInput={({ currentTarget }) => (seed.value = currentTarget.value)}
-          />
-          <button type="button" onClick={() => (seed.value = String((seedOf(seed.value) ?? 0) + 1))}>
-            {page.say("playground-next-seed")}
-          </button>
-        </span>
-      </label>
-      {problem.value && (
-        <p role="alert" class="bad">
-          {page.say("playground-no-seed")}
-        </p>
+            </select>
+          </label>
+          <label>
+            {page.say("playground-nodes")}
+            <select
+              value={nodes}
+              onChange={({ currentTarget }) => choose(newSession(design, Number(currentTarget.value)))}
+            >
+              {[...new Set([...NODE_COUNTS, nodes])].map((count) => (
+                <option key={count} value={count}>
+                  {count}
+                </option>
+              ))}
+            </select>
+          </label>
+        </>
       )}
-      <div class="form-actions">
-        <button type="submit" class="primary" disabled={problem.value}>
-          {page.say("playground-run")}
-        </button>
-        <CopyButton
-          label={page.say("run-copy-command")}
-          text={() => {
-            const asked = opened();
-            return asked === undefined ? "" : replayLine(asked, page);
-          }}
-        />
-      </div>
-    </form>
+      <p class="hint">{topologySummary(design, topologyOf({ design }).summary, page.language.value)}</p>
+    </div>
   );
 }
 
-function seedOf(text: string): number | undefined {
-  const value = /^\d{1,12}$/.test(text.trim()) ? Number(text) : NaN;
-  return value <= MAX_SEED ? value : undefined;
-}
-
-function Select({ value, options }: { readonly value: Signal<string>; readonly options: readonly string[] }) {
-  return (
-    <select value={value.value} onChange={({ currentTarget }) => (value.value = currentTarget.value)}>
-      {options.map((option) => (
-        <option key={option} value={option}>
-          {option}
-        </option>
-      ))}
-    </select>
-  );
-}
-
-/** Shows what the scenario expects of the design. */
-function Foreseen({ expectation }: { readonly expectation: Expectation | undefined }) {
+function Cluster({ live, restart }: { readonly live: LiveRun; readonly restart: () => void }) {
   const page = usePage();
-  if (expectation === undefined) return <span class="faint">{page.say("playground-not-foreseen")}</span>;
-  if (expectation.kind === "holds") return <span class="ok">{page.say("playground-foresees-holds")}</span>;
-  const id = `title-${expectation.finding}`;
-  const finding = isMessageId(id) ? page.say(id) : expectation.finding;
-  return <span class="warn">{page.say("playground-foresees", { finding })}</span>;
-}
-
-function Files() {
-  const page = usePage();
-  const refused = useSignal<{ readonly file: string; readonly error: FileRefusedError } | undefined>(undefined);
-  const open = (file: string, text: string): void => {
-    try {
-      const opened = openFile(file, text);
-      refused.value = undefined;
-      page.show(opened);
-    } catch (error) {
-      if (!(error instanceof FileRefusedError)) throw error;
-      refused.value = { file, error };
-    }
-  };
-  const read = async (file: File): Promise<void> => {
-    if (file.size > LARGEST_FILE)
-      refused.value = { file: file.name, error: new FileRefusedError("too-large", "8 MiB") };
-    else {
-      await file.text().then(
-        (text) => open(file.name, text),
-        // The reader has dropped a folder, or the file is gone.
-        (error: unknown) =>
-          (refused.value = { file: file.name, error: new FileRefusedError("unreadable", String(error)) }),
-      );
-    }
-  };
-  const take = async (input: HTMLInputElement): Promise<void> => {
-    const [file] = input.files ?? [];
-    if (file !== undefined) await read(file);
-    // Reset the field, so that the same file can be chosen again after it was edited.
-    input.value = "";
-  };
-  const dropped = page.dropped.value;
   useEffect(() => {
-    if (dropped === undefined) return;
-    page.dropped.value = undefined;
-    void read(dropped);
-  }, [dropped]);
-  const error = refused.value?.error;
+    const still = matchMedia("(prefers-reduced-motion: reduce)");
+    let before = performance.now();
+    let frame = requestAnimationFrame(function next(now) {
+      frame = requestAnimationFrame(next);
+      live.advance(Math.min(MAX_FRAME, Math.max(0, now - before)), still.matches);
+      before = now;
+    });
+    let written = addressOf(live.session.peek());
+    const unsubscribe = live.session.subscribe((session) => {
+      if (addressOf(session) === written || page.route.peek().at !== "playground") return;
+      written = addressOf(session);
+      page.set(settingsOf(session));
+    });
+    return () => {
+      cancelAnimationFrame(frame);
+      unsubscribe();
+    };
+  }, [live]);
   return (
-    <section>
-      <h2>{page.say("playground-files")}</h2>
-      <p class="hint">{page.say("playground-files-hint")}</p>
-      <label class="button file-field">
-        {page.say("playground-open")}
-        <input
-          class="hidden-text"
-          type="file"
-          accept=".json,application/json"
-          onChange={({ currentTarget }) => void take(currentTarget)}
-        />
-      </label>
-      {error !== undefined && (
+    <div class="live" data-design={familyOf(live.session.peek().design)}>
+      <div class="live-stage" aria-busy={live.isBehind.value}>
+        <Transport live={live} restart={restart} />
+        <Stage live={live} />
+      </div>
+      <Controls live={live} />
+      <Journal live={live} />
+    </div>
+  );
+}
+
+function Stage({ live }: { readonly live: LiveRun }) {
+  const page = usePage();
+  const [take, problem, language] = [live.take.value, live.problem.value, page.language.value];
+  const actions = useMemo(() => {
+    const actionOf = <Subject extends string[]>(deedOf: (...subject: Subject) => Deed): Action<Subject> => ({
+      label: (...subject) => deedWords(deedOf(...subject), page),
+      act: (...subject) => live.act(deedOf(...subject)),
+    });
+    const onNode = actionOf((host: string) => powerDeed(live, host));
+    return {
+      onNode,
+      onDisk: onNode,
+      onLink: actionOf((host: string, other: string) => linkDeed(live, host, other)),
+    };
+    // Each act changes what a click does, and so its label.
+  }, [live, language, live.session.value.acts, live.done.value]);
+  const failure = problem ?? take?.outcome.failure;
+  return (
+    <>
+      {failure !== undefined && (
         <p role="alert" class="refusal">
-          <b>{page.say("refused-title", { file: refused.value?.file ?? "" })}</b>{" "}
-          {page.say(`refused-${error.reason}`, { detail: error.detail })}
-          {error.reason !== "too-large" && <span class="refusal-detail mono">{error.detail}</span>}
+          {page.say("playground-failed", { reason: failure })}
         </p>
       )}
-      <h3>{page.say("playground-kept")}</h3>
-      <ul class="kept-cases">
-        {[...keptCases()].map(([path, kept]) => (
-          <li key={path}>
-            <button type="button" class="link" onClick={() => page.show(keptRun(path, kept, page.build))}>
-              {path.slice(path.lastIndexOf("/") + 1)}
-            </button>{" "}
-            <span class="hint">
-              {kept.plan.topology} · {page.words({ id: `title-${kept.shows.finding}`, params: {} })}
-            </span>
-          </li>
+      {take === undefined ? (
+        problem === undefined && <p class="live-starting faint">{page.say("playground-starting")}</p>
+      ) : (
+        <>
+          <Picture
+            film={take.film}
+            moment={live.moment}
+            topology={take.session.design}
+            language={language}
+            {...actions}
+          />
+          <PictureLegend topology={take.session.design} language={language} />
+        </>
+      )}
+    </>
+  );
+}
+
+function Transport({ live, restart }: { readonly live: LiveRun; readonly restart: () => void }) {
+  const page = usePage();
+  const clock = useComputed(() => `${(live.now.value / SECOND).toFixed(3)} s`);
+  const playing = live.playing.value;
+  return (
+    <div class="live-transport">
+      <button type="button" class="live-pause" onClick={() => (live.playing.value = !playing)}>
+        <span aria-hidden="true">{playing ? "❚❚" : "▶"}</span>{" "}
+        {page.say(playing ? "playground-pause" : "playground-play")}
+      </button>
+      <button type="button" onClick={() => live.step()}>
+        {page.say("playground-step")}
+      </button>
+      <button type="button" onClick={() => live.goTo(live.now.peek() + SECOND)}>
+        {page.say("playground-skip")}
+      </button>
+      <select
+        aria-label={page.say("playground-speed")}
+        value={live.speed.value}
+        onChange={({ currentTarget }) => (live.speed.value = Number(currentTarget.value))}
+      >
+        {SPEEDS.map((speed) => (
+          <option key={speed} value={speed}>
+            {speed} ×
+          </option>
         ))}
-      </ul>
-    </section>
+      </select>
+      <span class="live-clock figures" role="timer" aria-label={page.say("playground-clock")}>
+        {clock}
+      </span>
+      <span class="warn" role="status">
+        {live.isOver.value && page.say("playground-over")}
+      </span>
+      <button type="button" class="quiet" onClick={restart}>
+        {page.say("playground-restart")}
+      </button>
+    </div>
   );
 }

@@ -30,6 +30,7 @@ import { marksChinese } from "./marks.ts";
 import { metricsChinese } from "./metrics.ts";
 import { pageChinese } from "./page.ts";
 import { pictureChinese } from "./picture.ts";
+import { playgroundChinese } from "./playground.ts";
 import { planChinese } from "./plan.ts";
 import { runScreensChinese } from "./run-screens.ts";
 import { storedChinese } from "./stored.ts";
@@ -233,6 +234,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...metricsChinese,
   ...pageChinese,
   ...pictureChinese,
+  ...playgroundChinese,
   ...planChinese,
   ...runScreensChinese,
   ...storedChinese,

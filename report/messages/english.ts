@@ -29,6 +29,7 @@ import { marksEnglish } from "./marks.ts";
 import { metricsEnglish } from "./metrics.ts";
 import { pageEnglish } from "./page.ts";
 import { pictureEnglish } from "./picture.ts";
+import { playgroundEnglish } from "./playground.ts";
 import { planEnglish } from "./plan.ts";
 import { runScreensEnglish } from "./run-screens.ts";
 import { storedEnglish } from "./stored.ts";
@@ -248,6 +249,7 @@ const messages = {
   ...metricsEnglish,
   ...pageEnglish,
   ...pictureEnglish,
+  ...playgroundEnglish,
   ...planEnglish,
   ...runScreensEnglish,
   ...storedEnglish,

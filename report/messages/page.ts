@@ -95,24 +95,6 @@ export const pageEnglish = {
   "fingerprint-differs-same-build":
     "Build {build} reported fingerprint {known}. This page runs the same build ({here}), yet the run differs: this is a bug in the simulator or in this browser.",
 
-  "playground-lead":
-    "Run any scenario on any design with any seed, here in this page, on the same engine that the report measured.",
-  "playground-seed": "Run a seed",
-  "playground-scenario": "Scenario",
-  "playground-topology": "Design and mode",
-  "playground-seed-label": "Seed",
-  "playground-next-seed": "next",
-  "playground-run": "Run",
-  "playground-no-seed": "A seed is a whole number with at most twelve digits.",
-  "playground-foresees": "Expected by the scenario: {finding}.",
-  "playground-foresees-holds": "Expected by the scenario: no violation.",
-  "playground-not-foreseen": "The scenario has no special expectation for this design: it should keep its promises.",
-  "playground-files": "Open a case",
-  "playground-files-hint":
-    "A case written by faultline shrink, a plan printed by faultline replay --plan, or a file saved from this page. You can also drop it anywhere on the page.",
-  "playground-open": "Choose a file …",
-  "playground-kept": "Cases that come with this build",
-  "playground-code": "Go to a moment",
   "refused-title": "Could not open {file}.",
   "refused-unreadable": "The browser cannot read it.",
   "refused-too-large": "It is larger than {detail}.",
@@ -282,23 +264,6 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "fingerprint-differs-same-build":
     "构建 {build} 报告的指纹为 {known}。本页运行的正是同一构建（{here}），结果却不同：这是模拟器或此浏览器的缺陷。",
 
-  "playground-lead": "任意场景、任意设计、任意种子，就在本页中运行，所用的引擎与报告中的相同。",
-  "playground-seed": "运行一个种子",
-  "playground-scenario": "场景",
-  "playground-topology": "设计与模式",
-  "playground-seed-label": "种子",
-  "playground-next-seed": "下一个",
-  "playground-run": "运行",
-  "playground-no-seed": "种子是不超过十二位的整数。",
-  "playground-foresees": "场景预期：{finding}。",
-  "playground-foresees-holds": "场景预期：不会违反承诺。",
-  "playground-not-foreseen": "场景对此设计没有特别的预期：它应当守住承诺。",
-  "playground-files": "打开案例",
-  "playground-files-hint":
-    "faultline shrink 写出的案例、faultline replay --plan 打印的计划，或从本页保存的文件。也可以把文件拖放到本页的任何位置。",
-  "playground-open": "选择文件……",
-  "playground-kept": "本构建自带的案例",
-  "playground-code": "前往某个时刻",
   "refused-title": "无法打开 {file}。",
   "refused-unreadable": "浏览器无法读取它。",
   "refused-too-large": "它大于 {detail}。",

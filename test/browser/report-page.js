@@ -15,6 +15,7 @@ import { buildPage } from "../../tooling/build-page.js";
 import { bundleForNode } from "../support/bundle-for-node.js";
 import { run } from "../support/run.js";
 import { launchChromium } from "./chromium.js";
+import { usePlayground } from "./playground.js";
 import { doReaderTasks } from "./reader-tasks.js";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -303,6 +304,7 @@ async function followCode(context, address, build) {
   const code = await page.evaluate("navigator.clipboard.readText()");
   await page.goto(`${address}#playground`);
   await page.reload();
+  await page.locator(".other-runs summary").click();
   await page.locator(".ask-code input").fill(String(code));
   await page.locator(".ask-code button").click();
   await page.waitForSelector(".story-time");
@@ -539,6 +541,18 @@ try {
       check("the page caused no errors and no requests", problems.length === 0, problems);
       await page.close();
       await decide(context, address);
+      for (const { name, lang } of LANGUAGES) {
+        const say = (/** @type {string} */ id, params = {}) => render({ id, params }, lang);
+        await usePlayground(name, {
+          check,
+          checkAccess,
+          faultline,
+          say,
+          open: () => openPage(context),
+          address,
+          folder,
+        });
+      }
       await readStory(context, address, report.build);
     }),
     asReader(async (context, browser) => {

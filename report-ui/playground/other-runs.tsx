@@ -1,0 +1,234 @@
+import { useComputed, useSignal, type Signal } from "@preact/signals";
+import { useEffect, useRef } from "preact/hooks";
+import { scenarioSummary, topologySummary } from "../../report/messages/catalogue.ts";
+import { isMessageId } from "../../report/messages/english.ts";
+import { grouped, scenarioGroupOf } from "../../report/scenario-groups.ts";
+import { scenarios, topologies } from "../../scenarios/catalogue.ts";
+import { keptCases } from "../../scenarios/kept-cases.ts";
+import type { Expectation } from "../../runs/scenario.ts";
+import { replayLine } from "../run/replay-line.ts";
+import type { OpenedRun } from "../run/run-session.ts";
+import { AskAnotherRun } from "../shell/ask-another-run.tsx";
+import { CopyButton } from "../shell/copy-button.tsx";
+import { keptRun } from "../shell/known-runs.ts";
+import { usePage } from "../shell/page.ts";
+import { FileRefusedError, LARGEST_FILE, openFile } from "./open-file.ts";
+import "./other-runs.css";
+
+/** The largest seed, as on the command line. */
+const MAX_SEED = 999_999_999_999;
+
+/** Runs any seed of any scenario on any design, and runs saved in files. */
+export function OtherRuns() {
+  const isOpen = useSignal(false);
+  const page = usePage();
+  const element = useRef<HTMLDetailsElement>(null);
+  useEffect(() => {
+    if (isOpen.value) element.current?.scrollIntoView({ block: "nearest" });
+  }, [isOpen.value]);
+  return (
+    <details
+      class="other-runs"
+      ref={element}
+      open={isOpen.value}
+      onToggle={({ currentTarget }) => (isOpen.value = currentTarget.open)}
+    >
+      <summary>{page.say("playground-others")}</summary>
+      <div class="playground-parts">
+        <SeedForm />
+        <div>
+          <Files onRefusal={() => (isOpen.value = true)} />
+          <section>
+            <h2>{page.say("playground-code")}</h2>
+            <AskAnotherRun />
+          </section>
+        </div>
+      </div>
+    </details>
+  );
+}
+
+function SeedForm() {
+  const page = usePage();
+  const scenario = useSignal([...scenarios.keys()][0] ?? "");
+  const topology = useSignal([...(scenarios.get(scenario.value)?.expectations.keys() ?? [])][0] ?? "");
+  const seed = useSignal("3");
+  const problem = useComputed(() => seedOf(seed.value) === undefined);
+  const about = scenarios.get(scenario.value);
+  const expectation = about?.expectations.get(topology.value);
+  const opened = (): OpenedRun | undefined => {
+    const number = seedOf(seed.value);
+    if (number === undefined) return undefined;
+    return page.runOf({ scenario: scenario.value, topology: topology.value, seed: number });
+  };
+  const run = (event: Event): void => {
+    event.preventDefault();
+    const asked = opened();
+    if (asked !== undefined) page.show(asked);
+  };
+  return (
+    <form class="seed-form" onSubmit={run}>
+      <h2>{page.say("playground-seed")}</h2>
+      <label>
+        {page.say("playground-scenario")}
+        <select value={scenario.value} onChange={({ currentTarget }) => (scenario.value = currentTarget.value)}>
+          {grouped([...scenarios.keys()], scenarioGroupOf).map(({ group, members }) => (
+            <optgroup key={group} label={page.say(`scenario-group-${group}`)}>
+              {members.map((name) => (
+                <option key={name} value={name}>
+                  {name}
+                </option>
+              ))}
+            </optgroup>
+          ))}
+        </select>
+      </label>
+      <p class="hint">{about === undefined ? "" : scenarioSummary(about.name, about.summary, page.language.value)}</p>
+      <label>
+        {page.say("playground-topology")}
+        <Select value={topology} options={[...topologies.keys()]} />
+      </label>
+      <p class="hint">
+        {topologySummary(topology.value, topologies.get(topology.value)?.summary ?? "", page.language.value)}{" "}
+        <Foreseen expectation={expectation} />
+      </p>
+      <label>
+        {page.say("playground-seed-label")}
+        <span class="seed-field">
+          <input
+            inputMode="numeric"
+            class="figures"
+            value={seed.value}
+            aria-invalid={problem.value}
+            onInput={({ currentTarget }) => (seed.value = currentTarget.value)}
+          />
+          <button type="button" onClick={() => (seed.value = String((seedOf(seed.value) ?? 0) + 1))}>
+            {page.say("playground-next-seed")}
+          </button>
+        </span>
+      </label>
+      {problem.value && (
+        <p role="alert" class="bad">
+          {page.say("playground-no-seed")}
+        </p>
+      )}
+      <div class="form-actions">
+        <button type="submit" class="primary" disabled={problem.value}>
+          {page.say("playground-run")}
+        </button>
+        <CopyButton
+          label={page.say("run-copy-command")}
+          text={() => {
+            const asked = opened();
+            return asked === undefined ? "" : replayLine(asked, page);
+          }}
+        />
+      </div>
+    </form>
+  );
+}
+
+function seedOf(text: string): number | undefined {
+  const value = /^\d{1,12}$/.test(text.trim()) ? Number(text) : NaN;
+  return value <= MAX_SEED ? value : undefined;
+}
+
+function Select({ value, options }: { readonly value: Signal<string>; readonly options: readonly string[] }) {
+  return (
+    <select value={value.value} onChange={({ currentTarget }) => (value.value = currentTarget.value)}>
+      {options.map((option) => (
+        <option key={option} value={option}>
+          {option}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+/** Shows what the scenario expects of the design. */
+function Foreseen({ expectation }: { readonly expectation: Expectation | undefined }) {
+  const page = usePage();
+  if (expectation === undefined) return <span class="faint">{page.say("playground-not-foreseen")}</span>;
+  if (expectation.kind === "holds") return <span class="ok">{page.say("playground-foresees-holds")}</span>;
+  const id = `title-${expectation.finding}`;
+  const finding = isMessageId(id) ? page.say(id) : expectation.finding;
+  return <span class="warn">{page.say("playground-foresees", { finding })}</span>;
+}
+
+function Files({ onRefusal }: { readonly onRefusal: () => void }) {
+  const page = usePage();
+  const refused = useSignal<{ readonly file: string; readonly error: FileRefusedError } | undefined>(undefined);
+  const open = (file: string, text: string): void => {
+    try {
+      const opened = openFile(file, text);
+      refused.value = undefined;
+      page.show(opened);
+    } catch (error) {
+      if (!(error instanceof FileRefusedError)) throw error;
+      refused.value = { file, error };
+    }
+  };
+  const read = async (file: File): Promise<void> => {
+    if (file.size > LARGEST_FILE)
+      refused.value = { file: file.name, error: new FileRefusedError("too-large", "8 MiB") };
+    else {
+      await file.text().then(
+        (text) => open(file.name, text),
+        // The reader has dropped a folder, or the file is gone.
+        (error: unknown) =>
+          (refused.value = { file: file.name, error: new FileRefusedError("unreadable", String(error)) }),
+      );
+    }
+  };
+  const take = async (input: HTMLInputElement): Promise<void> => {
+    const [file] = input.files ?? [];
+    if (file !== undefined) await read(file);
+    // Reset the field, so that the same file can be chosen again after it was edited.
+    input.value = "";
+  };
+  const dropped = page.dropped.value;
+  useEffect(() => {
+    if (dropped === undefined) return;
+    page.dropped.value = undefined;
+    void read(dropped);
+  }, [dropped]);
+  const error = refused.value?.error;
+  useEffect(() => {
+    if (error !== undefined) onRefusal();
+  }, [error]);
+  return (
+    <section>
+      <h2>{page.say("playground-files")}</h2>
+      <p class="hint">{page.say("playground-files-hint")}</p>
+      <label class="button file-field">
+        {page.say("playground-open")}
+        <input
+          class="hidden-text"
+          type="file"
+          accept=".json,application/json"
+          onChange={({ currentTarget }) => void take(currentTarget)}
+        />
+      </label>
+      {error !== undefined && (
+        <p role="alert" class="refusal">
+          <b>{page.say("refused-title", { file: refused.value?.file ?? "" })}</b>{" "}
+          {page.say(`refused-${error.reason}`, { detail: error.detail })}
+          {error.reason !== "too-large" && <span class="refusal-detail mono">{error.detail}</span>}
+        </p>
+      )}
+      <h3>{page.say("playground-kept")}</h3>
+      <ul class="kept-cases">
+        {[...keptCases()].map(([path, kept]) => (
+          <li key={path}>
+            <button type="button" class="link" onClick={() => page.show(keptRun(path, kept, page.build))}>
+              {path.slice(path.lastIndexOf("/") + 1)}
+            </button>{" "}
+            <span class="hint">
+              {kept.plan.topology} · {page.words({ id: `title-${kept.shows.finding}`, params: {} })}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

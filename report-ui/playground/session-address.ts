@@ -1,0 +1,97 @@
+import { SECOND } from "../../host/time.ts";
+import { topologies } from "../../scenarios/catalogue.ts";
+import type { Settings } from "../shell/route.ts";
+import {
+  KEYS,
+  MAX_ACTS,
+  MAX_NODES,
+  MAX_UNTIL,
+  MIN_NODES,
+  MODES,
+  newSession,
+  serversOf,
+  topologyOf,
+  type Act,
+  type Session,
+} from "./session.ts";
+
+/** Returns the settings of a session's address: `design=raft:lease&nodes=5&did=900000.off.node-1_950000.write.x&until=8`. */
+export function settingsOf({ design, nodes, acts, until }: Session): Record<string, string | undefined> {
+  const isTouched = acts.length > 0;
+  return {
+    design,
+    nodes: nodes === newSession().nodes ? undefined : String(nodes),
+    did: isTouched ? acts.map(codeOf).join("_") : undefined,
+    until: isTouched ? String(until / SECOND) : undefined,
+  };
+}
+
+function codeOf(act: Act): string {
+  const subjects = [
+    ...("host" in act ? [act.host] : []),
+    ...("other" in act ? [act.other] : "action" in act ? [act.action] : "key" in act ? [act.key] : []),
+  ];
+  return [act.at, act.kind, ...subjects].join(".");
+}
+
+/** A session as far as its address is valid, and the first setting that is not. */
+export interface ReadSession {
+  readonly session: Session;
+  readonly invalid?: { readonly name: "design" | "nodes" | "did" | "until"; readonly value: string };
+}
+
+export function sessionOf({ design = newSession().design, nodes, did, until }: Settings): ReadSession {
+  const mode = Object.entries(MODES).find(([family]) => family === design)?.[1][0] ?? design;
+  if (!topologies.has(mode)) return { session: newSession(), invalid: { name: "design", value: design } };
+  if (nodes !== undefined && !isWithin(nodes, MIN_NODES, MAX_NODES))
+    return { session: newSession(mode), invalid: { name: "nodes", value: nodes } };
+  const session = newSession(mode, nodes === undefined ? undefined : Number(nodes));
+  if (until !== undefined && !isWithin(until, 1, MAX_UNTIL / SECOND))
+    return { session, invalid: { name: "until", value: until } };
+  const end = until === undefined ? session.until : Number(until) * SECOND;
+  const acts: Act[] = [];
+  for (const code of did?.split("_") ?? []) {
+    const act = actOf(code, session);
+    if (act === undefined || act.at <= (acts.at(-1)?.at ?? 0) || act.at >= end || acts.length >= MAX_ACTS)
+      return { session, invalid: { name: "did", value: code } };
+    acts.push(act);
+  }
+  return { session: { ...session, acts, until: end } };
+}
+
+function isWithin(text: string, min: number, max: number): boolean {
+  return /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max;
+}
+
+function actOf(code: string, session: Session): Act | undefined {
+  const [time = "", kind, first = "", second = ""] = code.split(".");
+  if (!isWithin(time, 0, MAX_UNTIL)) return undefined;
+  const at = Number(time);
+  const { nodes, all } = serversOf(session);
+  switch (kind) {
+    case "off":
+    case "on":
+    case "isolate":
+    case "rejoin":
+      return all.includes(first) ? { at, kind, host: first } : undefined;
+    case "cut":
+    case "heal":
+      return all.includes(first) && all.includes(second) && first !== second
+        ? { at, kind, host: first, other: second }
+        : undefined;
+    case "operate":
+      return nodes.includes(first) && topologyOf(session).actions.some(({ name }) => name === second)
+        ? { at, kind, host: first, action: second }
+        : undefined;
+    case "write":
+    case "read":
+    case "read-replica":
+      return KEYS.some((key) => key === first) ? { at, kind, key: first } : undefined;
+    case "repair":
+    case "quiet":
+    case "busy":
+      return { at, kind };
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,114 @@
+import { SECOND, type Duration } from "../../host/time.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
+import type { Topology } from "../../topologies/topology.ts";
+
+/** What a reader can do to a cluster. */
+export type Deed =
+  | { readonly kind: "off" | "on" | "isolate" | "rejoin"; readonly host: string }
+  | { readonly kind: "cut" | "heal"; readonly host: string; readonly other: string }
+  | { readonly kind: "operate"; readonly host: string; readonly action: string }
+  | { readonly kind: "write" | "read" | "read-replica"; readonly key: string }
+  /** "quiet" and "busy" stop and start the client in the background. */
+  | { readonly kind: "repair" | "quiet" | "busy" };
+
+/** A deed and its time, which counts from when the cluster was ready. */
+export type Act = Deed & { readonly at: Duration };
+
+/** Everything that decides a run of the playground. */
+export interface Session {
+  readonly design: string;
+  readonly nodes: number;
+  /** In order of time. */
+  readonly acts: readonly Act[];
+  /** When the clients stop and the final check begins. It moves on before the reader gets there. */
+  readonly until: Duration;
+}
+
+/** The modes on offer, by design. The first of each is its default. */
+export const MODES = {
+  single: ["single"],
+  "shared-disk": ["shared-disk:careful", "shared-disk:as-written"],
+  "wal-stream": [
+    "wal-stream:async",
+    "wal-stream:semi",
+    "wal-stream:full",
+    "wal-stream:semi:supervised",
+    "wal-stream:async:as-written",
+    "wal-stream:semi:as-written",
+  ],
+  raft: ["raft:read-index", "raft:lease", "raft:leader", "raft:as-written"],
+  sharded: ["sharded:read-index", "sharded:as-written"],
+} as const;
+
+export const KEYS = ["x", "y", "z"] as const;
+export const MIN_NODES = 2;
+export const MAX_NODES = 9;
+/** Each act runs the whole plan again, so a session cannot grow without end. */
+export const MAX_UNTIL: Duration = 600 * SECOND;
+export const MAX_ACTS = 500;
+
+export function newSession(design: string = MODES.raft[0], nodes = 3): Session {
+  return { design, nodes, acts: [], until: 6 * SECOND };
+}
+
+export function topologyOf({ design }: Pick<Session, "design">): Topology {
+  return topologyNamed(design) as Topology;
+}
+
+/** Returns the machines that a reader can strike: the nodes, then the server of a shared disk. */
+export function serversOf(session: Session): { readonly nodes: string[]; readonly all: string[] } {
+  const placed = topologyOf(session).place({ replicas: session.nodes - 1, engine: {} });
+  const nodes = placed.nodes.map(({ name }) => name);
+  return { nodes, all: placed.sharedDisk === undefined ? nodes : [...nodes, placed.sharedDisk] };
+}
+
+/** A time in which a machine has no power (one host), or a link is cut (two). */
+export interface Outage {
+  readonly hosts: readonly string[];
+  readonly from: Duration;
+  /** undefined while it lasts. */
+  to: Duration | undefined;
+}
+
+/** Returns the outages that some acts cause, in the order in which they begin. */
+export function outagesOf(acts: readonly Act[], servers: readonly string[]): Outage[] {
+  const outages: Outage[] = [];
+  for (const act of acts) {
+    const begins = act.kind === "off" || act.kind === "cut" || act.kind === "isolate";
+    for (const hosts of act.kind === "repair" ? outages.map((each) => each.hosts) : subjectsOf(act, servers)) {
+      const open = openOutage(outages, ...hosts);
+      if (begins && open === undefined) outages.push({ hosts, from: act.at, to: undefined });
+      if (!begins && open !== undefined) open.to = act.at;
+    }
+  }
+  return outages;
+}
+
+/** Finds the lasting outage of a machine, or of the link between two. */
+export function openOutage(outages: readonly Outage[], ...hosts: readonly string[]): Outage | undefined {
+  return outages.find(
+    (each) =>
+      each.to === undefined && each.hosts.length === hosts.length && hosts.every((host) => each.hosts.includes(host)),
+  );
+}
+
+function subjectsOf(act: Act, servers: readonly string[]): (readonly string[])[] {
+  switch (act.kind) {
+    case "off":
+    case "on":
+      return [[act.host]];
+    case "cut":
+    case "heal":
+      return [[act.host, act.other]];
+    case "isolate":
+    case "rejoin":
+      return servers.filter((other) => other !== act.host).map((other) => [act.host, other]);
+    default:
+      return [];
+  }
+}
+
+/** Whether the client in the background works after these acts. */
+export function isBusy(acts: readonly Act[]): boolean {
+  return acts.findLast(({ kind }) => kind === "quiet" || kind === "busy")?.kind !== "quiet";
+}

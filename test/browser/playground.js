@@ -1,0 +1,114 @@
+/** Uses the playground like a reader: by pointer and keyboard, through a shared link, and on in a terminal. */
+import { join } from "node:path";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+/**
+ * @typedef {object} Tools
+ * @property {(what: string, holds: boolean, seen?: unknown) => void} check
+ * @property {(page: Page, what: string) => Promise<void>} checkAccess
+ * @property {(words: readonly string[], allowed: readonly number[]) => Promise<string>} faultline
+ * @property {(id: string, params?: object) => string} say returns a text of the page in the reader's language
+ * @property {() => Promise<{ readonly page: Page, readonly problems: readonly string[] }>} open opens a new page
+ * @property {string} address
+ * @property {string} folder for downloads
+ */
+
+/**
+ * @param {string} language the name of the language in its own words
+ * @param {Tools} tools
+ */
+export async function usePlayground(language, { check, checkAccess, faultline, say, open, address, folder }) {
+  const { page, problems } = await open();
+  const settled = () => page.waitForSelector('.live-stage[aria-busy="false"]');
+  /** @param {string} id @param {object} [params] @param {string} [within] */
+  const button = (id, params, within = ".playground") =>
+    page.locator(within).getByRole("button", { name: say(id, params), exact: true });
+  /** @param {string} id @param {object} [params] @param {string} [within] */
+  const press = async (id, params, within) => {
+    await button(id, params, within).click();
+    await settled();
+  };
+  const clock = async () => Number.parseFloat((await page.getByRole("timer").textContent()) ?? "");
+  const acts = () => page.locator(".live-acts li").count();
+
+  await page.goto(`${address}#playground?design=raft:as-written`);
+  await page.locator(".page-choices").getByText(language).click();
+  await settled();
+  await page.locator(".live-answers li").nth(3).waitFor();
+  check("the playground runs without a click", true);
+  await press("playground-pause");
+
+  await press("deed-off", { host: "node-2" }, "figure");
+  check("a click on a node cuts its power at once", await page.isVisible('.machine.down[data-host="node-2"]'));
+  await press("deed-on", { host: "node-2" }, "figure");
+  check("another click restores it", !(await page.isVisible(".machine.down")));
+  await press("playground-undo");
+  check("undo takes the last act back", (await acts()) === 1 && (await page.isVisible(".machine.down")));
+  await press("playground-undo");
+
+  for (const other of ["node-1", "node-2"]) {
+    await button("deed-cut", { host: other, other: "node-3" }, "figure").press("Enter");
+    await settled();
+  }
+  check("cutting its links by keyboard puts a node on a side of its own", await page.isVisible(".partition"));
+  const focused = await page.locator(":focus").getAttribute("aria-label");
+  check("the link keeps the focus", focused === say("deed-heal", { host: "node-2", other: "node-3" }), focused);
+
+  await press("playground-write");
+  const before = await clock();
+  while ((await clock()) < before + 8) {
+    await press("playground-skip");
+    await press("playground-read");
+  }
+  await page.waitForSelector(".live-verdict .is-bad");
+  check(
+    "past the end of its first run, Raft as written has shown a stale read",
+    await page.isVisible(".live-journal .bad"),
+  );
+  await checkAccess(page, `playground, ${language}`);
+
+  await page.reload();
+  await settled();
+  await press("playground-pause");
+  const [link, done] = [page.url(), await acts()];
+  // Read and click in one turn, because a longer run may arrive at any time.
+  const [download, fingerprint] = await Promise.all([
+    page.waitForEvent("download"),
+    button("playground-download").evaluate((element) => {
+      element.click();
+      return element.ownerDocument.querySelector(".live-fingerprint").textContent;
+    }),
+  ]);
+  const file = join(folder, download.suggestedFilename());
+  await download.saveAs(file);
+  const replayed = JSON.parse(await faultline(["replay", file, "--json"], [0, 1]));
+  check(
+    "the downloaded plan has the same fingerprint in a terminal",
+    replayed.fingerprint === fingerprint,
+    fingerprint,
+  );
+
+  await page.getByRole("link", { name: say("playground-story") }).click();
+  await page.waitForSelector(".story-why");
+  check("the violation opens as its story", true);
+  await page.goto(link);
+  await settled();
+  check("the link restores all acts", done > 10 && (await acts()) === done, done);
+
+  await page.goto(`${address}#playground?design=shared-disk:as-written&nodes=2`);
+  await page.waitForSelector('.machine[data-host="disk"]');
+  check(
+    "a link to another design begins afresh",
+    (await acts()) === 0 && (await page.locator(".is-node").count()) === 2,
+  );
+  await press("deed-isolate", { host: "primary" });
+  await page.getByRole("heading", { name: say("playground-beyond") }).waitFor();
+  check("a fault beyond the fault model strikes, and the verdict says so", await page.isVisible(".link.cut .cross"));
+  await page.goto(`${address}#playground?design=<img src=x>`);
+  await page.getByRole("alert").filter({ hasText: "<img src=x>" }).waitFor();
+  check("an unknown design is named as text", true);
+  check("the playground caused no errors or requests", problems.length === 0, problems);
+  await page.locator(".page-choices").getByText("English").click();
+  await page.close();
+}

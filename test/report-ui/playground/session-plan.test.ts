@@ -1,0 +1,66 @@
+import { describe, expect, test } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
+import { planOfSession } from "../../../report-ui/playground/session-plan.ts";
+import { MODES, newSession, serversOf, type Act, type Session } from "../../../report-ui/playground/session.ts";
+import { parsePlan } from "../../../runs/plan-schema.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+
+async function run(session: Session) {
+  const plan = parsePlan(JSON.parse(JSON.stringify(planOfSession(session))));
+  const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
+  const outcome = await carryOut({ subject: { plan }, wanted: "recording" }, around);
+  const records = outcome.recording?.records ?? [];
+  const before = (at: number): TraceRecord[] => records.filter(({ time }) => time < outcome.faultsFrom + at);
+  return { ...outcome, records, before };
+}
+
+describe.each(Object.values(MODES).map(([design]) => design))("on %s", (design) => {
+  test("further acts, the end of a fault and a later end of the run leave the past as it was", async () => {
+    const session = newSession(design);
+    const { nodes, all } = serversOf(session);
+    const [host = "", last = ""] = [nodes[0], all.at(-1)];
+    const earlier: Act[] = [
+      { at: 100 * MILLISECOND, kind: "write", key: "x" },
+      { at: 200 * MILLISECOND, kind: "isolate", host: last },
+      { at: 300 * MILLISECOND, kind: "off", host },
+    ];
+    const at = 700 * MILLISECOND;
+    const later: Act[] = [
+      { at, kind: "read-replica", key: "x" },
+      { at: at + 1, kind: "repair" },
+      { at: at + 2, kind: "quiet" },
+      { at: at + 3, kind: "write", key: "y" },
+    ];
+    const first = await run({ ...session, acts: earlier, until: SECOND });
+    const second = await run({ ...session, acts: [...earlier, ...later], until: 2 * SECOND });
+    expect(first.before(at).filter(({ data }) => data.kind === "host-lost-power")).toHaveLength(1);
+    expect(second.before(at)).toEqual(first.before(at));
+    expect(second.records[first.before(at).length]).toMatchObject({
+      time: second.faultsFrom + at,
+      host: "user",
+      data: { kind: "client-invoked", op: "read", key: "x" },
+    });
+    expect([first.verdict, second.verdict]).not.toContain("violated");
+  });
+});
+
+test("a cut link drops packets between its two ends only, until it is healed", async () => {
+  const link = { host: "node-1", other: "node-4" };
+  const acts: Act[] = [
+    { at: 1, kind: "cut", ...link },
+    { at: 600 * MILLISECOND, kind: "heal", ...link },
+  ];
+  const { faults, faultsFrom, recording } = await run({ ...newSession("raft:read-index", 5), acts, until: SECOND });
+  expect(faults.map(({ strike }) => strike)).toMatchObject([
+    { hosts: ["node-1", "node-4"], from: faultsFrom + 1, to: faultsFrom + 600 * MILLISECOND },
+  ]);
+  expect(Math.max(...(recording?.insides.cuts ?? []).map(({ value }) => value.length))).toBe(2);
+});
+
+test("a fault beyond the design's fault model strikes all the same, and is marked", async () => {
+  const acts: Act[] = [{ at: 1, kind: "cut", host: "primary", other: "disk" }];
+  const { faults } = await run({ ...newSession("shared-disk:as-written"), acts, until: SECOND });
+  expect(faults).toMatchObject([{ fate: "fired", beyond: true, strike: { hosts: ["disk", "primary"] } }]);
+});
