@@ -257,14 +257,16 @@ export function Marks({ marks, stage }: { readonly marks: readonly Mark[]; reado
         const place = placeOf(on, stage.cards);
         if (place === undefined) return undefined;
         const { box, card } = place;
-        const text = fitted(caption ?? "", stage.width - 40, 6.6);
-        const width = widthOf(text, 6.6) + 16;
+        const text = fitted(caption ?? "", stage.width - 40, 7);
+        const width = widthOf(text, 7) + 16;
         const centre = box.x + box.width / 2;
         const x = Math.max(2, Math.min(stage.width - width - 2, centre - width / 2));
         // A caption sits on the lower edge of the card, where it covers nothing; in a large card, right below its thing.
         const y = Math.min(
           stage.height - 21,
-          card.look.includes("opened") && box !== card ? box.y + box.height + 6 : card.y + card.height - 5,
+          card.look.includes("opened") && box !== card
+            ? box.y + box.height + 6
+            : card.y + card.height + (card.kind === "client" || card.kind === "ranges" ? 1 : -5),
         );
         return (
           <g key={JSON.stringify(on)} class={`mark ${tone}`}>

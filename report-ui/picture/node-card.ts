@@ -93,7 +93,7 @@ export function lookOf({ power, role }: NodeScene): string {
 }
 
 /** Draws a node's name and role, and on its upper edge the votes and the faults. */
-export function headOf(node: NodeScene, width: number, { scene, words }: Drawing): Shape[] {
+export function headOf(node: NodeScene, width: number, { scene, words, shows }: Drawing): Shape[] {
   const name = fitted(node.host, width / 2, 8);
   const sign = node.power === "off" ? "⚡ " : "";
   const room = width - widthOf(name, 8.6) - 3 * PAD;
@@ -110,7 +110,7 @@ export function headOf(node: NodeScene, width: number, { scene, words }: Drawing
   // Votes matter until the term is well under way.
   const isSettled =
     scene.sides.length === 1 && (store?.log ?? []).filter(({ term }) => term === store?.term).length > 2;
-  if (store?.group === undefined && store?.vote !== undefined && !isSettled) {
+  if (store?.group === undefined && store?.vote !== undefined && !isSettled && shows("votes")) {
     const peers = scene.nodes.flatMap(({ stores }) => stores).filter(({ term }) => term === store.term);
     const votes = peers.filter(({ vote }) => vote === node.host).length;
     const ballots = "●".repeat(votes) + "○".repeat(scene.nodes.length - votes);

@@ -63,28 +63,33 @@ export function openedNode(node: NodeScene, width: number, drawing: Drawing): Co
       row("page-cache", words.say("picture-wal"), ROW, cells("page-cache", cached)),
     );
   }
-  band("durable", words.say("picture-disk"), words.say("picture-durable"), () => {
-    if (shows("log"))
-      row(
-        "log",
-        words.say("picture-wal"),
-        ROW,
-        cells(
+  band(
+    "durable",
+    words.say("picture-disk"),
+    words.say(shows("page-cache") ? "picture-durable" : "picture-survives"),
+    () => {
+      if (shows("log"))
+        row(
           "log",
-          present.filter((cell) => !cached.includes(cell)),
-        ),
-      );
-    const deepest = Math.max(1, ...tables.map(({ level }) => level));
-    for (let level = 0; shows("tables") && level <= deepest; level++) {
-      const chips = tables.filter((table) => table.level === level).map((table) => tableChip(table, drawing));
-      if (level > 1 && chips.length === 0) continue;
-      y += level === 0 ? 2 : 14;
-      chips.sort((one, other) => Number(one.isPlain) - Number(other.isPlain) || other.number - one.number);
-      row(`level ${level}`, words.say("picture-level", { level }), 20 + 12 * TABLE_LINES, (box) =>
-        rowOf(`level ${level}`, chips, box, (one, other) => one.number - other.number),
-      );
-    }
-  });
+          words.say("picture-wal"),
+          ROW,
+          cells(
+            "log",
+            present.filter((cell) => !cached.includes(cell)),
+          ),
+        );
+      const deepest = Math.max(1, ...tables.map(({ level }) => level));
+      for (let level = 0; shows("tables") && level <= deepest; level++) {
+        const chips = tables.filter((table) => table.level === level).map((table) => tableChip(table, drawing));
+        if (level > 1 && chips.length === 0) continue;
+        y += level === 0 ? 2 : 14;
+        chips.sort((one, other) => Number(one.isPlain) - Number(other.isPlain) || other.number - one.number);
+        row(`level ${level}`, words.say("picture-level", { level }), 20 + 12 * TABLE_LINES, (box) =>
+          rowOf(`level ${level}`, chips, box, (one, other) => one.number - other.number),
+        );
+      }
+    },
+  );
   const sources = tables.filter(({ state }) => state === "merging");
   const flows = tables
     .filter(({ state }) => state === "writing")
