@@ -2,6 +2,9 @@ import { formatRoughly } from "../../report/format.ts";
 import { Distribution } from "../../runs/metrics/distribution.ts";
 import type { Recording } from "../engine-room/messages.ts";
 
+/** The measured system from which lessons take all figures that compare designs. */
+export const SYSTEM = "one-rack";
+
 /** The figures of a run that a lesson can show. */
 export const FIGURES = [
   /** The median time until a write was acknowledged, in nanoseconds. */

@@ -1,46 +1,72 @@
 import type { Engine } from "../engine-room/engine.ts";
-import type { RunOutcome, ToEngineRoom } from "../engine-room/messages.ts";
-import type { Lesson } from "./lesson.ts";
+import type { Recording, RunOutcome, ToEngineRoom } from "../engine-room/messages.ts";
+import type { Lesson, LessonMoment } from "./lesson.ts";
 import { tell, type Story } from "./story.ts";
 
-/** The result of one seed. */
-export interface Tried {
-  readonly seed: number;
-  readonly verdict: RunOutcome["verdict"];
+/** A run that has all the moments asked of it. */
+export interface Shown {
+  readonly topology: string;
+  readonly outcome: RunOutcome;
+  readonly recording: Recording;
+  readonly story: Story;
 }
 
+/** The runs of a lesson: its own, and one for each compared design. */
+export interface Found {
+  readonly end: "found";
+  readonly seed: number;
+  readonly own: Shown;
+  readonly compared: readonly Shown[];
+}
+
+type Failure =
+  { readonly end: "not-found" } | { readonly end: "cancelled" } | { readonly end: "refused"; readonly reason: string };
+
 /** The result of a hunt. */
-export type Hunted =
-  | { readonly end: "found"; readonly seed: number; readonly outcome: RunOutcome; readonly story: Story }
-  | { readonly end: "not-found" }
-  | { readonly end: "cancelled" }
-  | { readonly end: "refused"; readonly reason: string };
+export type Hunted = Found | Failure;
 
 /**
- * Runs the seeds of a lesson in order until one of them shows all its moments. A lesson has no fixed seed, because code changes
- * would invalidate it.
+ * Runs the seeds of a lesson in order until one of them shows all its moments, on each of its designs. A lesson has no fixed
+ * seed, because code changes would invalidate it.
  *
  * @param first the seed to begin with
  */
 export async function hunt(
   engine: Engine,
   lesson: Lesson,
-  onTried: (tried: Tried) => void,
   // A saved case shows its finding with its own seed.
   first = lesson.run.plan?.seed ?? 1,
 ): Promise<Hunted> {
-  const { topology, seeds } = lesson.run;
-  for (let seed = first; seed < first + seeds; seed++) {
+  for (let seed = first; seed < first + lesson.run.seeds; seed++) {
+    const hunted = await trySeed(engine, lesson, seed);
+    if (hunted.end !== "not-found") return hunted;
+  }
+  return { end: "not-found" };
+}
+
+async function trySeed(engine: Engine, lesson: Lesson, seed: number): Promise<Hunted> {
+  const show = async (topology: string, moments: readonly LessonMoment[]): Promise<Shown | Failure> => {
     const request = { subject: subjectOf(lesson, topology, seed), wanted: "recording" } as const;
     const answer = await engine.run(request, () => undefined);
     if (answer.type === "cancelled") return { end: "cancelled" };
     if (answer.type === "refused") return { end: "refused", reason: answer.reason };
     const { outcome } = answer;
-    onTried({ seed, verdict: outcome.verdict });
-    const story = outcome.recording === undefined ? undefined : tell(lesson, outcome.recording);
-    if (story !== undefined) return { end: "found", seed, outcome, story };
+    const { recording } = outcome;
+    const story = recording && tell(moments, recording);
+    return recording && story ? { topology, outcome, recording, story } : { end: "not-found" };
+  };
+  const own = await show(lesson.run.topology, lesson.moments);
+  if ("end" in own) return own;
+  const compared: Shown[] = [];
+  const { designs = [], figures = [] } = lesson.comparison ?? {};
+  for (const { topology, moments } of designs) {
+    // A design of which only measurements are shown would delay the first picture for nothing.
+    if (moments === undefined && figures.length === 0) continue;
+    const shown = topology === own.topology && moments === undefined ? own : await show(topology, moments ?? []);
+    if ("end" in shown) return shown;
+    compared.push(shown);
   }
-  return { end: "not-found" };
+  return { end: "found", seed, own, compared };
 }
 
 /** The run of a lesson's plan with a seed, on its own or another design. */

@@ -1,8 +1,9 @@
 import { useEffect, useState } from "preact/hooks";
+import { familyOf } from "../../report/designs/family.ts";
 import { embeddedText } from "../shell/embedded.ts";
 import { usePage } from "../shell/page.ts";
 import { parseLessons, type Lesson } from "./lesson.ts";
-import { LessonSteps } from "./lesson-steps.tsx";
+import { LessonDeck } from "./lesson-deck.tsx";
 import { tellIn } from "./story.ts";
 import "./lesson.css";
 
@@ -11,23 +12,23 @@ export function LessonScreen() {
   const page = usePage();
   const [lessons, setLessons] = useState<readonly Lesson[]>([]);
   useEffect(() => void embeddedText("lessons").then((list = "[]") => setLessons(parseLessons(list))), []);
-  const at = lessons.findIndex(({ id }) => id === page.settings["name"]);
-  const chosen = lessons[at];
-  if (chosen !== undefined) return <LessonSteps key={chosen.id} lesson={chosen} next={lessons[at + 1]} />;
+  const chosen = lessons.find(({ id }) => id === page.settings["name"]);
+  if (chosen !== undefined) return <LessonDeck key={chosen.id} lessons={lessons} lesson={chosen} />;
+  const minutes = lessons.reduce((sum, { teacher }) => sum + (teacher?.minutes ?? 0), 0);
   return (
-    <article class="lesson">
-      <header>
-        <h1>{page.say("lesson-all")}</h1>
-        <p class="lead">{page.say("lesson-all-text")}</p>
-      </header>
+    <article class="lesson-index">
+      <h1>{page.say("lesson-all")}</h1>
+      {lessons.length > 0 && <p class="lead">{page.say("lesson-all-text", { minutes })}</p>}
       <ol class="lesson-list">
-        {lessons.map(({ id, title, lead }) => (
-          <li key={id}>
+        {lessons.map(({ id, title, lead, teacher, run }) => (
+          <li key={id} data-design={familyOf(run.topology)}>
             <a href={`#lesson?name=${id}`}>{tellIn(page.language.value, title)}</a>
+            {teacher && <span>{page.say("lesson-minutes", { minutes: teacher.minutes })}</span>}
             <p>{tellIn(page.language.value, lead)}</p>
           </li>
         ))}
       </ol>
+      <p class="faint">{page.say("lesson-keys")}</p>
     </article>
   );
 }

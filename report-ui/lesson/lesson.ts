@@ -4,7 +4,7 @@ import type { PlanDraft } from "../../scenarios/complete-scenario.ts";
 import { COUNTS, FIGURES } from "./figures.ts";
 
 /**
- * A lesson about a run that is executed while the reader learns: predict, run, reveal, explain. It is plain data, so a new
+ * A lesson about a run that is executed while the reader learns: look, predict, run, explain, try. It is plain data, so a new
  * lesson needs no program; docs/writing-lessons.md explains each field.
  *
  * Its texts contain no results. They refer to the run instead: `{cut.host}` is the host of the moment `cut`, `{cut.term}` a
@@ -12,6 +12,29 @@ import { COUNTS, FIGURES } from "./figures.ts";
  */
 const text = v.strictObject({ en: v.string(), "zh-CN": v.string() });
 const name = v.pipe(v.string(), v.regex(/^[a-z0-9-]+$/, "A name has only lower-case letters, digits and hyphens"));
+
+const hide = v.array(
+  v.picklist(["memory", "page-cache", "log", "tables", "files", "ranges", "clients", "messages", "votes"]),
+);
+
+/** Points at a machine, or at one thing in it. Each text may refer to the run. */
+const mark = v.strictObject({
+  host: v.exactOptional(v.string()),
+  part: v.exactOptional(v.picklist(["memory", "page-cache", "log", "tables", "files", "role"])),
+  key: v.exactOptional(v.string()),
+  /** A log entry, by what it writes: "x = 2". */
+  entry: v.exactOptional(v.string()),
+  /** The number or the file of a table, or a list of numbers. */
+  table: v.exactOptional(v.string()),
+  /** A path on the shared disk. */
+  file: v.exactOptional(v.string()),
+  /** The first key of a range. It needs no host. */
+  range: v.exactOptional(v.string()),
+  /** The group of the key or entry in a sharded cluster. */
+  group: v.exactOptional(v.string()),
+  tone: v.exactOptional(v.picklist(["look", "wrong", "good"])),
+  caption: v.exactOptional(text),
+});
 
 const moment = v.strictObject({
   id: name,
@@ -25,21 +48,29 @@ const moment = v.strictObject({
   after: v.exactOptional(name),
   /** Search only before this moment, and take the last match rather than the first. */
   before: v.exactOptional(name),
-  title: text,
-  text,
+  /** Shows the last instant before the event, when everything earlier has settled. */
+  justBefore: v.exactOptional(v.literal(true)),
+  /** A moment without a title is no step. Others can refer to it, and a run must have it. */
+  title: v.exactOptional(text),
+  text: v.exactOptional(text),
+  marks: v.exactOptional(v.array(mark)),
+  /** Replaces the lesson's list for this step. */
+  hide: v.exactOptional(hide),
 });
 
 const comparison = v.strictObject({
   title: text,
   /** What to count in the run of each design. Times of single runs would be mistaken for those of the designs. */
-  figures: v.array(v.picklist(COUNTS)),
+  figures: v.exactOptional(v.array(v.picklist(COUNTS))),
   /** The figures that compare the designs. They come from the shipped measurements of one rack. */
   measured: v.exactOptional(v.array(v.picklist(FIGURE_IDS))),
   designs: v.array(
     v.strictObject({
       topology: v.string(),
       title: text,
-      text,
+      text: v.exactOptional(text),
+      /** Steps through the run of the same plan and seed on this design. */
+      moments: v.exactOptional(v.array(moment)),
       /** What the text relies on: figures that must be zero ("none") or more ("some"). A test checks it. */
       shows: v.exactOptional(v.record(v.picklist(FIGURES), v.picklist(["none", "some"]))),
     }),
@@ -52,7 +83,7 @@ const lesson = v.strictObject({
   id: name,
   title: text,
   lead: text,
-  setting: v.array(text),
+  setting: v.exactOptional(v.array(text)),
   run: v.strictObject({
     topology: v.string(),
     /** The name of a scenario that draws the plan. */
@@ -66,28 +97,43 @@ const lesson = v.strictObject({
   }),
   question: text,
   answers: v.array(v.strictObject({ text, reply: text, right: v.exactOptional(v.literal(true)) })),
-  /** The moment that decides the question. The explanation appears once the reader has reached it. */
+  /** The last moment before the question. Default: the question comes first. */
+  askedAt: v.exactOptional(name),
+  /** The moment that decides the question. It shows the reply to the reader's answer. */
   decidedBy: name,
   moments: v.pipe(v.array(moment), v.minLength(1)),
-  board: v.exactOptional(
+  picture: v.exactOptional(
     v.strictObject({
-      /** What to show of each machine: "tables", "files", or fields of its state such as "term". */
-      show: v.array(v.string()),
-      /** A file to highlight. */
-      file: v.exactOptional(v.string()),
-      /** The machines, in order, and what each does. Default: all. */
-      cast: v.exactOptional(v.array(v.strictObject({ host: v.string(), part: text }))),
+      /** Default: the nodes and the clients of the plan. */
+      machines: v.exactOptional(v.array(v.string())),
+      /** The keys to follow. Operations on others are not drawn. */
+      keys: v.exactOptional(v.array(v.string())),
+      hide: v.exactOptional(hide),
     }),
   ),
+  /** Older lessons chose figures for cards with this. The picture shows all of them. */
+  board: v.exactOptional(v.unknown()),
   explanation: v.array(text),
   /** How to predict the outcome of another run. */
   rule: text,
   comparison: v.exactOptional(comparison),
+  /** A task for the playground, and what the reader will see there. */
+  exercise: v.exactOptional(
+    v.strictObject({
+      design: v.string(),
+      nodes: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(1))),
+      task: text,
+      solution: text,
+    }),
+  ),
+  teacher: v.exactOptional(v.strictObject({ minutes: v.pipe(v.number(), v.minValue(1)), goal: text, point: text })),
 });
 
 export type Lesson = v.InferOutput<typeof lesson>;
 export type LessonText = v.InferOutput<typeof text>;
 export type LessonMoment = v.InferOutput<typeof moment>;
+export type LessonMark = v.InferOutput<typeof mark>;
+export type ComparedDesign = v.InferOutput<typeof comparison>["designs"][number];
 
 /** A file is no lesson. The message names the field. */
 export class LessonError extends Error {
@@ -106,18 +152,28 @@ export function parseLesson(input: unknown): Lesson {
     const [issue] = result.issues;
     throw new LessonError(`${v.getDotPath(issue) ?? "lesson"}: ${issue.message}`);
   }
-  const { moments, decidedBy, run, answers } = result.output;
-  const ids = moments.map(({ id }) => id);
-  if (!ids.includes(decidedBy)) throw new LessonError(`decidedBy: there is no moment '${decidedBy}'`);
+  const { moments, askedAt, decidedBy, run, answers, comparison: compared } = result.output;
+  for (const [field, id] of Object.entries({ decidedBy, askedAt })) {
+    if (id === undefined || moments.some((each) => each.id === id && each.title !== undefined)) continue;
+    throw new LessonError(`${field}: there is no moment '${id}' with a title`);
+  }
   if ((run.scenario === undefined) === (run.plan === undefined)) {
     throw new LessonError("run: give either a scenario or a plan");
   }
   if (answers.filter(({ right }) => right).length !== 1) throw new LessonError("answers: exactly one must be right");
-  for (const [at, { after, before }] of moments.entries()) {
-    for (const other of [after, before]) {
-      if (other === undefined || ids.indexOf(other) < at === ids.includes(other)) continue;
-      throw new LessonError(`moments.${at}: '${other}' is no moment listed before this one`);
-    }
-  }
+  checkMoments("moments", moments);
+  compared?.designs.forEach((design, at) => checkMoments(`comparison.designs.${at}.moments`, design.moments ?? []));
   return result.output;
+}
+
+function checkMoments(path: string, moments: readonly LessonMoment[]): void {
+  const ids = moments.map(({ id }) => id);
+  for (const [at, { after, before, marks = [] }] of moments.entries()) {
+    for (const other of [after, before]) {
+      if (other === undefined || ids.slice(0, at).includes(other)) continue;
+      throw new LessonError(`${path}.${at}: '${other}' is no moment listed before this one`);
+    }
+    const lost = marks.findIndex(({ host, range }) => (host === undefined) === (range === undefined));
+    if (lost >= 0) throw new LessonError(`${path}.${at}.marks.${lost}: give either a host or a range`);
+  }
 }

@@ -6,8 +6,7 @@ import { BEST, systemText } from "../../report/designs/notes.ts";
 import { FigureTable } from "../comparison/figure-tables.tsx";
 import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
-
-const SYSTEM = "one-rack";
+import { SYSTEM } from "./figures.ts";
 
 /** Compares the designs of a lesson by the same figures as the first screen. */
 export function Measured({ designs, ids }: { readonly designs: readonly string[]; readonly ids: readonly FigureId[] }) {

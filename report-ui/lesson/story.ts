@@ -1,15 +1,25 @@
+import { SHIPPED } from "../../evaluation/saved/shipped.ts";
+import { format } from "../../report/designs/format-figure.ts";
 import { formatRoughly } from "../../report/format.ts";
 import type { Language } from "../../report/messages/render.ts";
 import { decisiveStep } from "../../report/story/story.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Recording } from "../engine-room/messages.ts";
-import { figuresOf, figureText, type Figure, type Figures } from "./figures.ts";
-import type { Lesson, LessonMoment, LessonText } from "./lesson.ts";
+import { figuresOf, figureText, SYSTEM, type Figure, type Figures } from "./figures.ts";
+import type { LessonMoment, LessonText } from "./lesson.ts";
 
 /** A moment of a lesson, found in a run. */
 export interface Stop {
   readonly moment: LessonMoment;
   readonly record: TraceRecord;
+}
+
+/** What changes between two records of the trace has a moment between their indexes. This is after all of that. */
+export const INSTANT = 1e-6;
+
+/** Returns the moment of the film at which the picture of a stop stands. */
+export function momentOf({ moment, record }: Stop): number {
+  return Math.max(0, record.index - (moment.justBefore ? INSTANT : 0));
 }
 
 /** What a run shows of a lesson. */
@@ -20,7 +30,7 @@ export interface Story {
 }
 
 /** Finds the moments of a lesson in a run. Returns undefined if one is missing: this run does not show the lesson. */
-export function tell({ moments }: Lesson, recording: Recording): Story | undefined {
+export function tell(moments: readonly LessonMoment[], recording: Recording): Story | undefined {
   const stops: Stop[] = [];
   const figures = figuresOf(recording);
   for (const moment of moments) {
@@ -28,7 +38,7 @@ export function tell({ moments }: Lesson, recording: Recording): Story | undefin
     if (record === undefined) return undefined;
     stops.push({ moment, record });
   }
-  return { stops: stops.sort((one, other) => one.record.index - other.record.index), figures };
+  return { stops: stops.sort((one, other) => momentOf(one) - momentOf(other)), figures };
 }
 
 function find(moment: LessonMoment, story: Story, recording: Recording): TraceRecord | undefined {
@@ -37,7 +47,9 @@ function find(moment: LessonMoment, story: Story, recording: Recording): TraceRe
   if (event === "violation") return records[decisiveStep(recording.story)?.record ?? -1];
   if (event === "outdated-read") return records[summary.oldest?.answer ?? -1];
   const rankOf = (id: string): number | undefined => recordOf(story, id)?.index;
-  const previous = before === undefined ? story.stops.at(-1)?.record.index : undefined;
+  const last = before === undefined ? story.stops.at(-1) : undefined;
+  // After the instant before an event, that event is still to come.
+  const previous = last && last.record.index - (last.moment.justBefore ? 1 : 0);
   const from = (after === undefined ? previous : rankOf(after)) ?? -1;
   const to = before === undefined ? Infinity : (rankOf(before) ?? -1);
   const host = on === undefined ? undefined : fill(on, story);
@@ -72,6 +84,7 @@ function recordOf({ stops }: Story, id: string): TraceRecord | undefined {
 export function fill(template: string, story: Story): string {
   return template.replaceAll(/\{([a-z0-9-]+)\.(\.?)([\w-]+)\}/g, (whole, id: string, between: string, name: string) => {
     if (id === "run") return figureText(name as Figure, story.figures) ?? whole;
+    if (id === "system" && name === "person") return format(SHIPPED[SYSTEM].system.repair.person, "ns");
     const record = recordOf(story, id);
     if (record === undefined) return whole;
     if (between !== "") {

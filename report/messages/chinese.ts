@@ -19,7 +19,6 @@ import { faultsChinese } from "./faults.ts";
 import { filesChinese } from "./files.ts";
 import { hardwareChinese } from "./hardware.ts";
 import { helpChinese } from "./help.ts";
-import { lessonStepsChinese } from "./lesson-steps.ts";
 import { lessonsChinese } from "./lessons.ts";
 import { linearizabilityChinese } from "./linearizability.ts";
 import { messageNamesChinese } from "./message-names.ts";
@@ -227,7 +226,6 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...filesChinese,
   ...hardwareChinese,
   ...helpChinese,
-  ...lessonStepsChinese,
   ...lessonsChinese,
   ...linearizabilityChinese,
   ...marksChinese,

@@ -18,7 +18,6 @@ import { faultsEnglish } from "./faults.ts";
 import { filesEnglish } from "./files.ts";
 import { hardwareEnglish } from "./hardware.ts";
 import { helpEnglish } from "./help.ts";
-import { lessonStepsEnglish } from "./lesson-steps.ts";
 import { lessonsEnglish } from "./lessons.ts";
 import { linearizabilityEnglish } from "./linearizability.ts";
 import { messageNamesEnglish } from "./message-names.ts";
@@ -242,7 +241,6 @@ const messages = {
   ...filesEnglish,
   ...hardwareEnglish,
   ...helpEnglish,
-  ...lessonStepsEnglish,
   ...lessonsEnglish,
   ...linearizabilityEnglish,
   ...marksEnglish,

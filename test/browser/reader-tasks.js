@@ -122,7 +122,7 @@ export async function doReaderTasks(language, { check, say, open, address }) {
   reader = await start();
   await reader.click(page.locator('a[href="#lesson"]'));
   await reader.click(page.locator(".lesson-list a").first());
-  await page.locator(".lesson-choices").waitFor();
+  await page.locator(".lesson-picture").waitFor();
   within("opens a lesson", reader, 2);
 
   check(`${language}: none of this caused errors or requests`, problems.length === 0, problems);

@@ -1,7 +1,7 @@
 /**
  * Opens the report that `faultline start` writes in a browser without a network, and uses it like a reader. Visits every
  * screen in both languages, replays a violating seed and compares its fingerprint with Node's, opens copied links, steps
- * back in time and takes the lesson. Then completes the tasks for which readers come within a number of clicks. Also opens
+ * back in time and takes the lessons. Then completes the tasks for which readers come within a number of clicks. Also opens
  * malicious files, the report of a user's own scenario, and a report made by a different build.
  *
  * The argument FOLDER names the output of an earlier `faultline start` of this build, which saves the time for its runs.
@@ -15,6 +15,7 @@ import { buildPage } from "../../tooling/build-page.js";
 import { bundleForNode } from "../support/bundle-for-node.js";
 import { run } from "../support/run.js";
 import { launchChromium } from "./chromium.js";
+import { takeLessons } from "./lessons.js";
 import { usePlayground } from "./playground.js";
 import { doReaderTasks } from "./reader-tasks.js";
 
@@ -47,8 +48,6 @@ const LANGUAGES = /** @type {const} */ ([
 ]).map(([name, lang]) => ({
   name,
   lang,
-  run: textOf("lesson-run-seeds", lang),
-  on: `${textOf("lesson-next", lang)} →`,
   back: textOf("told-previous", lang),
 }));
 
@@ -147,7 +146,7 @@ async function violationOf(report) {
  */
 async function walk(page, address, { topology, seed, fingerprint }) {
   await page.goto(address);
-  for (const { name, lang, run, on, back } of LANGUAGES) {
+  for (const { name, lang, back } of LANGUAGES) {
     await page.getByText(name, { exact: true }).click();
     check(`${name}: the page declares its language`, (await page.getAttribute("html", "lang")) === lang);
     for (const screen of ["comparison", "document", "verdicts", "playground", "lesson"]) {
@@ -176,25 +175,7 @@ async function walk(page, address, { topology, seed, fingerprint }) {
     await page.keyboard.press("PageDown");
     check(`${name}: a presenter's clicker steps on`, (await step()) === before, await step());
 
-    await page.goto(`${address}#lesson`);
-    await page.click('a[href="#lesson?name=vanishing-table"]');
-    await page.locator('input[name="prediction"]').last().check();
-    await page.getByRole("button", { name: run }).click();
-    await page.waitForSelector(".board");
-    await checkAccess(page, `lesson with its run, ${name}`);
-    for (let step = 0; step < 4; step++) await page.getByRole("button", { name: on }).click();
-    check(
-      `${name}: at the end of the lesson, the table is gone`,
-      (await page.locator(".board-table.hero.gone").count()) > 0,
-    );
-    await page.locator(".remedies-run").click();
-    await page.waitForSelector(".remedies-run", { state: "detached" });
-    check(
-      `${name}: with each remedy, the same seed has no violation`,
-      (await page.locator(".remedies .verdict-holds").count()) === (await page.locator(".remedies > li").count()),
-    );
-    await page.click('.lesson a[href="#lesson"]');
-    await page.waitForSelector(".lesson-list");
+    await takeLessons(page, address, { name, check, checkAccess });
   }
   await page.getByText("English", { exact: true }).click();
   await page.click('a[href="#verdicts"]');

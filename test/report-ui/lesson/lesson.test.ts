@@ -1,20 +1,27 @@
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { languages } from "../../../report/messages/render.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import type { Engine } from "../../../report-ui/engine-room/engine.ts";
 import { figuresOf } from "../../../report-ui/lesson/figures.ts";
-import { hunt, subjectOf, type Tried } from "../../../report-ui/lesson/hunt.ts";
+import { hunt, subjectOf, type Found } from "../../../report-ui/lesson/hunt.ts";
 import { parseLesson, parseLessons, type Lesson, type LessonText } from "../../../report-ui/lesson/lesson.ts";
+import { marksOf, placeIn, slidesOf, type Slide } from "../../../report-ui/lesson/slides.ts";
 import { tellIn } from "../../../report-ui/lesson/story.ts";
+import { placeOf } from "../../../report-ui/picture/marks.ts";
+import type { Card, Part } from "../../../report-ui/picture/shapes.ts";
+import { stageOf } from "../../../report-ui/picture/stage.ts";
+import { Words } from "../../../report-ui/picture/words.ts";
+import type { Settings } from "../../../report-ui/shell/route.ts";
 import staleLocalRead from "../../../scenarios/cases/stale-local-read.json" with { type: "json" };
 import { readLessons } from "../../../tooling/build-page.js";
+import olderLesson from "./older-lesson.json" with { type: "json" };
 
 const lessons = parseLessons(readLessons());
+const around = { drain: new NodeDrain(), build: "", now: () => 0, onProgress: () => undefined };
 
 /** An engine that runs on this thread, and copies its results as a worker does. */
 function nodeEngine(): Engine {
-  const around = { drain: new NodeDrain(), build: "", now: () => 0, onProgress: () => undefined };
   return {
     run: async (request) => ({ type: "done", outcome: structuredClone(await carryOut(request, around)) }),
     shrink: () => Promise.resolve({ type: "cancelled" as const }),
@@ -28,29 +35,87 @@ function textsOf(part: unknown): LessonText[] {
   return "zh-CN" in part ? [part as LessonText] : Object.values(part).flatMap(textsOf);
 }
 
-describe.each(lessons)("the lesson $id", (lesson) => {
-  test("shows in its run what its texts say", async () => {
-    const engine = nodeEngine();
-    const tried: Tried[] = [];
-    const found = await hunt(engine, lesson, (each) => tried.push(each));
-    if (found.end !== "found") throw new Error(`the hunt ended: ${found.end}`);
-    expect(tried).toHaveLength(found.seed);
-    const times = found.story.stops.map(({ record }) => record.time);
-    expect(times).toEqual([...times].sort((one, other) => one - other));
-    for (const text of textsOf(lesson)) {
-      for (const language of languages) {
-        const filled = tellIn(language, text, found.story);
-        expect(filled).toMatch(/\S/);
-        expect(filled, "a part of this text is not in the run").not.toContain("{");
-      }
-    }
+async function find(lesson: Lesson): Promise<Found> {
+  const hunted = await hunt(nodeEngine(), lesson);
+  if (hunted.end !== "found") throw new Error(`the hunt ended: ${hunted.end}`);
+  return hunted;
+}
 
+/** Lays out the picture of a slide, without its marks and messages, as wide as it is in a window of 1280 pixels. */
+function cardsOf({ film, at, hide, zoom }: Slide): readonly Card[] {
+  const shows = (part: Part): boolean => !hide.includes(part);
+  const drawing = { scene: film.at(at), keys: film.keys, words: new Words("en"), shows };
+  return stageOf(drawing, { width: 660, height: Infinity }, zoom).cards;
+}
+
+/** Returns each "key = value" of a text. */
+function valuesIn(text: string): string[] {
+  return [...text.matchAll(/(\w+) ?[=→] ?(\w+)/g)].map(([, key, value]) => `${key} = ${value}`);
+}
+
+describe.each(lessons)("the lesson $id", (lesson) => {
+  let found: Found;
+  let steps: Slide[];
+  beforeAll(async () => {
+    found = await find(lesson);
+    steps = slidesOf(lesson, found).filter(({ kind }) => kind === "step");
+  });
+
+  test("opens without a long search, and asks before the run decides", () => {
+    expect(found.seed - (lesson.run.plan?.seed ?? 1), "put this seed into the plan").toBeLessThan(3);
+    const ids = slidesOf(lesson, found).map(({ id }) => id);
+    expect(ids.indexOf("question")).toBeGreaterThan(0);
+    expect(ids.indexOf("question")).toBeLessThan(ids.indexOf(lesson.decidedBy));
+    expect(new Set(ids).size).toBe(ids.length);
+  });
+
+  test("draws something else at each step, even without its marks", () => {
+    const drawn = steps.map((step) => JSON.stringify([cardsOf(step), step.film.at(step.at).sides]));
+    expect(steps.filter((_, at) => drawn[at] === drawn[at - 1]).map(({ id }) => id)).toEqual([]);
+  });
+
+  test("points only at things that are in the picture", () => {
+    const astray = steps.flatMap((step) =>
+      marksOf(step, "en").flatMap(({ on }) => {
+        const place = placeOf(on, cardsOf(step));
+        const isMachine = Object.keys(on).join() === "host";
+        return place !== undefined && (isMachine || place.box !== place.card) ? [] : [[step.id, on]];
+      }),
+    );
+    expect(astray).toEqual([]);
+  });
+
+  test.each(languages)("quotes only values that the picture of the step shows, in %s", (language) => {
+    for (const step of steps) {
+      const shapes = cardsOf(step).flatMap((card) => card.shapes);
+      const shown = shapes.flatMap(({ text = "", lines = [] }) => [text, ...lines.map((line) => line.text)]);
+      const quoted = textsOf(step.moment).flatMap((text) => valuesIn(tellIn(language, text, step.run.story)));
+      const drawn = shown.flatMap(valuesIn);
+      expect(
+        quoted.filter((value) => !drawn.includes(value)),
+        step.id,
+      ).toEqual([]);
+    }
+  });
+
+  test.each(languages)("takes every time and name from its run, in %s", (language) => {
+    const { comparison, ...own } = lesson;
+    const told = [
+      ...textsOf(own).map((text) => tellIn(language, text, found.own.story)),
+      ...steps.flatMap(({ moment, run }) => textsOf(moment).map((text) => tellIn(language, text, run.story))),
+    ];
+    expect(told.filter((text) => !/\S/.test(text) || text.includes("{"))).toEqual([]);
+    const written = textsOf([own, comparison]).map((text) => text[language]);
+    expect(written.filter((text) => /\d ?(ms|s|min|秒|分钟)(?![a-z])|node-\d/.test(text))).toEqual([]);
+  });
+
+  test.runIf(lesson.comparison)("says of other designs what their runs show", async () => {
     const { designs = [], rising } = lesson.comparison ?? {};
     let min = -Infinity;
     for (const { topology, shows = {} } of designs) {
+      const known = [found.own, ...found.compared].find((run) => run.topology === topology);
       const subject = subjectOf(lesson, topology, found.seed);
-      const answer = await engine.run({ subject, wanted: "recording" }, () => undefined);
-      const recording = answer.type === "done" ? answer.outcome.recording : undefined;
+      const { recording } = known ?? (await carryOut({ subject, wanted: "recording" }, around));
       if (recording === undefined) throw new Error(`${topology} did not run`);
       const figures = figuresOf(recording);
       const seen = Object.keys(shows).map((figure) => [
@@ -65,6 +130,37 @@ describe.each(lessons)("the lesson $id", (lesson) => {
   });
 });
 
+test("the lessons fill a class of 45 minutes, and each has an exercise", () => {
+  expect(lessons.reduce((sum, { teacher }) => sum + (teacher?.minutes ?? NaN), 0)).toBe(45);
+  expect(lessons.filter(({ exercise }) => exercise === undefined)).toEqual([]);
+});
+
+describe("a lesson from before the pictures", () => {
+  const lesson = parseLesson(olderLesson);
+  let slides: Slide[];
+  beforeAll(async () => {
+    slides = slidesOf(lesson, await find(lesson));
+  });
+
+  test("begins with its question, and gets a picture for each step", () => {
+    expect(slides.map(({ id }) => id)).toEqual(["question", "cut", "written", "read", "explanation", "comparison"]);
+    expect(slides.map((slide) => cardsOf(slide).filter(({ kind }) => kind === "node").length)).toEqual(
+      slides.map(() => 3),
+    );
+  });
+
+  test.each<[Settings, string]>([
+    [{ answer: "1", at: "1" }, "written"],
+    [{ answer: "1", at: "99", seen: "" }, "read"],
+    [{ answer: "1", at: "-x" }, "cut"],
+    [{ answer: "1", at: "2", part: "explain" }, "explanation"],
+    [{ answer: "1", at: "2", part: "predict" }, "question"],
+    [{ step: "no-such-step" }, "question"],
+  ])("opens the address %j at %s", (settings, id) => {
+    expect(slides[placeIn(slides, settings)]?.id).toBe(id);
+  });
+});
+
 describe("a lesson file", () => {
   const [whole] = lessons as [Lesson];
 
@@ -72,6 +168,11 @@ describe("a lesson file", () => {
     ["decidedBy: there is no moment 'never'", { decidedBy: "never" }],
     ["run: give either a scenario or a plan", { run: { topology: "single", seeds: 1 } }],
     ["answers: exactly one must be right", { answers: [] }],
+    ["askedAt: there is no moment 'never'", { askedAt: "never" }],
+    [
+      "moments.0.marks.0: give either a host or a range",
+      { moments: whole.moments.map((moment) => ({ ...moment, marks: [{ key: "x" }] })) },
+    ],
     ["title.zh-CN", { title: { en: "Only English" } }],
   ])("is refused with its mistake: %s", (message, change) => {
     expect(() => parseLesson({ ...whole, ...change })).toThrow(message);
@@ -90,10 +191,14 @@ test("a lesson can use the plan of a saved case, also on other designs", async (
   const [whole] = lessons as [Lesson];
   const moments = [{ ...whole.moments[0], id: "read", event: "violation", text: whole.title }];
   const run = { topology: staleLocalRead.plan.topology, plan: staleLocalRead.plan, seeds: 1 };
-  const lesson = parseLesson({ ...whole, run, moments, decidedBy: "read" });
+  const lesson = parseLesson({ ...whole, run, moments, decidedBy: "read", askedAt: "read" });
   const engine = nodeEngine();
-  const found = await hunt(engine, lesson, () => undefined);
-  expect(found).toMatchObject({ end: "found", seed: staleLocalRead.plan.seed, outcome: { verdict: "violated" } });
+  const found = await hunt(engine, lesson);
+  expect(found).toMatchObject({
+    end: "found",
+    seed: staleLocalRead.plan.seed,
+    own: { outcome: { verdict: "violated" } },
+  });
   const subject = subjectOf(lesson, "raft:read-index", staleLocalRead.plan.seed);
   const answer = await engine.run({ subject, wanted: "verdict" }, () => undefined);
   expect(answer).toMatchObject({ outcome: { verdict: "holds", plan: { topology: "raft:read-index" } } });
@@ -106,5 +211,5 @@ test("a hunt ends if its engine is cancelled", async () => {
     shrink: () => Promise.resolve({ type: "cancelled" as const }),
     cancel: () => undefined,
   };
-  expect(await hunt(ended, lesson, () => undefined)).toEqual({ end: "cancelled" });
+  expect(await hunt(ended, lesson)).toEqual({ end: "cancelled" });
 });

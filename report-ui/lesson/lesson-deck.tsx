@@ -1,0 +1,218 @@
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { usePage } from "../shell/page.ts";
+import { formatRoute } from "../shell/route.ts";
+import { useClicker } from "./clicker.ts";
+import { Compared } from "./compared.tsx";
+import { hunt, type Found, type Hunted } from "./hunt.ts";
+import type { Lesson } from "./lesson.ts";
+import { SlidePicture } from "./slide-picture.tsx";
+import { SlideText } from "./slide-text.tsx";
+import { PHASES, placeIn, slidesOf, type Slide } from "./slides.ts";
+import { tellIn } from "./story.ts";
+
+interface Props {
+  readonly lessons: readonly Lesson[];
+  readonly lesson: Lesson;
+}
+
+/** Runs a lesson and shows one slide of it. The address contains the slide and the answer, so a reload loses nothing. */
+export function LessonDeck({ lessons, lesson }: Props) {
+  const page = usePage();
+  const language = page.language.value;
+  const [element, onward] = [useRef<HTMLElement>(null), useRef<HTMLButtonElement>(null)];
+  const hunted = useHunt(lesson, Number(page.settings["from"]) || undefined);
+  const found = hunted?.end === "found" ? hunted : undefined;
+  const slides = useMemo(() => (found ? slidesOf(lesson, found) : []), [lesson, found]);
+  const isPrinting = usePrinting();
+  const place = placeIn(slides, page.settings);
+  const slide = slides[place];
+  const number = lessons.indexOf(lesson) + 1;
+  const answered = lesson.answers[Number(page.settings["answer"] ?? NaN)];
+
+  const goTo = ({ id }: Slide): void => page.set({ step: id, at: undefined, seen: undefined, part: undefined });
+  const step = (by: 1 | -1): void => {
+    // A press while the run is under way must not skip the lesson.
+    if (hunted === undefined) return;
+    // Two presses can come before the page is drawn again.
+    const to = slides[placeIn(slides, page.settings) + by];
+    if (to !== undefined) return goTo(to);
+    const other = lessons[number - 1 + by];
+    const settings = other === undefined ? {} : { name: other.id, ...(by === 1 ? {} : { step: "last" }) };
+    location.hash = formatRoute({ at: "lesson", settings });
+  };
+  useClicker(step, () => (element.current?.offsetTop ?? 0) + (element.current?.offsetHeight ?? 0) <= innerHeight);
+  const onAnswer = (chosen: number): void => {
+    page.set({ answer: String(chosen) });
+    step(1);
+    // The pressed button goes away, and would take the focus with it.
+    onward.current?.focus({ preventScroll: true });
+  };
+  const draw = (each: Slide, key?: string) => (
+    <div key={key} class={`lesson-slide is-${each.kind}`} data-step={each.id}>
+      {each.kind !== "comparison" && <SlidePicture slide={each} />}
+      <div class="lesson-text" aria-live="polite">
+        <SlideText lesson={lesson} slide={each} answered={answered} onAnswer={onAnswer} />
+      </div>
+      {each.kind === "comparison" && found && <Compared lesson={lesson} found={found} />}
+    </div>
+  );
+
+  return (
+    <article class="lesson" ref={element}>
+      <header>
+        <a href="#lesson">{page.say("lesson-number", { number, all: lessons.length })}</a>
+        <h1>{tellIn(language, lesson.title)}</h1>
+      </header>
+      {isPrinting && slides.map((each) => draw(each, each.id))}
+      {!isPrinting && (slide ? draw(slide) : <Waiting lesson={lesson} hunted={hunted} />)}
+      <nav class="lesson-move" aria-label={page.say("lesson-steps")}>
+        <button type="button" onClick={() => step(-1)}>
+          ← {page.say("lesson-back")}
+        </button>
+        <Progress slides={slides} place={place} goTo={goTo} />
+        <button type="button" class="primary" ref={onward} onClick={() => step(1)}>
+          {page.say(
+            slide === undefined || place < slides.length - 1
+              ? "lesson-next"
+              : number < lessons.length
+                ? "lesson-next-lesson"
+                : "lesson-all",
+          )}{" "}
+          →
+        </button>
+      </nav>
+      <Notes lesson={lesson} found={found} slide={slide} isOpen={isPrinting} />
+    </article>
+  );
+}
+
+/** Hunts when the lesson opens, and again for another first seed. Returns undefined meanwhile. */
+function useHunt(lesson: Lesson, first: number | undefined): Hunted | undefined {
+  const { engine } = usePage();
+  const [hunted, setHunted] = useState<Hunted | undefined>(undefined);
+  useEffect(() => {
+    let isWaiting = true;
+    setHunted(undefined);
+    void hunt(engine, lesson, first).then((end) => {
+      if (isWaiting) setHunted(end);
+      isWaiting = false;
+    });
+    return () => {
+      if (isWaiting) engine.cancel();
+      isWaiting = false;
+    };
+  }, [engine, lesson, first]);
+  return hunted;
+}
+
+/** On paper, a lesson is a handout with all its slides. */
+function usePrinting(): boolean {
+  const [isPrinting, setPrinting] = useState(false);
+  useEffect(() => {
+    const listening = new AbortController();
+    addEventListener("beforeprint", () => setPrinting(true), listening);
+    addEventListener("afterprint", () => setPrinting(false), listening);
+    return () => listening.abort();
+  }, []);
+  return isPrinting;
+}
+
+function Waiting({ lesson, hunted }: { readonly lesson: Lesson; readonly hunted: Hunted | undefined }) {
+  const page = usePage();
+  return (
+    <div class="lesson-slide is-waiting" role="status">
+      <h2>{tellIn(page.language.value, lesson.lead)}</h2>
+      <p>
+        {hunted === undefined && page.say("lesson-running")}
+        {hunted?.end === "not-found" && page.say("lesson-seeds-used", { tries: lesson.run.seeds })}
+        {hunted?.end === "cancelled" && page.say("run-cancelled")}
+        {hunted?.end === "refused" && `${page.say("run-refused")} ${hunted.reason}`}
+      </p>
+    </div>
+  );
+}
+
+/** A dot for each slide. The dots have numbers instead of titles, which would give the answer away. */
+function Progress({
+  slides,
+  place,
+  goTo,
+}: {
+  readonly slides: readonly Slide[];
+  readonly place: number;
+  readonly goTo: (slide: Slide) => void;
+}) {
+  const page = usePage();
+  return (
+    <ol class="lesson-progress">
+      {PHASES.filter((phase) => slides.some((slide) => slide.phase === phase)).map((phase) => (
+        <li key={phase} class={slides[place]?.phase === phase ? "now" : ""}>
+          <span>{page.say(`lesson-${phase}`)}</span>
+          {slides.map(
+            (slide, at) =>
+              slide.phase === phase && (
+                <button
+                  key={slide.id}
+                  type="button"
+                  class={at < place ? "done" : ""}
+                  aria-label={page.say("lesson-step", { number: at + 1, all: slides.length })}
+                  aria-current={at === place ? "step" : undefined}
+                  // Back and Next reach every slide, and a dozen more stops would only be in the way.
+                  tabIndex={-1}
+                  onClick={() => goTo(slide)}
+                />
+              ),
+          )}
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+/** The lines for the teacher, and where the pictures come from. */
+function Notes({
+  lesson,
+  found,
+  slide,
+  isOpen,
+}: {
+  readonly lesson: Lesson;
+  readonly found: Found | undefined;
+  readonly slide: Slide | undefined;
+  readonly isOpen: boolean;
+}) {
+  const page = usePage();
+  const language = page.language.value;
+  const { teacher, run } = lesson;
+  const open = ({ topology, outcome: { plan } }: Slide["run"]): void =>
+    page.show({
+      subject: run.scenario === undefined ? { plan } : { scenario: run.scenario, topology, seed: plan.seed },
+    });
+  return (
+    <footer class="lesson-notes">
+      {teacher && (
+        <details open={isOpen}>
+          <summary>{page.say("lesson-teacher", { minutes: teacher.minutes })}</summary>
+          <p>
+            <b>{page.say("lesson-goal")}</b> {tellIn(language, teacher.goal)}
+          </p>
+          <p>
+            <b>{page.say("lesson-point")}</b> {tellIn(language, teacher.point)}
+          </p>
+          <p>{page.say("lesson-keys")}</p>
+        </details>
+      )}
+      {found && slide && (
+        <p class="lesson-source">
+          {page.say("lesson-seed", { topology: slide.run.topology, seed: found.seed })}
+          <button type="button" class="quiet" onClick={() => page.set({ from: String(found.seed + 1) })}>
+            {page.say("lesson-run-again")}
+          </button>
+          <button type="button" class="quiet" onClick={() => open(slide.run)}>
+            {page.say("lesson-to-timeline")}
+          </button>
+        </p>
+      )}
+    </footer>
+  );
+}

@@ -1,0 +1,105 @@
+import { usePage } from "../shell/page.ts";
+import { formatRoute } from "../shell/route.ts";
+import type { Lesson, LessonText } from "./lesson.ts";
+import type { Slide } from "./slides.ts";
+import { tellIn } from "./story.ts";
+
+type Answer = Lesson["answers"][number];
+
+interface Props {
+  readonly lesson: Lesson;
+  readonly slide: Slide;
+  readonly answered: Answer | undefined;
+  readonly onAnswer?: (place: number) => void;
+}
+
+/** Keeps "x = 1" and "5 ms" on one line. */
+function unbroken(text: string): string {
+  return text.replaceAll(" = ", "\u00A0=\u00A0").replaceAll(/(?<=\d) (?=(ms|s|min)\b)/g, "\u00A0");
+}
+
+/** What is said beside the picture of a slide. */
+export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
+  const page = usePage();
+  const tell = (text: LessonText | undefined): string =>
+    text === undefined ? "" : unbroken(tellIn(page.language.value, text, slide.run.story));
+  const paragraphs = (texts: readonly LessonText[] = []) => texts.map((text) => <p key={text.en}>{tell(text)}</p>);
+  const { answers, exercise } = lesson;
+  const letterOf = (answer: Answer): string => String.fromCodePoint(65 + answers.indexOf(answer));
+  const reply = (answer: Answer, heading: string) => (
+    <p key={answer.text.en} class={`lesson-reply ${answer.right ? "right" : ""}`}>
+      <b>
+        {answer.right ? "✔" : "✘"} {heading}
+      </b>{" "}
+      {tell(answer.reply)}
+    </p>
+  );
+  switch (slide.kind) {
+    case "step":
+      return (
+        <>
+          {slide.design && (
+            <p class="lesson-design">{page.say("lesson-same-plan", { design: tell(slide.design.title) })}</p>
+          )}
+          <h2>{tell(slide.moment?.title)}</h2>
+          <p>{tell(slide.moment?.text)}</p>
+          {slide.id === lesson.decidedBy &&
+            answered !== undefined &&
+            reply(answered, page.say(answered.right ? "lesson-you-were-right" : "lesson-you-were-not"))}
+        </>
+      );
+    case "question":
+      return (
+        <>
+          {paragraphs(lesson.setting)}
+          <h2 class="lesson-question">{tell(lesson.question)}</h2>
+          <div class="lesson-choices" role="group" aria-label={page.say("lesson-predict")}>
+            {answers.map((answer, place) => (
+              <button key={place} type="button" aria-pressed={answer === answered} onClick={() => onAnswer?.(place)}>
+                <b>{letterOf(answer)}</b> <span>{tell(answer.text)}</span>
+              </button>
+            ))}
+          </div>
+        </>
+      );
+    case "explanation": {
+      const right = answers.find((answer) => answer.right) as Answer;
+      return (
+        <>
+          <h2 class="lesson-question">
+            {page.say("lesson-answer", { letter: letterOf(right), answer: tell(right.text) })}
+          </h2>
+          {paragraphs(lesson.explanation)}
+          <p class="lesson-rule">
+            <b>{page.say("lesson-rule")}</b> {tell(lesson.rule)}
+          </p>
+          <details>
+            <summary>{page.say("lesson-other-answers")}</summary>
+            {answers.map((answer) => answer !== right && reply(answer, `${letterOf(answer)} ${tell(answer.text)}`))}
+          </details>
+        </>
+      );
+    }
+    case "exercise": {
+      const { design = "", nodes } = exercise ?? {};
+      const settings = { design, ...(nodes === undefined ? {} : { nodes: String(nodes) }) };
+      return (
+        <>
+          <h2>{page.say("lesson-exercise")}</h2>
+          <p>{tell(exercise?.task)}</p>
+          <p>
+            <a class="button" href={formatRoute({ at: "playground", settings })}>
+              {page.say("lesson-to-playground")}
+            </a>
+          </p>
+          <details>
+            <summary>{page.say("lesson-solution")}</summary>
+            <p>{tell(exercise?.solution)}</p>
+          </details>
+        </>
+      );
+    }
+    case "comparison":
+      return <h2>{tell(lesson.comparison?.title)}</h2>;
+  }
+}

@@ -1,0 +1,127 @@
+import type { Language } from "../../report/messages/render.ts";
+import { Film } from "../../report/picture/film.ts";
+import { clientsByMachine } from "../../runs/plan.ts";
+import type { Mark, Target } from "../picture/marks.ts";
+import type { Part } from "../picture/shapes.ts";
+import type { Settings } from "../shell/route.ts";
+import type { Found, Shown } from "./hunt.ts";
+import type { ComparedDesign, Lesson, LessonMark, LessonMoment } from "./lesson.ts";
+import { fill, INSTANT, momentOf, tellIn, type Story } from "./story.ts";
+
+/** The parts of a lesson, in order. */
+export const PHASES = ["look", "predict", "run", "explain", "try"] as const;
+
+/** One screen of a lesson: a picture, and what is said about it. */
+export interface Slide {
+  /** Its name in the address. */
+  readonly id: string;
+  readonly kind: "step" | "question" | "explanation" | "comparison" | "exercise";
+  readonly phase: (typeof PHASES)[number];
+  readonly run: Shown;
+  readonly film: Film;
+  /** The trace record at which the picture stands. */
+  readonly at: number;
+  readonly hide: readonly Part[];
+  /** The node to draw large, if the run has no other. */
+  readonly zoom: string | undefined;
+  /** The step that the picture belongs to. */
+  readonly moment: LessonMoment | undefined;
+  /** The design, if it is not the lesson's own. */
+  readonly design?: ComparedDesign;
+}
+
+/** Puts a lesson in order: pictures, the question, the rest of the run, the explanation, other designs, the exercise. */
+export function slidesOf(lesson: Lesson, { own, compared }: Found): Slide[] {
+  const steps = stepsOf(lesson, own);
+  const [first] = steps as [Slide];
+  const seen = steps.findIndex(({ id }) => id === lesson.askedAt) + 1;
+  const asked = steps[seen - 1] ?? { ...first, at: Math.max(0, first.at - INSTANT), moment: undefined };
+  const decided = steps.find(({ id }) => id === lesson.decidedBy) ?? first;
+  const { designs = [], figures = [], measured } = lesson.comparison ?? {};
+  const others = designs.flatMap((design, place) => {
+    const run = design.moments && compared.find(({ topology }) => topology === design.topology);
+    return (run ? stepsOf(lesson, run) : []).map((step): Slide => ({
+      ...step,
+      id: `${place + 1}.${step.id}`,
+      phase: "explain",
+      design,
+    }));
+  });
+  const closing = (kind: Slide["kind"], phase: Slide["phase"]): Slide => ({ ...decided, id: kind, kind, phase });
+  return [
+    ...steps.slice(0, seen).map((step): Slide => ({ ...step, phase: "look" })),
+    { ...asked, id: "question", kind: "question", phase: "predict" },
+    ...steps.slice(seen),
+    closing("explanation", "explain"),
+    ...others,
+    ...(measured !== undefined || figures.length > 0 ? [closing("comparison", "explain")] : []),
+    ...(lesson.exercise === undefined
+      ? []
+      : [{ ...closing("exercise", "try"), at: first.at, hide: first.hide, moment: undefined }]),
+  ];
+}
+
+function stepsOf({ picture = {} }: Lesson, run: Shown): Slide[] {
+  const filled = (names: readonly string[] | undefined): string[] | undefined =>
+    names?.map((name) => fill(name, run.story));
+  // The client that checks the data at the end is no part of any lesson.
+  const cast = [...run.recording.machines.nodes, ...clientsByMachine(run.outcome.plan).keys()];
+  const film = new Film(run.recording, { machines: filled(picture.machines) ?? cast, keys: filled(picture.keys) });
+  const zoom = film.nodes.length === 1 && run.recording.machines.disks.length === 0 ? film.nodes[0] : undefined;
+  return run.story.stops
+    .filter(({ moment }) => moment.title !== undefined)
+    .map(({ moment, record }) => {
+      const hide = moment.hide ?? picture.hide ?? [];
+      const at = momentOf({ moment, record });
+      return { id: moment.id, kind: "step", phase: "run", run, film, at, hide, zoom, moment };
+    });
+}
+
+/**
+ * Returns the place of the slide that an address names. Older addresses have `part`, or with `at` the number of a step after
+ * the question.
+ */
+export function placeIn(slides: readonly Slide[], { step, part, at, answer }: Settings): number {
+  const placeOf = (id: string): number => slides.findIndex((slide) => slide.id === id);
+  if (step === "last") return slides.length - 1;
+  if (step !== undefined) return Math.max(0, placeOf(step));
+  if (part === "explain") return placeOf("explanation");
+  if (at !== undefined && part !== "predict") {
+    return Math.min(placeOf("question") + 1 + Math.max(0, Math.floor(Number(at)) || 0), placeOf("explanation") - 1);
+  }
+  return part === undefined && answer === undefined ? 0 : placeOf("question");
+}
+
+/** Returns what a slide points at. */
+export function marksOf(slide: Slide, language: Language): Mark[] {
+  const { story } = slide.run;
+  return (slide.moment?.marks ?? []).flatMap((mark) =>
+    targetsOf(mark, story, slide).map((on, place) => ({
+      on,
+      tone: mark.tone ?? "look",
+      caption: place === 0 && mark.caption ? tellIn(language, mark.caption, story) : undefined,
+    })),
+  );
+}
+
+function targetsOf(mark: LessonMark, story: Story, { film, at }: Slide): Target[] {
+  const { part, key, entry, table, file, range } = mark;
+  if (range !== undefined) return [{ range: fill(range, story) }];
+  const host = fill(mark.host ?? "", story);
+  const group = mark.group === undefined ? {} : { group: Number(fill(mark.group, story)) };
+  if (part !== undefined) return [{ host, part }];
+  if (key !== undefined) return [{ host, key: fill(key, story), ...group }];
+  if (file !== undefined) return [{ host, file: fill(file, story) }];
+  if (table !== undefined) {
+    return fill(table, story)
+      .split(",")
+      .map((name) => ({ host, table: Number.parseInt(name.slice(name.lastIndexOf("/") + 1), 10) }));
+  }
+  if (entry === undefined) return [{ host }];
+  // Any node's log tells the index, so that a mark can also point at the gap where the entry is missing.
+  const cell = film
+    .at(at)
+    .nodes.flatMap(({ stores }) => stores.flatMap((store) => (store.group === group.group ? (store.log ?? []) : [])))
+    .find(({ pairs }) => pairs.some((pair) => `${pair.key} = ${pair.value}` === fill(entry, story)));
+  return [{ host, entry: cell?.index ?? -1, ...group }];
+}
