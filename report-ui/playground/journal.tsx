@@ -1,6 +1,5 @@
 import { computed, useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { SECOND } from "../../host/time.ts";
 import { faultName } from "../../report/messages/render.ts";
 import { fileReplay } from "../../report/replay-command.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
@@ -48,6 +47,11 @@ function Verdict({ live, take: { outcome } }: { readonly live: LiveRun; readonly
   );
   const [found, beyond] = [past.found.value, past.beyond.value];
   const shown = found ?? findings[0];
+  const hasMeddled = faults.some(
+    ({ planned: { fault }, fate }) =>
+      fault.kind === "operator" &&
+      (fault.action === "promote-anyway" || (fault.action === "promote" && fate !== "fired")),
+  );
   const isUndecided = verdict === "unknown" || verdict === "failed";
   const tone = found !== undefined && verdict === "violated" ? "bad" : (beyond ?? shown) || isUndecided ? "warn" : "ok";
   const title =
@@ -69,6 +73,7 @@ function Verdict({ live, take: { outcome } }: { readonly live: LiveRun; readonly
       {found === undefined && shown !== undefined && (
         <p>{page.say("playground-ahead", { finding: page.words(shown.title) })}</p>
       )}
+      {shown !== undefined && hasMeddled && <p>{page.say("playground-meddled")}</p>}
       {shown === undefined && tone === "ok" && <p>{page.say("playground-holds-ahead")}</p>}
       <a
         href={planAddress(plan)}
@@ -104,7 +109,7 @@ function Acts({
     const reply = results?.replyTo.get(act);
     return (
       <li key={act.at} class={place < done ? undefined : "is-ahead"}>
-        <span class="figures faint">{(act.at / SECOND).toFixed(3)} s</span>
+        <span class="figures faint">{live.clockAt(act.at)}</span>
         <span>
           {deedWords(act, page)}
           {request?.op === "write" && ` = ${request.value}`}{" "}

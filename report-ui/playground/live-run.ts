@@ -60,6 +60,11 @@ export class LiveRun {
     void this.catchUp();
   }
 
+  /** Formats a time of the session as true time, which the texts of findings use. */
+  clockAt(time: Duration): string {
+    return `${(((this.take.value?.outcome.faultsFrom ?? 0) + time) / SECOND).toFixed(3)} s`;
+  }
+
   /** Does something at the time shown. It replaces whatever was done later. */
   act(deed: Deed): void {
     if (this.isOver.peek()) return;

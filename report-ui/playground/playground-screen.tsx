@@ -16,6 +16,8 @@ import { MODES, newSession, topologyOf, type Deed, type Session } from "./sessio
 import "./playground.css";
 
 const NODE_COUNTS = [2, 3, 4, 5];
+/** The height in pixels into which a cluster with more nodes is fitted. */
+const LARGE_CLUSTER = 520;
 const SPEEDS = [0.25, 1, 4];
 /** Milliseconds. A tab in the background gets no frames, and must not skip what it has missed. */
 const MAX_FRAME = 100;
@@ -190,6 +192,8 @@ function Stage({ live }: { readonly live: LiveRun }) {
             moment={live.moment}
             topology={take.session.design}
             language={language}
+            zoom={take.film.nodes.length === 1 ? take.film.nodes[0] : undefined}
+            height={take.film.nodes.length > Math.max(...NODE_COUNTS) ? LARGE_CLUSTER : undefined}
             {...actions}
           />
           <PictureLegend topology={take.session.design} language={language} />
@@ -201,7 +205,7 @@ function Stage({ live }: { readonly live: LiveRun }) {
 
 function Transport({ live, restart }: { readonly live: LiveRun; readonly restart: () => void }) {
   const page = usePage();
-  const clock = useComputed(() => `${(live.now.value / SECOND).toFixed(3)} s`);
+  const clock = useComputed(() => live.clockAt(live.now.value));
   const playing = live.playing.value;
   return (
     <div class="live-transport">

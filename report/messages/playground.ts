@@ -61,6 +61,8 @@ export const playgroundEnglish = {
   "playground-violated": "Violation: {finding}",
   "playground-excused": "Beyond the fault model: {finding}",
   "playground-ahead": "But if you do nothing more, the checkers will find one: {finding}.",
+  "playground-meddled":
+    "The cause may be a failover that you forced, or one that did not finish: nobody else is on call to put it right.",
   "playground-beyond": "Beyond the design's fault model",
   "playground-beyond-why":
     "The design makes no promises under this fault ({fault}). It was carried out all the same. The only check left is that no read returns a value that nobody wrote.",
@@ -181,6 +183,7 @@ export const playgroundChinese: Readonly<Record<keyof typeof playgroundEnglish, 
   "playground-violated": "违例：{finding}",
   "playground-excused": "超出故障模型：{finding}",
   "playground-ahead": "但若不再操作，随后会出现违例：{finding}。",
+  "playground-meddled": "原因可能是你强制执行的切换，或某次没有完成的切换：这里没有其他值班人员来善后。",
   "playground-beyond": "已超出该方案的故障模型",
   "playground-beyond-why":
     "该方案不对这种故障（{fault}）作任何保证。故障已照常注入，但此后只检查一项：不会读到从未写入过的值。",
