@@ -1,0 +1,76 @@
+/** `npm run pictures`: builds the page, and makes the pictures of both READMEs from it. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { launchChromium } from "../test/browser/chromium.js";
+import { animatedPng } from "./animated-png.js";
+import { buildPage } from "./build-page.js";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const root = join(import.meta.dirname, "..");
+const folder = join(root, "docs/pictures");
+const address = pathToFileURL(join(root, "dist/page/report.html")).href;
+/** In milliseconds: a frame, and how long the finding stays before the animation begins again. */
+const FRAME = 100;
+const LAST_FRAME = 4_000;
+const MAX_FRAMES = 1_000;
+const MAX_BYTES = 1_000_000;
+
+/** The first screen of a page without a report shows the shipped measurements. @param {Page} page */
+async function firstScreen(page) {
+  await page.setViewportSize({ width: 1280, height: 900 });
+  await page.goto(address);
+  const tables = await page.locator(".designs").boundingBox();
+  if (tables === null) throw new Error("the first screen has no tables to end at");
+  return page.screenshot({ fullPage: true, clip: { x: 0, y: 0, width: 1280, height: Math.round(tables.y) - 8 } });
+}
+
+/** Plays the story of the shared disk's card with a clock of its own, so that the frames do not depend on the machine's speed. @param {Page} page */
+async function storyFrames(page) {
+  await page.setViewportSize({ width: 1180, height: 800 });
+  await page.clock.install({ time: 0 });
+  await page.goto(address);
+  await page.locator('[data-design="shared-disk"] a[href*="/story"]').first().dispatchEvent("click");
+  await page.waitForSelector(".story .mark.wrong");
+  await page.clock.pauseAt(3_600_000);
+  const play = page.locator(".story-controls .primary");
+  const stopped = await play.textContent();
+  await play.dispatchEvent("click");
+  const frames = [];
+  do {
+    await page.clock.runFor(FRAME);
+    frames.push({ png: await page.screenshot({ animations: "disabled" }), milliseconds: FRAME });
+    if (frames.length > MAX_FRAMES) throw new Error("the story does not end");
+  } while ((await play.textContent()) !== stopped);
+  // Begin with the finding as well: some viewers show only the first frame.
+  const finding = { png: await page.screenshot({ animations: "disabled" }), milliseconds: LAST_FRAME / 2 };
+  return [finding, ...frames, finding];
+}
+
+/**
+ * @param {string} name
+ * @param {Buffer} content
+ */
+function save(name, content) {
+  if (content.length > MAX_BYTES) throw new Error(`${name} has ${content.length} bytes, too many for a README`);
+  writeFileSync(join(folder, name), content);
+  process.stdout.write(`docs/pictures/${name}: ${Math.round(content.length / 1_000)} kB\n`);
+}
+
+await buildPage();
+mkdirSync(folder, { recursive: true });
+// Coloured edges of letters suit one kind of screen only, and would fill the animation's palette.
+const browser = await launchChromium(["--disable-lcd-text"]);
+try {
+  for (const [locale, suffix] of [
+    ["en-GB", ""],
+    ["zh-CN", ".zh-CN"],
+  ]) {
+    const open = () => browser.newPage({ locale: String(locale), colorScheme: "light" });
+    save(`first-screen${suffix}.png`, await firstScreen(await open()));
+    save(`failure${suffix}.png`, animatedPng(await storyFrames(await open())));
+  }
+} finally {
+  await browser.close();
+}
