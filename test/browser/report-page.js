@@ -150,7 +150,7 @@ async function walk(page, address, { topology, seed, fingerprint }) {
     await page.getByText(name, { exact: true }).click();
     check(`${name}: the page declares its language`, (await page.getAttribute("html", "lang")) === lang);
     for (const screen of ["comparison", "document", "verdicts", "playground", "lesson"]) {
-      await page.click(`a[href="#${screen}"]`);
+      await page.click(`.page-nav a[href^="#${screen}"]`);
       await page.waitForSelector("h1");
       await checkAccess(page, `${screen}, ${name}`);
     }
