@@ -1,10 +1,9 @@
 import type { Message } from "../checkers/message.ts";
 import type { FindingKind } from "../runs/scenario.ts";
-import { buggyTopologies } from "./bugs/catalogue.ts";
 
 /** The repair of a mode that exists to show a flaw. */
 interface Repair {
-  /** The mode with the flaw. Its variants with switches have the same repair. */
+  /** The mode with the flaw. */
   readonly of: string;
   /** The findings that it prevents; by default, all. */
   readonly prevents?: readonly FindingKind[];
@@ -27,7 +26,7 @@ const REPAIRS: readonly Repair[] = [
     advice: "read-the-log",
     topology: "shared-disk:careful",
   },
-  { of: "shared-disk:as-written", advice: "one-writer", topology: "shared-disk:careful" },
+  { of: "shared-disk:as-written", advice: "all-mitigations", topology: "shared-disk:careful" },
   { of: "wal-stream:async:as-written", advice: "number-entries", topology: "wal-stream:async" },
   { of: "wal-stream:semi:as-written", advice: "wait-then-show", topology: "wal-stream:semi" },
   { of: "wal-stream:full:as-written", advice: "read-from-primary", topology: "wal-stream:full" },
@@ -38,9 +37,15 @@ const REPAIRS: readonly Repair[] = [
 
 /** Returns how to repair a mode that has a flaw on purpose, and the mode with that repair; undefined for other modes. */
 export function remedyFor(mode: string, finding: FindingKind): { message: Message; topology: string } | undefined {
-  const bug = buggyTopologies.has(mode) ? mode.lastIndexOf("+") : -1;
-  if (bug > 0) return { message: { id: "story-remedy-unplanted", params: {} }, topology: mode.slice(0, bug) };
-  const [base] = mode.split("+");
-  const repair = REPAIRS.find(({ of, prevents }) => of === base && prevents?.includes(finding) !== false);
-  return repair && { message: { id: `story-remedy-${repair.advice}`, params: {} }, topology: repair.topology };
+  const [base = ""] = mode.split("+");
+  const remedy = (advice: string, topology: string) => ({
+    message: { id: `story-remedy-${advice}`, params: {} },
+    topology,
+  });
+  const repairs = REPAIRS.filter(({ of }) => of === base);
+  // A switch or a planted bug has spoilt a sound mode.
+  if (repairs.length === 0) return base === mode ? undefined : remedy("without-switch", base);
+  // A mode that has some mitigations already needs no advice about one of them.
+  const repair = base === mode ? repairs.find(({ prevents }) => prevents?.includes(finding) !== false) : repairs.at(-1);
+  return repair && remedy(repair.advice, repair.topology);
 }

@@ -9,6 +9,7 @@ import { designRows } from "../../report/designs/design-rows.ts";
 import { isMessageId, type MessageId } from "../../report/messages/english.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { worstFinding } from "../../runs/tally.ts";
+import { keptCases } from "../../scenarios/kept-cases.ts";
 import { counted, entryName, problemText, replayOf, worstSeed } from "../reporters/wording.ts";
 import { openCommand } from "../terminal/open-command.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
@@ -85,28 +86,33 @@ function byDesign(out: Terminal, topologies: readonly string[]): string {
   return designs.join(out.language === "zh-CN" ? "；" : "; ");
 }
 
-/** Says what clients saw, in plain words if there are any for this kind of finding. */
+/** Says what clients saw, in the words of the finding's story. */
 function whatHappened(out: Terminal, { entry: { counts, expectation }, consistency }: ComparedMode): string {
-  const id = `plainly-${worstFinding(counts, expectation)?.kind ?? ""}`;
-  return isMessageId(id) || consistency.broken === undefined
-    ? out.say(id as MessageId)
-    : out.render(consistency.broken.title);
+  const kind = worstFinding(counts, expectation)?.kind;
+  // The title of an invariant's story names it, which a report does not know.
+  const id = kind === "invariant-broken" ? `title-${kind}` : `story-title-${kind ?? ""}`;
+  return out.render(
+    isMessageId(id) || consistency.broken === undefined ? { id, params: {} } : consistency.broken.title,
+  );
 }
 
 function printNext(out: Terminal, report: SuiteReport, html: string): void {
   const failing = report.entries.filter(({ counts }) => counts.findings.length > 0);
-  // A surprise comes first. Otherwise, the race of a compaction with a reader has the clearest explanation.
-  const entry =
-    failing.find(({ agreement }) => agreement === "missed") ??
-    failing.find(({ scenario }) => scenario === "compaction-race") ??
-    failing[0];
-  const seed = entry && worstSeed(entry);
+  const surprise = failing.find(({ agreement }) => agreement === "missed");
+  const seed = surprise && worstSeed(surprise);
+  // A surprise comes first. Otherwise a saved case does, because it contains little besides the cause.
+  const [kept] =
+    [...keptCases()].find(([, { plan }]) => failing.some(({ topology }) => topology === plan.topology)) ?? [];
+  const replay =
+    surprise !== undefined && seed !== undefined
+      ? replayOf(report, surprise, seed)
+      : kept && `npx faultline replay ${kept}`;
   const steps: [label: MessageId, command: string][] = [
     ["start-next-figures", "npx faultline compare"],
     ["start-next-system", "npx faultline compare --system three-zones"],
     ["start-next-report", openCommand(html)],
   ];
-  if (entry !== undefined && seed !== undefined) steps.unshift(["start-next-violation", replayOf(report, entry, seed)]);
+  if (replay !== undefined) steps.unshift(["start-next-violation", replay]);
   const width = Math.max(...steps.map(([label]) => displayWidth(out.say(label))));
   for (const [label, command] of steps) out.write(`${fit(out.say(label), width)}  ${out.cyan(command)}\n`);
 }

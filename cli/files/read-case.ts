@@ -31,7 +31,7 @@ export function isCaseFile(word: string): boolean {
 
 /** A run read from a file: a case saved by `faultline shrink`, or a plan printed by `faultline replay --plan`. */
 export interface FileSubject extends Subject {
-  /** The build that wrote the case; undefined for a plan. */
+  /** The build that wrote the case; undefined for a plan or a shipped case. */
   readonly build: string | undefined;
 }
 
@@ -73,7 +73,8 @@ export function caseSubject(path: string, found: Case): FileSubject {
     name: text("subject-case", { path }),
     expectation: expectationOf(found, scenarios),
     shows: found.shows,
-    build: found.build,
+    // Tests keep the shipped cases working, so their age is no reason for a warning.
+    build: keptCases().has(path) ? undefined : found.build,
   };
 }
 

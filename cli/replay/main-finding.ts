@@ -3,18 +3,18 @@ import type { Subject } from "./replay-plan.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
 /**
- * Returns the finding to explain: one of the requested kind, else the one that a saved case shows, else the most important one.
+ * Returns the finding to explain: one of the requested kind, else the one that a link names or a saved case shows, else the most important one.
  *
  * @throws UsageError if the run has no finding of the requested kind
  */
 export function mainFinding(
   findings: readonly Finding[],
-  { expectation, shows }: Pick<Subject, "expectation" | "shows">,
+  { expectation, shows, named }: Pick<Subject, "expectation" | "shows" | "named">,
   kind: string | undefined,
 ): Finding | undefined {
   if (kind === undefined) {
     const saved = findings.find((found) => found.kind === shows?.finding && found.claim === shows.claim);
-    return saved ?? selectFinding(findings, expectation);
+    return findings.find((found) => found.kind === named) ?? saved ?? selectFinding(findings, expectation);
   }
   const asked = findings.find((found) => found.kind === kind);
   if (asked !== undefined) return asked;

@@ -82,7 +82,7 @@ function storyJson(story: Story, language: Language): object {
     remedy:
       remedy === undefined
         ? null
-        : { text: render(remedy.message, language), topology: remedy.topology, holds: remedy.holds === true },
+        : { text: render(remedy.message, language), topology: remedy.topology, holds: remedy.holds ?? null },
     machines,
     keys,
   };

@@ -46,6 +46,8 @@ export interface Subject {
   readonly expectation: Expectation;
   /** What a saved case shows, which is explained first. */
   readonly shows?: Case["shows"];
+  /** The kind of finding that a link names, which is explained first. */
+  readonly named?: string | undefined;
 }
 
 /** What a replay prints and writes. */
@@ -64,8 +66,18 @@ export interface View {
   readonly json: boolean;
 }
 
-/** Replays a plan and prints the requested view. @returns the exit code for its verdict */
-export async function replayPlan(subject: Subject, view: View, context: CommandContext): Promise<number> {
+/**
+ * Replays a plan and prints the requested view.
+ *
+ * @param onStory is given the story that was printed
+ * @returns the exit code for its verdict
+ */
+export async function replayPlan(
+  subject: Subject,
+  view: View,
+  context: CommandContext,
+  onStory?: (story: Story) => void,
+): Promise<number> {
   const { err, interrupted, namedLanguage = "en" } = context;
   // A program reads only the JSON at the end, so drop the text.
   const out = view.json ? textTerminal(context.out.language) : context.out;
@@ -117,14 +129,13 @@ export async function replayPlan(subject: Subject, view: View, context: CommandC
   const timeline = isWhole
     ? printEvents(out, view, { story, trace, lanes: shown, disks: disksOf(topology, plan) })
     : undefined;
+  if (story !== undefined) onStory?.(story);
   if (story !== undefined) printStory(out, story);
   else if (!isWhole) out.write(out.dim(`${out.say("replay-nothing")}\n`));
   printLoad(out, shownIn.metrics, plan.faults.length > 0);
   const crash = crashes.find(({ host, time }) => host === finding?.host && time === finding.time);
   const place = finding?.kind === "node-crashed" ? thrownAt(crash?.error) : undefined;
   if (place !== undefined) out.write(`  ${out.say("replay-thrown-at", { place })}\n`);
-  if (story?.explained === false)
-    for (const line of wrap(`  ${out.say("story-dig")}`, out.width, "    ")) out.write(`${line}\n`);
   printVerdict(out, report, finding);
   if (view.json) context.out.write(`${replayJson({ plan, report, story, timeline }, namedLanguage)}\n`);
   if (view.files !== undefined) {

@@ -34,7 +34,13 @@ export async function subjectOf(
       const params = { command, topology: of, seed: number };
       throw new UsageError(text("error-code-of-file", { scenario }), text("error-give-file", params));
     }
-    return subjectOf(command, scenario, { ...values, topology: topology ?? of, seed: seed ?? String(number) }, context);
+    const subject = await subjectOf(
+      command,
+      scenario,
+      { ...values, topology: topology ?? of, seed: seed ?? String(number) },
+      context,
+    );
+    return { ...subject, named: coded.finding };
   }
   if (word !== undefined && isCaseFile(word)) {
     for (const [option, value] of [["topology", topology] as const, ["seed", seed] as const]) {

@@ -7,6 +7,7 @@ import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts
 import { standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import { OutputError } from "../files/output-file.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { storyLines } from "./print-story.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
 import {
   claimText,
@@ -53,7 +54,7 @@ export class GitHubReporter implements Reporter {
 
   end(report: SuiteReport, { explained = [] }: ReportExtras = {}): void {
     const all = [
-      ...report.entries.flatMap((entry) => annotationsOf(report, entry, this.out)),
+      ...report.entries.flatMap((entry) => annotationsOf(report, entry, explained, this.out)),
       ...report.claims.flatMap((claim) => annotationsOfClaim(report, claim, this.out)),
       ...markProblems(report, this.out.language).map((message): Annotation => ({
         level: "error",
@@ -81,7 +82,12 @@ export class GitHubReporter implements Reporter {
   }
 }
 
-function annotationsOf(report: SuiteReport, entry: SuiteReportEntry, out: Terminal): Annotation[] {
+function annotationsOf(
+  report: SuiteReport,
+  entry: SuiteReportEntry,
+  explained: readonly ExplainedSeed[],
+  out: Terminal,
+): Annotation[] {
   const { language, colon } = out;
   const { scenario, topology, agreement, problems, unexpected, nondeterministic } = entry;
   const title = out.say("github-entry", { scenario, topology });
@@ -106,10 +112,11 @@ function annotationsOf(report: SuiteReport, entry: SuiteReportEntry, out: Termin
     })),
     ...unexpected.map(({ seed, findings, message }): Annotation => {
       const what = message ?? findings.map(({ kind, claim }) => findingTitle(kind, claim, language)).join("; ");
+      const story = explained.find((each) => each.entry === entry && each.seed === seed)?.story;
       return {
         level: "error",
         title: title + colon + out.say("replay-seed", { seed }),
-        message: `${what}\n${replayOf(report, entry, seed)}`,
+        message: `${story === undefined ? what : storyLines(story, out).join("\n")}\n${replayOf(report, entry, seed)}`,
       };
     }),
   ];

@@ -5,7 +5,7 @@ import { wrap, type Terminal } from "../terminal/terminal.ts";
 
 /** Prints a story: its title, its steps beside a line for each machine, the cause and the remedy. */
 export function printStory(out: Terminal, story: Story): void {
-  const { title, claim, steps, machines, why, explained, remedy } = story;
+  const { title, claim, steps, machines } = story;
   out.write(`\n  ${out.bold(out.render(title))}${claim === undefined ? "" : ` · ${claim}`}\n\n`);
   const moments = steps.map(({ time }) => formatMoment(time));
   const width = Math.max(0, ...moments.map(({ length }) => length));
@@ -13,8 +13,7 @@ export function printStory(out: Terminal, story: Story): void {
   // Names are too wide to stand side by side above lines that leave room for the text.
   for (const [at, machine] of machines.entries()) out.write(`${margin}${out.dim(`${"│ ".repeat(at)}┌`)} ${machine}\n`);
   for (const [at, step] of steps.entries()) {
-    const text = `${step.label === undefined ? "" : `${step.label} `}${out.render(step.message)}${step.wrong ? " ✘" : ""}`;
-    const lines = wrap(text, Math.max(20, out.width - margin.length - 2 * machines.length - 1), "  ");
+    const lines = wrap(textOf(step, out), Math.max(20, out.width - margin.length - 2 * machines.length - 1), "  ");
     for (const [row, line] of lines.entries()) {
       const left =
         row === 0
@@ -24,17 +23,36 @@ export function printStory(out: Terminal, story: Story): void {
     }
   }
   if (steps.length > 0) out.write("\n");
-  const paragraph = (label: MessageId, text: string): void => {
-    for (const line of wrap(`  ${out.say(label)}${out.colon}${text}`, out.width, "    ")) out.write(`${line}\n`);
-  };
+  for (const sentence of conclusionOf(story, out))
+    out.write(`${wrap(`  ${sentence}`, out.width, "    ").join("\n")}\n`);
+}
+
+/** Returns a story as plain lines, for a place whose font has no columns. */
+export function storyLines(story: Story, out: Terminal): string[] {
+  const steps = story.steps.map((step, at) => `${at + 1}. ${formatMoment(step.time)} ${textOf(step, out)}`);
+  return [out.render(story.title), ...steps, ...conclusionOf(story, out)];
+}
+
+function textOf({ label, message, wrong }: StoryStep, out: Terminal): string {
+  return `${label === undefined ? "" : `${label} `}${out.render(message)}${wrong ? " ✘" : ""}`;
+}
+
+/** Returns the cause and the remedy. Without a cause, it says what was seen and how to go on. */
+function conclusionOf({ steps, why, explained, remedy }: Story, out: Terminal): string[] {
+  const labelled = (label: MessageId, text: string): string => out.say(label) + out.colon + text;
   const sentence = out.render(why);
-  if (explained) paragraph("story-why", sentence);
-  else if (!steps.some(({ message }) => out.render(message).includes(sentence))) paragraph("story-seen", sentence);
-  if (remedy === undefined) return;
-  const outcome = out.say(remedy.holds === true ? "story-remedy-holds" : "story-remedy-fails", {
-    topology: remedy.topology,
-  });
-  paragraph("story-remedy", `${out.render(remedy.message)}${out.language === "en" ? " " : ""}${outcome}`);
+  const isTold = steps.some(({ message }) => out.render(message).includes(sentence));
+  const seen = [...(isTold ? [] : [labelled("story-seen", sentence)]), out.say("story-dig")];
+  const cause = explained ? [labelled("story-why", sentence)] : seen;
+  if (remedy === undefined) return cause;
+  const outcome = out.say(
+    remedy.holds === undefined ? "story-remedy-mode" : remedy.holds ? "story-remedy-holds" : "story-remedy-fails",
+    { topology: remedy.topology },
+  );
+  return [
+    ...cause,
+    labelled("story-remedy", `${out.render(remedy.message)}${out.language === "en" ? " " : ""}${outcome}`),
+  ];
 }
 
 /** Marks the machine on which a step happens, and joins it to the others that the step names. */

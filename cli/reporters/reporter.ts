@@ -1,3 +1,4 @@
+import type { Story } from "../../report/story/story.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
@@ -13,6 +14,7 @@ export interface ExplainedSeed {
   readonly entry: SuiteReportEntry;
   readonly seed: number;
   readonly text: string;
+  readonly story?: Story | undefined;
 }
 
 /** What some reporters show besides the report itself. */

@@ -1,3 +1,4 @@
+import type { Story } from "../../report/story/story.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { ownPlans } from "../files/own-plans.ts";
@@ -10,7 +11,7 @@ import { chooseAny } from "../files/choose.ts";
 import type { CommandContext } from "../terminal/command.ts";
 import { DEFAULT_VIEW, replayPlan, type Subject } from "../replay/replay-plan.ts";
 
-/** The maximum number of violations to explain. Each needs two more runs. */
+/** The maximum number of violations to explain. Each needs up to four more runs. */
 const MAX_EXPLAINED = 3;
 
 /** Collects what the chosen reporters show besides the report itself. */
@@ -34,14 +35,20 @@ async function explainViolations(report: SuiteReport, context: CommandContext): 
     if (explained.length === MAX_EXPLAINED || context.interrupted.aborted) break;
     const { seed } = violation;
     const buffer = textTerminal(context.out.language);
+    let story: Story | undefined;
     try {
-      await replayPlan(await subjectOf(report, entry, seed), DEFAULT_VIEW, { ...context, out: buffer, err: buffer });
+      await replayPlan(
+        await subjectOf(report, entry, seed),
+        DEFAULT_VIEW,
+        { ...context, out: buffer, err: buffer },
+        (told) => void (story = told),
+      );
     } catch (error) {
       // A machine that only merges reports may lack the user's own scenario.
       if (error instanceof UsageError) continue;
       throw error;
     }
-    explained.push({ entry, seed, text: buffer.text });
+    explained.push({ entry, seed, text: buffer.text, story });
   }
   return explained;
 }

@@ -41,10 +41,6 @@ export const raftEnglish = {
   "condition-one-of-four-lost": "one of four nodes is lost",
   "condition-two-of-four-lost": "two of four nodes are lost",
 
-  "explain-write-not-agreed":
-    "{host} acknowledged {f}({key}) = {value} as entry {lsn} of term {epoch}. {wait:duration} later {leader} was elected in term {next} with a log up to entry {after}: it never had entry {lsn}, so the write is lost.",
-  "explain-read-not-agreed":
-    "{host} answered {f}({key}) with {value:value}, from its log up to entry {lsn} of term {epoch}. {wait:duration} later {leader} was elected in term {next} with a log up to entry {after}: the value that had been read is lost.",
   "event-became-leader": "becomes leader of term {term}, log up to entry {last}",
   "event-role-changed": "{role:word} in term {term} ({reason:word})",
   "event-membership-changed": "voters: {voters:list}; learners: {learners:list}",
@@ -197,10 +193,6 @@ export const raftChinese: Readonly<Record<keyof typeof raftEnglish, string>> = {
   "condition-one-of-four-lost": "四节点中一个宕机",
   "condition-two-of-four-lost": "四节点中两个宕机",
 
-  "explain-write-not-agreed":
-    "{host} 把 {f}({key}) = {value} 作为任期 {epoch} 的第 {lsn} 条日志确认；{wait:duration} 之后 {leader} 在任期 {next} 当选，而它的日志只到第 {after} 条：它从未收到第 {lsn} 条，这次写入因此丢失。",
-  "explain-read-not-agreed":
-    "{host} 按任期 {epoch} 到第 {lsn} 条为止的日志响应 {f}({key})，返回 {value:value}；{wait:duration} 之后 {leader} 在任期 {next} 当选，而它的日志只到第 {after} 条：已被读到的值因此丢失。",
   "event-became-leader": "当选 Leader（任期 {term}），日志到第 {last} 条",
   "event-role-changed": "任期 {term}：转为 {role:word}（{reason:word}）",
   "event-membership-changed": "投票成员：{voters:list}；learner：{learners:list}",

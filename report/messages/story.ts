@@ -43,7 +43,7 @@ export const storyEnglish = {
   "story-why-never-applied":
     "{writer} acknowledged the change of {key} before any node had applied it, and {successor} took over without it.",
   "story-why-not-committed":
-    "{writer} acknowledged {key} = {value:value} as entry {entry} when only entry {commit} was committed. No node had applied it for another {early:duration}, so reading from the leader would not have helped.",
+    "{writer} acknowledged the change of {key} as entry {entry} when only entry {commit} was committed. No node had applied it when the read began, so reading from the leader would not have helped.",
   "story-why-not-applied":
     "{writer} acknowledged {key} = {value:value} {early:duration} before any node had applied it, so reading from another node would not have helped.",
   "story-why-copy-early":
@@ -88,6 +88,9 @@ export const storyEnglish = {
     "{host} had looked at the primary's files, but {key} = {value:value} was only in the primary's memory and WAL, in no table yet.",
   "story-why-older-files":
     "{key} = {value:value} was in a table on the shared disk, but {host} answered from an older version.",
+  "story-why-file-deleted": "{host} still needed {file}, which {deleter} had begun to delete {gap:duration} earlier.",
+  "story-why-file-dropped":
+    "{host} still needed {file}, which {deleter} had dropped from the database {gap:duration} earlier.",
   "story-why-torn":
     "The read took {key} from before a change of several keys and {other} from after it, so it is no snapshot of one moment.",
   "story-why-twice": "One change of {key} was carried out twice: {host} applied it again, which gave {value:value}.",
@@ -118,13 +121,14 @@ export const storyEnglish = {
 
   "story-remedy": "Remedy",
   "story-remedy-holds": "The same plan holds on {topology}.",
+  "story-remedy-mode": "That is {topology}.",
   "story-remedy-fails": "That is {topology}, but this plan does not hold there either.",
-  "story-remedy-unplanted": "Take the planted bug out.",
   "story-remedy-keep-tables":
     "Let replicas lease the tables that they read, and delete a table only when no lease covers it.",
   "story-remedy-read-the-log":
     "Let replicas read the manifest and the primary's WAL past their caches before they answer.",
-  "story-remedy-one-writer": "Open replicas read-only, and fence the old primary off before another one writes.",
+  "story-remedy-all-mitigations": "No single mitigation is enough: use all of them together.",
+  "story-remedy-without-switch": "Do without the change that the name of this mode adds to its base.",
   "story-remedy-number-entries":
     "Give each entry a position, so that a replica notices a gap and asks for what it has missed.",
   "story-remedy-wait-then-show": "Wait for the replicas first, and only then let readers see a write.",
@@ -219,7 +223,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-why-never-applied":
     "{writer} 在任何节点应用之前就确认了对 {key} 的变更，随后接任的 {successor} 没有这条变更。",
   "story-why-not-committed":
-    "{writer} 确认 {key} = {value:value}（条目 {entry}）时，只提交到了条目 {commit}。又过了 {early:duration} 才有节点应用它，所以改从 Leader 读也没有用。",
+    "{writer} 确认对 {key} 的变更（第 {entry} 条）时，只提交到了第 {commit} 条。读开始时还没有节点应用它，所以改从 Leader 读也没有用。",
   "story-why-not-applied":
     "{writer} 确认 {key} = {value:value} 之后 {early:duration} 才有节点应用它，所以换一个节点读也没有用。",
   "story-why-copy-early":
@@ -252,6 +256,8 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-why-only-in-log":
     "{host} 查看过主节点的文件，但 {key} = {value:value} 当时只在主节点的内存和 WAL 里，还没有写入 SSTable。",
   "story-why-older-files": "{key} = {value:value} 已在共享磁盘的 SSTable 里，{host} 却按更旧的版本作答。",
+  "story-why-file-deleted": "{host} 还需要 {file}，而 {deleter} 在 {gap:duration} 之前已开始删除它。",
+  "story-why-file-dropped": "{host} 还需要 {file}，而 {deleter} 在 {gap:duration} 之前已把它移出数据库。",
   "story-why-torn": "这次读取到的 {key} 在一次多键变更之前，{other} 却在它之后，所以不是同一时刻的快照。",
   "story-why-twice": "对 {key} 的同一条变更执行了两次：{host} 再次应用，得到 {value:value}。",
   "story-why-refused-but-stored": "客户端得知对 {key} 的变更已失败（{code}），{host} 却照样存入了它。",
@@ -277,11 +283,12 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
 
   "story-remedy": "补救",
   "story-remedy-holds": "同一计划在 {topology} 上没有违例。",
+  "story-remedy-mode": "{topology} 就是这样做的。",
   "story-remedy-fails": "{topology} 就是这样做的，不过这个计划在它上面也没有通过。",
-  "story-remedy-unplanted": "去掉植入的缺陷。",
   "story-remedy-keep-tables": "让副本为正在读的 SSTable 申请租约，没有租约的才能删除。",
   "story-remedy-read-the-log": "让副本作答前绕过缓存，读取 manifest 和主节点的 WAL。",
-  "story-remedy-one-writer": "副本以只读方式打开；换主时先隔离旧的主节点。",
+  "story-remedy-all-mitigations": "单独一项补救措施不够，要全部一起用。",
+  "story-remedy-without-switch": "去掉这个模式在基础模式上所加的改动。",
   "story-remedy-number-entries": "给每个条目编号，副本就能发现缺口并补齐。",
   "story-remedy-wait-then-show": "先等副本确认，再让写入对读可见。",
   "story-remedy-read-from-primary":

@@ -46,13 +46,6 @@ export const walStreamEnglish = {
   "condition-grow-downtime": "a single node gets replicas: time without writes",
   "condition-upgrade-downtime": "the data moves to a Raft cluster: time without writes",
 
-  "explain-write-left-behind":
-    "{host} acknowledged {f}({key}) = {value} as entry {lsn} of epoch {epoch}. {wait:duration} later {leader} was promoted and began epoch {next} after entry {after}: it never had entry {lsn}, so the write is lost.",
-  "explain-read-left-behind":
-    "{host} answered {f}({key}) with {value:value}, from its log up to entry {lsn} of epoch {epoch}. {wait:duration} later {leader} was promoted and began epoch {next} after entry {after}: the value that had been read is lost.",
-  "explain-read-behind":
-    "{host} had applied its log only up to entry {own} and answered {f}({key}) with {value:value}. But {age:duration} earlier {what} on {other} had already shown entry {newer} ({found:value}): {host} returned outdated data.",
-
   "event-applied": "applies up to entry {lsn}",
   "event-applied-run": "applies entries {first} to {last}",
   "event-epoch-promised": "promises to follow no primary of an epoch before {epoch}",
@@ -82,6 +75,7 @@ export const walStreamEnglish = {
   "invariant-two-protocols": "{host} accepts writes as a primary while {other} runs Raft",
   "invariant-two-foundations": "{host} began Raft with other data ({own}) than {other}",
   "invariant-sealed-log-grew": "{host} has entries up to {flushed}, although it is to start Raft with entry {end}",
+  "invariant-contents-changed": "{host} is at entry {epoch}/{place} again, but with other data than the first time",
   "invariant-contents-differ": "{host} and {other} hold different data at entry {epoch}/{place}",
   "invariant-applied-not-durable": "{host} has applied entry {applied}, but its log is durable only up to {flushed}",
   "invariant-log-not-kept":
@@ -205,13 +199,6 @@ export const walStreamChinese: Readonly<Record<keyof typeof walStreamEnglish, st
   "condition-grow-downtime": "为单节点添加从节点：无法写入的时长",
   "condition-upgrade-downtime": "把数据迁入 Raft 集群：无法写入的时长",
 
-  "explain-write-left-behind":
-    "{host} 把 {f}({key}) = {value} 作为 epoch {epoch} 的第 {lsn} 条日志确认；{wait:duration} 之后 {leader} 被提升为主节点，从第 {after} 条之后开始 epoch {next}：它从未收到第 {lsn} 条，这次写入因此丢失。",
-  "explain-read-left-behind":
-    "{host} 按 epoch {epoch} 到第 {lsn} 条为止的日志响应 {f}({key})，返回 {value:value}；{wait:duration} 之后 {leader} 被提升为主节点，从第 {after} 条之后开始 epoch {next}：已被读到的值因此丢失。",
-  "explain-read-behind":
-    "{host} 只应用到日志第 {own} 条，{f}({key}) 返回 {value:value}；而 {age:duration} 之前，客户端在 {other} 上的 {what} 已反映第 {newer} 条（{found:value}）：{host} 返回了旧数据。",
-
   "event-applied": "应用到第 {lsn} 条",
   "event-applied-run": "应用第 {first} 至 {last} 条",
   "event-epoch-promised": "承诺不再跟随 epoch {epoch} 之前的主节点",
@@ -241,6 +228,7 @@ export const walStreamChinese: Readonly<Record<keyof typeof walStreamEnglish, st
   "invariant-two-protocols": "{host} 仍以主节点身份接受写入，而 {other} 已运行 Raft",
   "invariant-two-foundations": "{host} 启动 Raft 时的数据（{own}）与 {other} 的不同",
   "invariant-sealed-log-grew": "{host} 本应从第 {end} 条开始运行 Raft，日志却已到第 {flushed} 条",
+  "invariant-contents-changed": "{host} 再次处于位点 {epoch}/{place}，数据却与上一次不同",
   "invariant-contents-differ": "{host} 与 {other} 在第 {epoch}/{place} 条处数据不同",
   "invariant-applied-not-durable": "{host} 已应用第 {applied} 条，而它的日志只落盘到第 {flushed} 条",
   "invariant-log-not-kept": "{host} 已丢弃直到 {base} 的日志，而某个从节点仍需要 {needed} 之后的部分",

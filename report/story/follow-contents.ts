@@ -72,7 +72,7 @@ export async function followContents(run: ToldRun, finding: Finding): Promise<Tr
 
 /** Returns the replicas and the entry that a finding compares; undefined if it is about something else. */
 function comparedIn(run: ToldRun, { kind, message, host, time }: Finding): Message["params"] | undefined {
-  if (kind === "divergence" || message.id === "invariant-contents-differ") return message.params;
+  if (kind === "divergence" || message.id.startsWith("invariant-contents-")) return message.params;
   // A replica may notice the difference itself, and give its data up.
   const own = recordsIn(run, 0, time).filter((record) => record.host === host);
   const mismatch = own.findLast((record) => record.time === time && record.data.kind === "digest-mismatch");

@@ -1,7 +1,8 @@
 import { traceOfRead } from "../../runs/judge/operation-trace.ts";
-import type { Finding, Shown, Telling } from "../../runs/scenario.ts";
+import type { FindingKind, Finding, Shown, Telling } from "../../runs/scenario.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { endOf, Weight, type Trail } from "./clues.ts";
+import { followFailedCall } from "./shared-disk/failed-call.ts";
 import { explainForeignWriter } from "./shared-disk/foreign-writer.ts";
 import { explainLocked } from "./shared-disk/locked.ts";
 import { explainStale, explainVanished } from "./shared-disk/tables.ts";
@@ -10,10 +11,23 @@ import type { ToldRun } from "./told-run.ts";
 
 /** Follows a failed or outdated read on a shared disk to the file that it needed, and to the node that changed the file. */
 export function followFiles(run: ToldRun, finding: Finding): Trail | undefined {
-  const { trace, operations, machines } = run;
+  if (run.machines.disks.length === 0) return undefined;
+  return followRead(run, finding) ?? (ERRORS.has(finding.kind) ? followFailedCall(run, finding) : undefined);
+}
+
+const ERRORS: ReadonlySet<FindingKind> = new Set([
+  "read-refused",
+  "node-crashed",
+  "table-missing",
+  "table-vanished",
+  "table-stale",
+]);
+
+function followRead(run: ToldRun, finding: Finding): Trail | undefined {
+  const { trace, operations } = run;
   const read = operations[finding.operation ?? -1];
   const answer = read && endOf(run, read);
-  if (machines.disks.length === 0 || read === undefined || answer === undefined) return undefined;
+  if (read === undefined || answer === undefined) return undefined;
   const served = traceOfRead(read, trace.records, trace.causalPast(answer.event)) ?? answer;
   const telling = tellingOf(run, finding, served);
   if (telling === undefined) return undefined;
@@ -47,7 +61,6 @@ function tellingOf({ trace, operations }: ToldRun, finding: Finding, served: Tra
 /** @param isWrong whether its record shows a finding, and not just what a scenario is about */
 export function trailOf({ record, context, labels, message, claim }: Shown, isWrong: boolean): Trail {
   const clues = [...(record === undefined ? [] : [record]), ...context].map((each) => {
-    // The document names the attempt to open a table, which the node reports a moment before the failed read.
     return { record: each, weight: Weight.ESSENTIAL, wrong: isWrong && each === record, label: labels?.get(each) };
   });
   return { clues, why: message, claim };

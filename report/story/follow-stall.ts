@@ -77,6 +77,8 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
   const fields = await run.fieldsUntil(past.at(-1)?.event ?? 0);
   const roles = listOf(nodes.map((host) => standingOf(fields, host)));
   const leaders = nodes.filter((host) => ["leader", "primary"].includes(String(fieldOf(fields, host, "role"))));
+  // On a node's own disk, nobody else can hold a lock.
+  const lock = run.machines.disks.length === 0 ? undefined : past.findLast(({ data }) => data.kind === "lock-taken");
   const clues: Clue[] = [
     {
       record: at,
@@ -86,6 +88,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     },
     ...clueAt(refusal?.record, Weight.ESSENTIAL, refusal && timesOf(refusal)),
     ...loops.map(({ record, message }) => ({ record, weight: Weight.ESSENTIAL, message })),
+    ...clueAt(lock, Weight.IMPORTANT),
     ...turns.map((record) => ({ record, weight: Weight.IMPORTANT })),
     ...faultClues(run, [...nodes, ...run.machines.disks], 0, finding.time, Weight.HELPFUL).slice(0, 2),
   ];

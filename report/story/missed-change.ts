@@ -1,4 +1,5 @@
 import type { Message } from "../../checkers/message.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { placeOf } from "../../topologies/position.ts";
 import { isRoutineMessage } from "../timeline/message-name.ts";
@@ -35,7 +36,7 @@ export async function followMiss(run: ToldRun, miss: Miss): Promise<Trail> {
   return { ...trail, clues: [...storeClue(lineage, version, Weight.ESSENTIAL), ...trail.clues] };
 }
 
-function neverStored(run: ToldRun, { change, at }: Miss, params: Message["params"]): Trail {
+async function neverStored(run: ToldRun, { change, at }: Miss, params: Message["params"]): Promise<Trail> {
   const { invoked, node = "", completed } = change;
   const takeover = recordsIn(run, invoked, at.time).find(
     ({ host, data }) => TAKEOVERS.has(data.kind) && host !== node && data["group"] === undefined,
@@ -45,27 +46,32 @@ function neverStored(run: ToldRun, { change, at }: Miss, params: Message["params
     clues: [...clueAt(takeover, Weight.IMPORTANT), ...faultClues(run, [node], invoked, until, Weight.HELPFUL)],
     why:
       takeover === undefined
-        ? told("why-never-stored", params)
+        ? ((await notCommitted(run, change, params)) ?? told("why-never-stored", params))
         : told("why-never-applied", { ...params, writer: node, successor: takeover.host }),
   };
 }
 
 /** The change was acknowledged before any node had applied it. */
 async function acknowledgedEarly({ run, change, first, since, params }: StoredMiss): Promise<Trail | undefined> {
-  const { completed, node = "", position } = change;
+  const { completed, node = "" } = change;
   if (first.time <= completed || first.time <= since || replicaOf(first).group !== undefined) return undefined;
-  const then = recordsIn(run, 0, completed).at(-1);
-  const fields = await run.fieldsUntil(then?.event ?? 0);
+  const unapplied = told("why-not-applied", { ...params, writer: node, early: first.time - completed });
+  return { clues: [], why: (await notCommitted(run, change, params)) ?? unapplied };
+}
+
+/** Says that a node acknowledged an entry beyond its commit index, if it has one and did. */
+async function notCommitted(
+  run: ToldRun,
+  { completed, node = "", position }: RecordedOperation,
+  params: Message["params"],
+): Promise<Message | undefined> {
+  if (position === undefined || completed === Infinity) return undefined;
+  const fields = await run.fieldsUntil(recordsIn(run, 0, completed).at(-1)?.event ?? 0);
   const commit = fields.findLast(({ host, path }) => host === node && path === "fields.commit")?.after;
-  const entry = position === undefined ? undefined : placeOf(position);
-  const shared = { ...params, writer: node, early: first.time - completed };
-  return {
-    clues: [],
-    why:
-      typeof commit === "number" && entry !== undefined && commit < entry
-        ? told("why-not-committed", { ...shared, entry, commit })
-        : told("why-not-applied", shared),
-  };
+  const entry = placeOf(position);
+  return typeof commit === "number" && commit < entry
+    ? told("why-not-committed", { ...params, writer: node, entry, commit })
+    : undefined;
 }
 
 /** A node without the change has become the leader, and the change has not survived that. */

@@ -72,5 +72,7 @@ async function tried(plan: Plan, { kind }: Finding, runner: Runner): Promise<Rem
   const repaired = remedy && topologyNamed(remedy.topology);
   if (remedy === undefined || repaired === undefined) return undefined;
   const report = await runPlanOn(repaired, { ...plan, topology: repaired.id }, { ...runner, unmeasured: true });
-  return { ...remedy, holds: conclusionOf(report).verdict === "holds" };
+  const { verdict } = conclusionOf(report);
+  // A plan that tests nothing there proves nothing either way.
+  return verdict === "holds" || verdict === "violated" ? { ...remedy, holds: verdict === "holds" } : remedy;
 }

@@ -24,7 +24,7 @@ export interface Remedy {
   readonly message: Message;
   /** The mode with the repair. */
   readonly topology: string;
-  /** Whether the same plan holds on that mode; undefined if it has not been run there. */
+  /** Whether the same plan holds on that mode; undefined if its run there decided nothing. */
   readonly holds?: boolean;
 }
 

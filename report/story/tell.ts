@@ -81,7 +81,10 @@ function compose(run: ToldRun, trail: Trail, head: Pick<Story, "finding" | "clai
 function chosen(clues: readonly Clue[]): Clue[] {
   const sorted = clues.toSorted((a, b) => Number(b.wrong ?? false) - Number(a.wrong ?? false) || b.weight - a.weight);
   const texts = sorted.map(({ record, message }) => `${record.time} ${render(message ?? eventAt(record))}`);
-  const distinct = sorted.filter((_, at) => texts.indexOf(texts[at] ?? "") === at);
+  // The finding about a crash repeats the error of its event.
+  const isEcho = ({ record, wrong }: Clue): boolean =>
+    wrong !== true && record.data.kind === "host-crashed" && record === sorted[0]?.record;
+  const distinct = sorted.filter((clue, at) => texts.indexOf(texts[at] ?? "") === at && !isEcho(clue));
   // Within one step of a node, the finding comes after what caused it.
   return distinct
     .slice(0, MAX_STEPS)

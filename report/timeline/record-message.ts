@@ -64,7 +64,7 @@ function operationMessages(kind: string, fields: Message["params"]): Message[] {
   return [{ id: "event-client-found", params: { value: "nothing", ...params } }];
 }
 
-const SELF_DESCRIBING: ReadonlySet<unknown> = new Set(["transfer", "deposit", "txn", "read-accounts"]);
+const SELF_DESCRIBING: ReadonlySet<unknown> = new Set(["transfer", "deposit", "txn", "read-accounts", "scan"]);
 
 /** Converts the JSON of an operation on several keys to a short text: "3: a0 → a1", "a0=7 a1=13", "l0=[1 2], l1+5". */
 function compact(op: unknown, text: string): string {
@@ -76,6 +76,8 @@ function compact(op: unknown, text: string): string {
     // A user's design may trace an event of the same kind.
     return text;
   }
+  if (op === "scan" && Array.isArray(value))
+    return (value as readonly string[][]).map((pair) => pair.join("=")).join(" ") || "–";
   if (Array.isArray(value)) {
     const steps = value as readonly (readonly [string, string, number | readonly number[] | null])[];
     return steps

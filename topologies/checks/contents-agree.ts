@@ -24,7 +24,13 @@ export const contentsAgree: StepInvariant = {
             digests.set(position, { host, digest });
             if (digests.size > MAX_DIGESTS) for (const oldest of digests.keys()) if (digests.delete(oldest)) break;
           } else if (known.digest !== digest) {
-            return { kind: "invariant-contents-differ", host, other: known.host, epoch: appliedEpoch, place: applied };
+            return {
+              kind: known.host === host ? "invariant-contents-changed" : "invariant-contents-differ",
+              host,
+              other: known.host,
+              epoch: appliedEpoch,
+              place: applied,
+            };
           }
         }
         return undefined;

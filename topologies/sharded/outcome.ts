@@ -37,13 +37,6 @@ export function positionIn(epoch: number, index: number): number {
   return epoch * ENTRIES + index;
 }
 
-/**
- * Returns the index of the log entry, if both positions are of the same epoch; otherwise the first position as it is.
- */
-export function indexWithin(position: number, other: number): number {
-  return Math.floor(position / ENTRIES) === Math.floor(other / ENTRIES) ? position % ENTRIES : position;
-}
-
 export function refused(code: string, message: string, holder?: ChangeId): ShardOutcome {
   return holder === undefined ? { ok: false, code, message } : { ok: false, code, message, holder };
 }

@@ -56,6 +56,17 @@ describe("faultline start", () => {
     for (const part of [recommendation, table]) expect(shown).toContain(part);
   });
 
+  test.each([
+    ["README.md", "en"],
+    ["README.zh-CN.md", "zh-CN"],
+  ])("offers a short failure, and %s shows the story of one", async (readme, language) => {
+    expect(started.out).toMatch(/npx faultline replay scenarios\/cases\/[a-z-]+\.json\n/);
+    const { out, err } = await answer(`replay scenarios/cases/vanishing-table.json --lang ${language}`);
+    const [, title, steps] = out.split("\n\n").map((part) => part.replaceAll(/^ {2}/gm, ""));
+    expect(err).toBe("");
+    expect(readFileSync(new URL(`../../../${readme}`, import.meta.url), "utf8")).toContain(`${title}\n\n${steps}`);
+  });
+
   test("fails before it runs anything if it could not write the report", async () => {
     const { code, out, err } = await answer(`start --out ${json}/deeper`);
     expect([code, out, err]).toEqual([
@@ -72,7 +83,7 @@ describe("faultline start", () => {
     );
     const open = /\? Undecided, with so few runs: (.*)/s.exec(verdicts)?.[1]?.split(/[,;]/) ?? [];
     expect((held as number) + (broken as number) + open.length).toBe(compared.length);
-    expect(verdicts).toMatch(/raft:as-written +a read returned an outdated value\n/);
+    expect(verdicts).toMatch(/raft:as-written +A read returned an outdated value\n/);
   });
 
   test("says how little a single seed proves, and claims nothing where an expected violation has not shown yet", () => {

@@ -57,6 +57,24 @@ test("the job's summary explains a violation and links its run", () => {
   }
 });
 
+test("the annotation of an explained seed tells its story", () => {
+  const report = reportOf([[single, [violating(7, { kind: "stale-read", claim: undefined })]]]);
+  const said = (id: string, params = {}) => ({ id: `story-${id}`, params });
+  const steps = [{ time: 1_000_000, hosts: ["primary"], wrong: true, message: said("is-down", { host: "primary" }) }];
+  const story = {
+    title: said("title-stale-read"),
+    steps,
+    why: said("why-restart", { host: "primary" }),
+    explained: true,
+  };
+  const buffer = textTerminal();
+  const explained = [{ entry: report.entries[0], seed: 7, text: "", story }];
+  new GitHubReporter(buffer, undefined).end(report, { explained });
+  expect(buffer.text).toContain(
+    "::A read returned a value that was too old%0A1. 1.000 ms primary is down ✘%0AWhy: It broke",
+  );
+});
+
 test("without a summary file, the other errors are only counted, and nothing is printed if all is as expected", () => {
   const buffer = textTerminal();
   new GitHubReporter(buffer, undefined).end(broken);

@@ -50,7 +50,7 @@ describe("message catalogues", () => {
     expect(render({ id: "event-flush-finished", params: { file: 7 } }, "zh-CN")).toContain("000007.sst");
     expect(render({ id: "event-more", params: { count: 12_345 } })).toBe("… 12,345 more");
     expect(render({ id: "event-file-created", params: { path: "/db/000001.log, /db/000002.sst" } })).toBe(
-      "+000001.log, 000002.sst",
+      "creates 000001.log, 000002.sst",
     );
   });
 

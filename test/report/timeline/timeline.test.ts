@@ -45,10 +45,10 @@ describe("a timeline", () => {
     expect(printed(timeline(RECORDS, { hosts: HOSTS, disks: DISKS, story: storyAt(VIOLATION) }))).toEqual([
       "      time  primary                       replica-1                     disk",
       "  0.000 ms  flush → 000007.sst",
-      "  1.000 ms                                loads version 9: 4,5,6,7",
+      "  1.000 ms                                loads version 9, with tables 4,5,6,7",
       "  2.000 ms  something-nobody-has-words-for",
       "  3.000 ms  deletes 000004.sst, 000005.sst",
-      "  5.000 ms                                                              −000004.sst",
+      "  5.000 ms                                                              removes 000004.sst",
       "  6.000 ms                                cannot read 000005.sst: ENOENT ✘",
       "  7.000 ms  new WAL 000012.log",
     ]);
