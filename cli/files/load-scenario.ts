@@ -61,7 +61,8 @@ export async function loadScenario(nameOrPath: string): Promise<Scenario> {
   if (Array.isArray(exported)) throw notAScenario(nameOrPath, [text("scenario-export")]);
   if (exported instanceof Promise)
     throw notAScenario(nameOrPath, [text("scenario-promise", { place: "export default" })]);
-  if ("startNode" in exported) throw scenarioError(nameOrPath, text("scenario-is-design", { path: nameOrPath }));
+  if ("startNode" in exported || "serve" in exported)
+    throw scenarioError(nameOrPath, text("scenario-is-design", { path: nameOrPath }));
   const file = exported as ScenarioFile;
   // Also check the plan if something else is wrong, so that users can correct everything at once.
   const { plan } = file;

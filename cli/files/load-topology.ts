@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import * as v from "valibot";
 import { supportedWorkloads } from "../../runs/supported-operations.ts";
 import { ownTopologies } from "../../scenarios/own-topologies.ts";
+import { completeTopology, type Design } from "../../topologies/design.ts";
 import { FAULT_KINDS } from "../../topologies/fault-model.ts";
 import { OPERATION_NAMES } from "../../topologies/operation.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
@@ -47,14 +48,30 @@ async function load(word: string): Promise<void> {
   } catch (error) {
     throw refused(word, loadProblem(path, error), HINT);
   }
+  ownTopologies.add(word, checkedTopology(word, exported));
+}
+
+/**
+ * Checks a user's design and gives it its defaults.
+ *
+ * @param word becomes its id
+ * @throws UsageError if it is not a design
+ */
+export function checkedTopology(word: string, exported: unknown): Topology {
   const parsed = v.safeParse(topologySchema, exported);
   if (!parsed.success) {
     throw refused(word, parsed.issues.map(problemOf).reduce(both), HINT);
   }
-  const mistyped = mistypedFields(parsed.output.promises, exported as object);
+  const mistyped = mistypedFields(parsed.output.promises ?? [], exported as object);
   if (mistyped.length > 0) throw refused(word, mistyped.reduce(both), HINT);
-  // Keep the exported object, since its methods may use private state, but let its path be its name.
-  ownTopologies.add(word, Object.create(exported as Topology, { id: { value: word, enumerable: true } }) as Topology);
+  const design = exported as Design;
+  if (design.startNode === undefined && typeof design.serve !== "function") {
+    throw refused(word, text("topology-no-node"), HINT);
+  }
+  if (design.connect === undefined && design.route !== undefined && typeof design.route !== "function") {
+    throw refused(word, text("topology-function", { place: "route" }), HINT);
+  }
+  return Object.defineProperty(completeTopology(design), "id", { value: word, enumerable: true });
 }
 
 const HINT = text("topology-hint");
@@ -68,7 +85,26 @@ function both(first: Sentence, second: Sentence): Sentence {
 }
 
 /** Optional fields of a design whose absence no run would reveal. */
-const OPTIONAL: readonly (keyof Topology)[] = ["operations", "electorates", "leftovers", "idlePackets"];
+const OPTIONAL: readonly (keyof Design)[] = ["operations", "electorates", "leftovers", "idlePackets"];
+
+/** Fields whose default would silently take the place of a mistyped one. */
+const DEFAULTED: readonly (keyof Design)[] = [
+  "promises",
+  "faultModel",
+  "roles",
+  "invariants",
+  "actions",
+  "place",
+  "cores",
+  "startNode",
+  "connect",
+];
+
+/** The short forms of fields. A design that has the long form may use these names, and similar ones, for itself. */
+const SHORT_FORMS = [
+  ["serve", "startNode"],
+  ["route", "connect"],
+] as const;
 
 /** Finds fields that would silently have no effect. Others may be the design's own. */
 function mistypedFields(
@@ -82,7 +118,11 @@ function mistypedFields(
       return meant === undefined ? [] : [text("scenario-no-field", { field }, { meant })];
     });
   };
-  return [...among(design, OPTIONAL), ...promises.flatMap((each) => among(each, Object.keys(FIELDS[each.property])))];
+  const short = SHORT_FORMS.flatMap(([field, long]) => (long in design ? [] : [field]));
+  return [
+    ...among(design, [...OPTIONAL, ...DEFAULTED, ...short]),
+    ...promises.flatMap((each) => among(each, Object.keys(FIELDS[each.property]))),
+  ];
 }
 
 /** Renders an issue, whose message is the id of a text or one of Valibot's own. */
@@ -138,11 +178,17 @@ const NAMES = new Map<string, readonly string[]>([
   ["topology-operation", OPERATION_NAMES],
 ]);
 
-const promise = v.lazy((given) => {
+const longPromise = v.lazy((given) => {
   const property = v.picklist(PROPERTIES, required("topology-promise"));
   const named = v.safeParse(v.looseObject({ property }), given);
   return v.looseObject({ property, ...(named.success ? FIELDS[named.output.property] : {}) });
 });
+
+const promise = v.pipe(
+  v.unknown(),
+  v.transform((given) => (typeof given === "string" ? { property: given } : given)),
+  longPromise,
+);
 
 const operations = v.pipe(
   v.array(v.picklist(OPERATION_NAMES, required("topology-operation")), required("topology-list")),
@@ -152,27 +198,29 @@ const operations = v.pipe(
 const faultLimit = v.union([v.picklist(["any", "minority"]), v.number()], required("topology-fault-limit"));
 
 /**
- * Checks what every run needs. Valibot reports a missing field as one of the wrong type. A fault with a mistyped name would never be
+ * Checks the fields that are given. A fault with a mistyped name would never be
  * injected, and the design would seem to survive it.
  */
-const topologySchema = v.object(
-  {
-    summary: v.string(required("topology-text")),
-    promises: v.array(promise, required("topology-list")),
-    operations: v.optional(operations),
-    tracesChanges: v.optional(v.boolean()),
-    faultModel: v.looseObject(
-      { within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit) },
-      required("topology-fault-model"),
-    ),
-    roles: v.array(v.looseObject({ role: v.string(), holders: method }), required("topology-list")),
-    invariants: v.array(v.looseObject({ name: v.string(), watch: method }), required("topology-list")),
-    actions: v.array(v.looseObject({ name: v.string(), run: method }), required("topology-list")),
-    place: method,
-    cores: method,
-    startNode: method,
-    connect: method,
-    nameMessage: v.optional(method),
-  },
-  required("topology-object"),
+const topologySchema = v.partial(
+  v.object(
+    {
+      summary: v.string(required("topology-text")),
+      promises: v.array(promise, required("topology-list")),
+      operations: operations,
+      tracesChanges: v.boolean(),
+      faultModel: v.looseObject(
+        { within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit) },
+        required("topology-fault-model"),
+      ),
+      roles: v.array(v.looseObject({ role: v.string(), holders: method }), required("topology-list")),
+      invariants: v.array(v.looseObject({ name: v.string(), watch: method }), required("topology-list")),
+      actions: v.array(v.looseObject({ name: v.string(), run: method }), required("topology-list")),
+      place: method,
+      cores: method,
+      startNode: method,
+      connect: method,
+      nameMessage: method,
+    },
+    required("topology-object"),
+  ),
 );

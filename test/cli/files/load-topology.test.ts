@@ -26,6 +26,22 @@ test("a design from a module is known under the path of its module", async () =>
   expect(topologyNamed(path)).toMatchObject({ id: path, summary: "does nothing" });
 });
 
+test("a design needs only the program of its nodes", async () => {
+  const path = moduleWith("short.mjs", `export default { serve() {}, promises: ["durable"] };`);
+  await loadTopology(path);
+  const topology = topologyNamed(path);
+  expect(topology).toMatchObject({ id: path, promises: [{ property: "durable" }], invariants: [] });
+  expect(topology?.cores({ replicas: 1, engine: {} }, new Map(), new Set())).toEqual([["node-1", "node-2"]]);
+});
+
+test("a frozen design that is an instance of a class keeps its methods", async () => {
+  const source = `class Mine { only = "solo"; startNode() {} place() { return { nodes: [{ name: this.only }] }; } }
+    export default Object.freeze(new Mine());`;
+  const path = moduleWith("class.mjs", source);
+  await loadTopology(path);
+  expect(topologyNamed(path)?.cores({ replicas: 1, engine: {} }, new Map(), new Set())).toEqual([["solo"]]);
+});
+
 test.each([
   ["no file", "none.mjs", undefined, /none\.mjs: there is no such file/],
   ["a folder", ".", undefined, /: this is not a file/],
@@ -40,14 +56,32 @@ test.each([
   [
     "missing parts, all at once",
     "partial.mjs",
-    `export default { ...${VALID}, place: 1, connect: undefined };`,
+    `export default { ...${VALID}, place: 1, connect: null };`,
     /place: must be a function; connect: must be a function/,
   ],
   [
     "a mistyped method",
     "mistyped.mjs",
-    `const { place, ...rest } = ${VALID}; export default rest;`,
-    /: place is missing/,
+    `const { place, ...rest } = ${VALID}; export default { ...rest, plase: place };`,
+    /'plase'.*did you mean 'place'/,
+  ],
+  [
+    "no program for its nodes",
+    "idle.mjs",
+    "export default { promises: [] };",
+    /needs the method 'serve' or 'startNode'/,
+  ],
+  [
+    "mistyped promises, which the default would replace",
+    "promisses.mjs",
+    "export default { serve() {}, promisses: [] };",
+    /did you mean 'promises'/,
+  ],
+  [
+    "the name of a promise that needs a duration",
+    "named.mjs",
+    `export default { serve() {}, promises: ["progress"] };`,
+    /promises.0.within is missing/,
   ],
   [
     "a promise that does not exist",

@@ -1,0 +1,121 @@
+/** The short form in which users write a design, and the defaults that make a topology of it. */
+
+import type { Host } from "../host/host.ts";
+import { SECOND, type Duration } from "../host/time.ts";
+import { NodeCaller } from "./cluster-client.ts";
+import { COMMON_FAULTS, tolerates } from "./fault-model.ts";
+import { isReadOnly, type ClientOperation } from "./operation.ts";
+import type { ModePromise } from "./promises.ts";
+import type { ClientReply, RequestTerms } from "./protocol.ts";
+import { nodeNames, onLocalDisks } from "./replication/local-disks.ts";
+import { holding } from "./roles.ts";
+import { serveClients } from "./serve.ts";
+import type { ClusterClient, ClusterConfig, ReadTarget, RoleRule, Topology, TopologyNode } from "./topology.ts";
+
+/** Answers one operation of a client. An error that it throws crashes the node. */
+export type OperationHandler = (operation: ClientOperation, terms: RequestTerms) => Promise<ClientReply>;
+
+/** A design as users write it: any fields of a {@link Topology}, and either `serve` or `startNode`. */
+export interface Design extends Partial<Omit<Topology, "promises">> {
+  /**
+   * What the design promises. A promise without settings may be given by its name. Default: "values-written",
+   * "linearizable", "durable", and "progress" within 30 s.
+   */
+  readonly promises?: readonly (ModePromise | ModePromise["property"])[];
+
+  /**
+   * Starts the node on `host`, again after each crash, and returns how it answers clients. From then on, the node is
+   * ready. The first node has the role "primary", and the others "replica". Use `startNode` instead if roles change, or
+   * if invariants need a node's state.
+   */
+  serve?(host: Host, config: ClusterConfig): Promise<OperationHandler>;
+
+  /**
+   * Returns the node to which a client sends an operation. By default, that is the first node, except for reads that
+   * the scenario aims at a replica. Use `connect` instead for a client that retries or follows redirects.
+   */
+  route?(operation: ClientOperation, nodes: readonly string[], target: ReadTarget): string;
+}
+
+/** Returns its argument. It lets an editor check a design and complete its fields, also in JavaScript. */
+export function defineDesign(design: Design): Design {
+  return design;
+}
+
+const PROMISES: readonly ModePromise[] = [
+  { property: "values-written" },
+  { property: "linearizable" },
+  { property: "durable" },
+  { property: "progress", within: 30 * SECOND },
+];
+
+/** Scenarios say "primary" or "leader" for the node that accepts changes, and so may a design's nodes. */
+const inCharge: RoleRule["holders"] = (nodes) => [...holding(nodes, "primary"), ...holding(nodes, "leader")].sort();
+
+const ROLES: readonly RoleRule[] = [
+  { role: "primary", holders: inCharge, whenVacant: "nobody" },
+  { role: "leader", holders: inCharge, whenVacant: "nobody" },
+  { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "primary" },
+  { role: "disk", holders: () => [], whenVacant: "primary" },
+];
+
+/**
+ * Gives every missing field of a design its default. The design itself is not changed.
+ *
+ * @throws TypeError if the design has neither `serve` nor `startNode`
+ */
+export function completeTopology(design: Design): Topology {
+  if (design.serve === undefined && design.startNode === undefined) {
+    throw new TypeError("a design needs the method 'serve' or 'startNode'");
+  }
+  const nodesOf = (config: ClusterConfig): string[] => topology.place(config).nodes.map(({ name }) => name);
+  const defaults: Omit<Topology, "promises"> = {
+    id: "design",
+    summary: "",
+    faultModel: tolerates(...COMMON_FAULTS),
+    roles: ROLES,
+    invariants: [],
+    actions: [],
+    place: (config) => onLocalDisks(nodeNames(config)),
+    cores(config) {
+      const { sharedDisk } = topology.place(config);
+      return [[...nodesOf(config), ...(sharedDisk === undefined ? [] : [sharedDisk])]];
+    },
+    startNode: (host, config) => servingNode(design, host, config, nodesOf(config)),
+    connect: (host, config, timeout) => routingClient(design, host, nodesOf(config), timeout),
+  };
+  const missing = Object.entries(defaults).filter(([field]) => design[field as keyof Design] === undefined);
+  const promises = design.promises?.map((each) => (typeof each === "string" ? { property: each } : each)) ?? PROMISES;
+  // The design stays the prototype, since it may be an instance of a class whose methods a copy would lose.
+  const topology = Object.setPrototypeOf({ ...design, ...Object.fromEntries(missing), promises }, design) as Topology;
+  return topology;
+}
+
+function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: readonly string[]): TopologyNode {
+  const role = host.name === nodes[0] ? "primary" : "replica";
+  let ready = false;
+  return {
+    isTimeless: true,
+    inspect: () => ({ ready, role: ready ? role : "none", fields: {} }),
+    async run() {
+      const answer = await design.serve?.(host, config);
+      if (typeof answer !== "function") throw new TypeError("'serve' must return the function that answers clients");
+      ready = true;
+      host.trace({ kind: "node-ready" });
+      await serveClients(host, answer);
+    },
+  };
+}
+
+function routingClient(design: Design, host: Host, nodes: readonly string[], timeout?: Duration): ClusterClient {
+  const caller = new NodeCaller(host, timeout);
+  return {
+    execute: (operation, target) =>
+      caller.execute(design.route?.(operation, nodes, target) ?? usualNode(operation, nodes, target), operation),
+  };
+}
+
+function usualNode(operation: ClientOperation, nodes: readonly string[], { role, choice }: ReadTarget): string {
+  const asksReplica = isReadOnly(operation) && role === "replica" && nodes.length > 1;
+  return nodes[asksReplica ? 1 + (choice % (nodes.length - 1)) : 0] as string;
+}
