@@ -2,7 +2,7 @@ import { easeCubicInOut } from "d3";
 import type { CSSProperties, SVGAttributes } from "preact";
 import type { MessageScene, Scene } from "../../report/picture/scene.ts";
 import { messageName } from "../../report/timeline/message-name.ts";
-import { placeOf, type Mark } from "./marks.ts";
+import { besideOf, placeOf, type Mark } from "./marks.ts";
 import { SMALL } from "./node-card.ts";
 import { angleOn, crackOf, dropOf, pathOf, pointOn, routeOf, type Route } from "./routes.ts";
 import { fitted, widthOf, type Card, type Shape } from "./shapes.ts";
@@ -260,14 +260,17 @@ export function Marks({ marks, stage }: { readonly marks: readonly Mark[]; reado
         const text = fitted(caption ?? "", stage.width - 40, 7);
         const width = widthOf(text, 7) + 16;
         const centre = box.x + box.width / 2;
-        const x = Math.max(2, Math.min(stage.width - width - 2, centre - width / 2));
+        const beside = besideOf(box, card, width);
+        const x = beside?.x ?? Math.max(2, Math.min(stage.width - width - 2, centre - width / 2));
         // A caption sits on the lower edge of the card, where it covers nothing; in a large card, right below its thing.
-        const y = Math.min(
-          stage.height - 21,
-          card.look.includes("opened") && box !== card
-            ? box.y + box.height + 6
-            : card.y + card.height + (card.kind === "client" || card.kind === "ranges" ? 1 : -5),
-        );
+        const y =
+          beside?.y ??
+          Math.min(
+            stage.height - 21,
+            card.look.includes("opened") && box !== card
+              ? box.y + box.height + 6
+              : card.y + card.height + (card.kind === "client" || card.kind === "ranges" ? 1 : -5),
+          );
         return (
           <g key={JSON.stringify(on)} class={`mark ${tone}`}>
             <rect
@@ -280,7 +283,7 @@ export function Marks({ marks, stage }: { readonly marks: readonly Mark[]; reado
             />
             {text !== "" && (
               <g class="caption">
-                {box !== card && <line x1={centre} x2={centre} y1={box.y + box.height + 3} y2={y} />}
+                {box !== card && !beside && <line x1={centre} x2={centre} y1={box.y + box.height + 3} y2={y} />}
                 <rect x={x} y={y} width={width} height={20} rx={5} />
                 <text x={x + width / 2} y={y + 10} dy="0.35em">
                   {text}

@@ -34,6 +34,16 @@ export function placeOf(
   return { card, box: shape === undefined ? card : { ...shape, x: card.x + shape.x, y: card.y + shape.y } };
 }
 
+/** In a large card, returns the place for a caption to the right of its thing, if the rest of that row is empty. */
+export function besideOf(box: Box, card: Card, width: number): Pick<Box, "x" | "y"> | undefined {
+  if (box === card || !card.look.includes("opened")) return undefined;
+  const middle = box.y + box.height / 2 - card.y;
+  const row = card.shapes.filter(({ look, y, height }) => look.startsWith("chip") && y < middle && middle < y + height);
+  const end = card.x + Math.max(0, ...row.map((shape) => shape.x + shape.width));
+  const isFree = row.length > 0 && end <= box.x + box.width + 1 && end + 10 + width < card.x + card.width;
+  return isFree ? { x: end + 10, y: card.y + middle - 10 } : undefined;
+}
+
 function idOf(target: Target): string | undefined {
   const group = "group" in target ? ` of ${target.group}` : "";
   if ("range" in target) return `range ${target.range}`;

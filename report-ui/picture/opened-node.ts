@@ -78,7 +78,7 @@ export function openedNode(node: NodeScene, width: number, drawing: Drawing): Co
             present.filter((cell) => !cached.includes(cell)),
           ),
         );
-      const deepest = Math.max(1, ...tables.map(({ level }) => level));
+      const deepest = Math.max(0, ...tables.map(({ level }) => level));
       for (let level = 0; shows("tables") && level <= deepest; level++) {
         const chips = tables.filter((table) => table.level === level).map((table) => tableChip(table, drawing));
         if (level > 1 && chips.length === 0) continue;

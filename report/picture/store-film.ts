@@ -155,7 +155,9 @@ export class StoreFilm {
       const named = this.named.get(path);
       const wasLive = named !== undefined && named.since <= moment;
       const job = index.flushes.has(`${name} ${number}`) ? undefined : lastKnown(compactions, moment, Boolean);
-      const isAtWork = running && this.databases.at(moment) !== undefined;
+      // A recovery writes a table before the database is open.
+      const isNew = since > (index.power.get(host)?.since(moment) ?? Infinity);
+      const isAtWork = running && (isNew || this.databases.at(moment) !== undefined);
       tables.push({
         number,
         path,
