@@ -3,11 +3,13 @@ import { Picture, PictureLegend } from "../picture/picture.tsx";
 import { Playback } from "../picture/playback.ts";
 import { usePage } from "../shell/page.ts";
 import { marksOf, type Slide } from "./slides.ts";
+import { tellIn } from "./story.ts";
 
 /** Draws the cluster of a slide. On the way from the slide before, it plays what happens in between. */
 export function SlidePicture({ slide }: { readonly slide: Slide }) {
-  const language = usePage().language.value;
-  const { film, at, hide, zoom, run, kind } = slide;
+  const page = usePage();
+  const language = page.language.value;
+  const { film, at, hide, zoom, run, kind, design } = slide;
   const playback = useMemo(() => new Playback(film, at), [film]);
   useLayoutEffect(() => {
     if (kind === "step") playback.travelTo(at);
@@ -20,6 +22,9 @@ export function SlidePicture({ slide }: { readonly slide: Slide }) {
   const isQuiet = moment === at && slide.moment?.event.startsWith("message-") !== true;
   return (
     <div class={`lesson-picture${zoom === undefined ? "" : " is-zoomed"}`}>
+      {design && (
+        <p class="lesson-design">{page.say("lesson-same-plan", { design: tellIn(language, design.title) })}</p>
+      )}
       <Picture
         film={film}
         moment={moment}

@@ -38,9 +38,6 @@ export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
     case "step":
       return (
         <>
-          {slide.design && (
-            <p class="lesson-design">{page.say("lesson-same-plan", { design: tell(slide.design.title) })}</p>
-          )}
           <h2>{tell(slide.moment?.title)}</h2>
           <p>{tell(slide.moment?.text)}</p>
           {slide.id === lesson.decidedBy &&

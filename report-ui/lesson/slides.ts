@@ -96,10 +96,10 @@ export function placeIn(slides: readonly Slide[], { step, part, at, answer }: Se
 export function marksOf(slide: Slide, language: Language): Mark[] {
   const { story } = slide.run;
   return (slide.moment?.marks ?? []).flatMap((mark) =>
-    targetsOf(mark, story, slide).map((on, place) => ({
+    targetsOf(mark, story, slide).map((on, place, all) => ({
       on,
       tone: mark.tone ?? "look",
-      caption: place === 0 && mark.caption ? tellIn(language, mark.caption, story) : undefined,
+      caption: place === all.length - 1 && mark.caption ? tellIn(language, mark.caption, story) : undefined,
     })),
   );
 }

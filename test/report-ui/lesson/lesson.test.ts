@@ -12,6 +12,7 @@ import { placeOf } from "../../../report-ui/picture/marks.ts";
 import type { Card, Part } from "../../../report-ui/picture/shapes.ts";
 import { stageOf } from "../../../report-ui/picture/stage.ts";
 import { Words } from "../../../report-ui/picture/words.ts";
+import { sessionOf } from "../../../report-ui/playground/session-address.ts";
 import type { Settings } from "../../../report-ui/shell/route.ts";
 import staleLocalRead from "../../../scenarios/cases/stale-local-read.json" with { type: "json" };
 import { readLessons } from "../../../tooling/build-page.js";
@@ -130,9 +131,11 @@ describe.each(lessons)("the lesson $id", (lesson) => {
   });
 });
 
-test("the lessons fill a class of 45 minutes, and each has an exercise", () => {
+test("the lessons fill a class of 45 minutes, and each has an exercise that the playground can open", () => {
   expect(lessons.reduce((sum, { teacher }) => sum + (teacher?.minutes ?? NaN), 0)).toBe(45);
-  expect(lessons.filter(({ exercise }) => exercise === undefined)).toEqual([]);
+  for (const { id, exercise: { design = "", nodes = 3 } = {} } of lessons) {
+    expect(sessionOf({ design, nodes: String(nodes) }).invalid, id).toBeUndefined();
+  }
 });
 
 describe("a lesson from before the pictures", () => {
