@@ -29,6 +29,11 @@ export function LessonDeck({ lessons, lesson }: Props) {
   const number = lessons.indexOf(lesson) + 1;
   const answered = lesson.answers[Number(page.settings["answer"] ?? NaN)];
 
+  useEffect(() => {
+    // On a phone, the reader has scrolled down to the text, and would miss the next picture.
+    if ((element.current?.getBoundingClientRect().top ?? 0) < 0) element.current?.scrollIntoView();
+  }, [slide]);
+
   const goTo = ({ id }: Slide): void => page.set({ step: id, at: undefined, seen: undefined, part: undefined });
   const step = (by: 1 | -1): void => {
     // A press while the run is under way must not skip the lesson.

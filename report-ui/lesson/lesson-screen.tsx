@@ -1,17 +1,14 @@
-import { useEffect, useState } from "preact/hooks";
 import { familyOf } from "../../report/designs/family.ts";
-import { embeddedText } from "../shell/embedded.ts";
 import { usePage } from "../shell/page.ts";
-import { parseLessons, type Lesson } from "./lesson.ts";
 import { LessonDeck } from "./lesson-deck.tsx";
 import { tellIn } from "./story.ts";
+import { useLessons } from "./use-lessons.ts";
 import "./lesson.css";
 
 /** Lists the lessons, or shows the one that the address names. */
 export function LessonScreen() {
   const page = usePage();
-  const [lessons, setLessons] = useState<readonly Lesson[]>([]);
-  useEffect(() => void embeddedText("lessons").then((list = "[]") => setLessons(parseLessons(list))), []);
+  const lessons = useLessons();
   const chosen = lessons.find(({ id }) => id === page.settings["name"]);
   if (chosen !== undefined) return <LessonDeck key={chosen.id} lessons={lessons} lesson={chosen} />;
   const minutes = lessons.reduce((sum, { teacher }) => sum + (teacher?.minutes ?? 0), 0);

@@ -79,7 +79,7 @@ export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
     }
     case "exercise": {
       const { design = "", nodes } = exercise ?? {};
-      const settings = { design, ...(nodes === undefined ? {} : { nodes: String(nodes) }) };
+      const settings = { design, ...(nodes === undefined ? {} : { nodes: String(nodes) }), lesson: lesson.id };
       return (
         <>
           <h2>{page.say("lesson-exercise")}</h2>

@@ -1,5 +1,5 @@
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
-import { format } from "../../report/designs/format-figure.ts";
+import { formatIn } from "../../report/designs/format-figure.ts";
 import { formatRoughly } from "../../report/format.ts";
 import type { Language } from "../../report/messages/render.ts";
 import { decisiveStep } from "../../report/story/story.ts";
@@ -81,10 +81,10 @@ function recordOf({ stops }: Story, id: string): TraceRecord | undefined {
 }
 
 /** Fills a text of a lesson with what its run shows. Leaves what the run does not have. */
-export function fill(template: string, story: Story): string {
+export function fill(template: string, story: Story, language: Language = "en"): string {
   return template.replaceAll(/\{([a-z0-9-]+)\.(\.?)([\w-]+)\}/g, (whole, id: string, between: string, name: string) => {
     if (id === "run") return figureText(name as Figure, story.figures) ?? whole;
-    if (id === "system" && name === "person") return format(SHIPPED[SYSTEM].system.repair.person, "ns");
+    if (id === "system" && name === "person") return formatIn(SHIPPED[SYSTEM].system.repair.person, "ns", language);
     const record = recordOf(story, id);
     if (record === undefined) return whole;
     if (between !== "") {
@@ -98,5 +98,5 @@ export function fill(template: string, story: Story): string {
 
 /** Returns a text of a lesson in a language, filled with what the run shows. */
 export function tellIn(language: Language, text: LessonText, story?: Story): string {
-  return story === undefined ? text[language] : fill(text[language], story);
+  return story === undefined ? text[language] : fill(text[language], story, language);
 }

@@ -4,6 +4,7 @@ import { SECOND } from "../../host/time.ts";
 import { familyOf } from "../../report/designs/family.ts";
 import { topologySummary } from "../../report/messages/catalogue.ts";
 import { isMessageId } from "../../report/messages/english.ts";
+import { ExerciseNote } from "../lesson/exercise-note.tsx";
 import type { Action } from "../picture/layers.tsx";
 import { Picture, PictureLegend } from "../picture/picture.tsx";
 import { usePage } from "../shell/page.ts";
@@ -49,6 +50,7 @@ export function PlaygroundScreen() {
         <h1>{page.say("screen-playground")}</h1>
         <p class="lead">{page.say("playground-lead")}</p>
       </header>
+      {page.settings["lesson"] !== undefined && <ExerciseNote name={page.settings["lesson"]} />}
       {invalid !== undefined && (
         <p role="alert" class="refusal">
           {page.say(`playground-invalid-${invalid.name}`, { value: invalid.value.slice(0, 60) })}

@@ -66,5 +66,13 @@ export async function takeLessons(page, address, { name, check, checkAccess }) {
   await slide.locator("a").click();
   await page.waitForSelector('.playground .picture[data-design="shared-disk"]');
   check(`${name}: the exercise opens its design`, (await page.locator(".playground .refusal").count()) === 0);
+  await page.locator(".lesson-task a").click();
+  await reach("exercise");
+
+  await page.locator(".page-choices button").last().click();
+  await page.waitForSelector(":root[data-projector]");
+  const controls = await page.locator(".lesson-move").boundingBox();
+  check(`${name}: a lesson also fits for an audience`, (controls?.y ?? Infinity) < WINDOW.height - 40, controls);
+  await page.keyboard.press("Escape");
   await page.setViewportSize(before);
 }

@@ -27,7 +27,7 @@ describe("message catalogues", () => {
 
   test("are translated: the Chinese one contains no English except for accepted terms", () => {
     const kept =
-      /\{[^}]*\}|Flush|Compaction|LSM-Tree|Raft|Leader|Follower|(Pre-)?Candidate|epoch|read|--[a-z]+|faultline( merge)?|plan\(\)/g;
+      /\{[^}]*\}|MemTable|SSTable|Flush|Compaction|LSM-Tree|Raft|Leader|Follower|(Pre-)?Candidate|epoch|read|--[a-z]+|faultline( merge)?|plan\(\)/g;
     const left = Object.entries(chinese).filter(
       ([, template]) => !/\p{Script=Han}/u.test(template) && /[a-z]{3}/.test(template.replaceAll(kept, "")),
     );
