@@ -6,15 +6,12 @@ import type { MessageId } from "../../report/messages/english.ts";
 export function Player({
   say,
   paces,
-  unit,
   advance,
   onStop,
 }: {
   readonly say: (id: MessageId, params?: Readonly<Record<string, number>>) => string;
   /** The paces to choose from, in seconds. The second one is the default. */
   readonly paces: readonly number[];
-  /** What happens in that time: a whole part of the run, or one step. */
-  readonly unit: "play-part" | "play-step";
   /** Called for each frame with the share of the pace that has passed since the last call. Returns false at the end. */
   readonly advance: (share: number) => boolean;
   readonly onStop?: () => void;
@@ -52,31 +49,10 @@ export function Player({
       >
         {paces.map((seconds) => (
           <option key={seconds} value={seconds}>
-            {say(unit, { seconds })}
+            {say("play-part", { seconds })}
           </option>
         ))}
       </select>
     </div>
   );
-}
-
-/**
- * Returns a function for {@link Player} that takes one step each time the pace has passed, and the first one at once.
- *
- * @param step returns false if it was the last one
- */
-export function useSteps(step: () => boolean): {
-  readonly advance: (share: number) => boolean;
-  readonly onStop: () => void;
-} {
-  const passed = useRef(1);
-  return {
-    advance: (share) => {
-      passed.current += share;
-      if (passed.current < 1) return true;
-      passed.current = 0;
-      return step();
-    },
-    onStop: () => (passed.current = 1),
-  };
 }

@@ -20,7 +20,6 @@ export function Play({ view }: { readonly view: RunView }) {
     <Player
       say={view.say.bind(view)}
       paces={PACES}
-      unit="play-part"
       advance={advance}
       onStop={() => (view.playhead.value = undefined)}
     />

@@ -5,7 +5,6 @@ export const runScreensEnglish = {
   "play-pause": "Pause",
   "play-pace": "Pace",
   "play-part": "this part in {seconds} s",
-  "play-step": "a step every {seconds} s",
   "timeline-describe":
     "Timeline of the run. The left and right arrow keys move between the events of a lane, up and down to another lane. Plus and minus zoom, Shift with an arrow key pans, v goes to the violation, Escape clears the selection. The list of events has the same content as text.",
   "timeline-overview": "The whole run; drag to choose the part shown below",
@@ -128,7 +127,6 @@ export const runScreensChinese: Readonly<Record<keyof typeof runScreensEnglish, 
   "play-pause": "暂停",
   "play-pace": "速度",
   "play-part": "当前范围用时 {seconds} s",
-  "play-step": "每 {seconds} s 一步",
   "timeline-describe":
     "本次运行的时间线。左右方向键在同一泳道的事件之间移动，上下方向键换到另一泳道；加号和减号缩放，Shift 加方向键平移，v 转到违反承诺之处，Escape 取消选择。事件列表以文字呈现同样的内容。",
   "timeline-overview": "整个运行；拖动以选择下方显示的部分",
