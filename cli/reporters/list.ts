@@ -142,9 +142,10 @@ export class ListReporter implements Reporter {
     const { out } = this;
     const cutShort = ended === "interrupted" && entry.agreement !== "missed";
     if (cutShort && entry.counts.seeds === 0) return;
-    out.write(
-      `\n${this.mark(entry.agreement)} ${out.bold(entryName(entry))} · ${expectationText(entry.expectation, out.language)}\n`,
-    );
+    const expectation = expectationText(entry.expectation, out.language);
+    // After ✘ or ?, a bare "holds" would read as the result.
+    const expected = entry.agreement === "met" ? expectation : out.say("run-expected", { expectation });
+    out.write(`\n${this.mark(entry.agreement)} ${out.bold(entryName(entry))} · ${expected}\n`);
     this.counts(entry, "    ", suite !== null && entry.agreement === "met");
     if (!cutShort) this.problems(entry, "    ");
   }

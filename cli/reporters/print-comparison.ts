@@ -33,6 +33,8 @@ const COLUMNS: readonly Shown[] = [
 
 const MODE_WIDTH = 17;
 const CONSISTENCY_WIDTH = 22;
+/** Beside a longer name, such as the path of a design, not even the first word of the consistency would fit. */
+const WIDEST_BESIDE = 28;
 
 /**
  * Prints the comparison with two lines for each mode: the values, and below them how far the seeds vary. Columns that do not fit
@@ -151,7 +153,8 @@ function nameWithConsistency(out: Terminal, mode: ComparedMode, name: string): [
   // A long name takes room from the next column, or gets a line of its own if the text does not fit beside it.
   let left = name.padEnd(Math.max(MODE_WIDTH, displayWidth(name) + 1));
   let [first, below] = inTwoLines(MODE_WIDTH + CONSISTENCY_WIDTH - displayWidth(left));
-  if (displayWidth(left) > MODE_WIDTH && displayWidth(below) > CONSISTENCY_WIDTH) {
+  const crowded = displayWidth(name) > WIDEST_BESIDE || displayWidth(below) > CONSISTENCY_WIDTH;
+  if (displayWidth(left) > MODE_WIDTH && crowded) {
     left = nameAlone(name);
     [first, below] = inTwoLines(CONSISTENCY_WIDTH);
   }

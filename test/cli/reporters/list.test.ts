@@ -40,7 +40,7 @@ test("no line is wider than 100 columns, and the last line is the command to run
   reporter.result(result(failing(2, long)), true);
   reporter.end(report);
   for (const line of buffer.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
-  expect(buffer.text).toContain("✘ compaction-race · single · holds");
+  expect(buffer.text).toContain("✘ compaction-race · single · expected: holds");
   expect(buffer.text).toContain("faults        0   struck, from 0 of 6 kinds; never: bit-rot,");
   expect(buffer.text).toContain("some runs could not be judged · 0 of 2 expectations met");
   expect(buffer.text).toMatch(
