@@ -4,7 +4,7 @@ import type { Host } from "../host/host.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import { NodeCaller } from "./cluster-client.ts";
 import { COMMON_FAULTS, tolerates } from "./fault-model.ts";
-import { isReadOnly, type ClientOperation } from "./operation.ts";
+import { isReadOnly, type ClientOperation, type DataValue } from "./operation.ts";
 import type { ModePromise } from "./promises.ts";
 import type { ClientReply, RequestTerms } from "./protocol.ts";
 import { nodeNames, onLocalDisks } from "./replication/local-disks.ts";
@@ -12,8 +12,11 @@ import { holding } from "./roles.ts";
 import { serveClients } from "./serve.ts";
 import type { ClusterClient, ClusterConfig, ReadTarget, RoleRule, Topology, TopologyNode } from "./topology.ts";
 
-/** Answers one operation of a client. An error that it throws crashes the node. */
-export type OperationHandler = (operation: ClientOperation, terms: RequestTerms) => Promise<ClientReply>;
+/** Answers one operation of a client. `value` and `position` are null by default. A thrown error crashes the node. */
+export type OperationHandler = (
+  operation: ClientOperation,
+  terms: RequestTerms,
+) => Promise<ClientReply | { readonly ok: true; readonly value?: DataValue; readonly position?: number }>;
 
 /** A design as users write it: any fields of a {@link Topology}, and either `serve` or `startNode`. */
 export interface Design extends Partial<Omit<Topology, "promises">> {
@@ -102,7 +105,10 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
       if (typeof answer !== "function") throw new TypeError("'serve' must return the function that answers clients");
       ready = true;
       host.trace({ kind: "node-ready" });
-      await serveClients(host, answer);
+      await serveClients(host, async (operation, terms) => {
+        const reply = await answer(operation, terms);
+        return reply.ok ? { ok: true, value: reply.value ?? null, position: reply.position ?? null } : reply;
+      });
     },
   };
 }

@@ -19,7 +19,7 @@ export class ReadWriteNode implements TopologyNode {
   private readonly parts: EngineParts;
   private database: Database | undefined;
 
-  constructor(host: Host, config: ClusterConfig, mount: "local" | "shared", parts = defaultEngineParts) {
+  constructor(host: Host, config: ClusterConfig, mount: "local" | "shared", parts: EngineParts = defaultEngineParts) {
     this.host = host;
     this.config = config;
     this.mount = mount;
