@@ -1,5 +1,7 @@
+import type { MessageId } from "../report/messages/english.ts";
 import { oneOf } from "./terminal/arguments.ts";
 import type { Command, CommandTable } from "./terminal/command.ts";
+import { printRows } from "./terminal/rows.ts";
 import {
   allOptions,
   GENERAL_OPTIONS,
@@ -15,6 +17,18 @@ import { displayWidth, fit, wrap, type Terminal } from "./terminal/terminal.ts";
 const WIDEST_WORDS = 30;
 const GAP = 2;
 
+/** What most people need, in the order in which they need it. */
+const MAIN_COMMANDS = ["start", "init", "list", "run", "replay", "shrink", "check"];
+
+/** All other commands, which the help only names. */
+const GROUPS: readonly (readonly [MessageId, readonly string[]])[] = [
+  ["help-group-comparing", ["compare", "why", "claims"]],
+  ["help-group-debugging", ["cause", "ui"]],
+  ["help-group-reports", ["report", "merge", "diff"]],
+  ["help-group-engine", ["crash", "bugs"]],
+  ["help-group-shell", ["completion"]],
+];
+
 /** Prints the help of a command, or the list of commands if no name is given. @throws UsageError for an unknown command */
 export async function printHelp(out: Terminal, name: string | undefined, commands: CommandTable): Promise<void> {
   if (name !== undefined) {
@@ -25,18 +39,19 @@ export async function printHelp(out: Terminal, name: string | undefined, command
   }
   for (const line of wrap(out.say("help-lead"), out.width, "  ")) out.write(`${line}\n`);
   out.write("\n");
-  const all = await Promise.all([...commands.values()].map((load) => load()));
-  const width = Math.max(...all.map((command) => command.name.length));
-  const print = (word: string, summary: string): void => {
-    const indent = " ".repeat(width + 2 + GAP);
-    const [first = "", ...rest] = wrap(indent + summary, out.width, indent);
-    out.write(`${[`  ${out.bold(word.padEnd(width))}${" ".repeat(GAP)}${first.trimStart()}`, ...rest].join("\n")}\n`);
-  };
-  for (const command of all) print(command.name, summaryOf(out, command));
-  print("help", out.say("help-of-commands"));
+  printRows(
+    out,
+    MAIN_COMMANDS.map((each) => [each, summaryOf(out, { name: each })]),
+  );
+  out.write(`\n${out.bold(out.say("help-more-commands"))}\n`);
+  printRows(
+    out,
+    GROUPS.map(([title, names]) => [out.say(title), out.list(names)]),
+  );
+  out.write(`\n${wrap(out.say("help-how-to"), out.width, "  ").join("\n")}\n`);
 }
 
-export function summaryOf(out: Terminal, { name }: Command): string {
+export function summaryOf(out: Terminal, { name }: Pick<Command, "name">): string {
   return out.render({ id: `command-${name}`, params: {} });
 }
 

@@ -3,6 +3,7 @@ import type { CommandTable } from "../terminal/command.ts";
 /** All commands. Each module is loaded on demand, so that a command does not pay for the imports of the others. */
 export const commands: CommandTable = new Map([
   ["start", async () => (await import("./start.ts")).start],
+  ["init", async () => (await import("./init.ts")).init],
   ["compare", async () => (await import("./compare.ts")).compare],
   ["why", async () => (await import("./why.ts")).why],
   ["report", async () => (await import("./report.ts")).report],

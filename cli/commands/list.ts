@@ -1,4 +1,5 @@
 import { scenarioSummary, suiteSummary, topologySummary } from "../../report/messages/catalogue.ts";
+import type { MessageId } from "../../report/messages/english.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf } from "../../runs/suite.ts";
@@ -7,12 +8,18 @@ import { suites } from "../../scenarios/suites.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, expectationText } from "../reporters/wording.ts";
+import { printRows, type Row } from "../terminal/rows.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { defineCommand } from "../terminal/command.ts";
 
 /** The version of the output of --json, which docs/running.md describes. */
 const SCHEMA = "faultline-list/1";
+
+/** The overview shows the scenarios of the suite "ci" that run on at least so many designs. */
+const MIN_DESIGNS = 3;
+/** A search that finds more scenarios than this leaves out what they expect of each topology. */
+const MAX_DETAILED = 5;
 
 interface Listed {
   readonly suites: readonly {
@@ -33,7 +40,13 @@ interface Listed {
 
 export const list = defineCommand({
   name: "list",
-  forms: [{ usage: "[TEXT]", help: "help-list", options: { json: { help: "help-list-json" } } }],
+  forms: [
+    {
+      usage: "[TEXT]",
+      help: "help-list",
+      options: { all: { help: "help-list-all" }, json: { help: "help-list-json" } },
+    },
+  ],
   maxWords: 1,
 
   run({ values, words: [filter = ""] }, { out, namedLanguage = "en" }) {
@@ -45,7 +58,8 @@ export const list = defineCommand({
       throw new UsageError(text("error-nothing-listed", { text: filter }), ...didYouMean(filter, names));
     }
     if (json) out.write(`${JSON.stringify({ schema: SCHEMA, ...found }, undefined, 2)}\n`);
-    else print(out, found);
+    else if (filter === "" && values.all !== true) printOverview(out, all);
+    else printFound(out, found, values.all === true || found.scenarios.length <= MAX_DETAILED);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });
@@ -90,31 +104,46 @@ function containing(all: Listed, part: string): Listed {
   };
 }
 
-function print(out: Terminal, { suites, scenarios, topologies }: Listed): void {
-  const width = Math.max(...[...suites, ...scenarios, ...topologies].map(({ name }) => name.length));
-  const line = (name: string, summary: string): void => {
-    const indent = " ".repeat(width + 4);
-    const [first = "", ...rest] = wrap(indent + summary, out.width, indent);
-    out.write(`${[`  ${name.padEnd(width)}  ${first.trimStart()}`, ...rest].join("\n")}\n`);
-  };
-  const remark = (sentence: string): void => out.write(out.dim(`${" ".repeat(width + 4)}${sentence}\n`));
-  let printed = false;
-  const head = (title: string): void => {
-    out.write(`${printed ? "\n" : ""}${out.bold(title)}\n`);
-    printed = true;
-  };
-  if (suites.length > 0) head(out.say("list-suites"));
-  for (const { name, summary, modes, cases, seeds } of suites) {
-    line(name, summary);
-    remark(out.list([counted("entry", modes, out), counted("case", cases, out), counted("seed", seeds, out)]));
+/** Prints a screen and a half: the suites, the scenarios that suit most designs, and the modes that one would choose. */
+function printOverview(out: Terminal, all: Listed): void {
+  const everyChange = new Set(suites.get("ci")?.entries.map(({ scenario }) => scenario));
+  const general = all.scenarios.filter(({ name, expectations }) => {
+    const designs = new Set(expectations.map(({ topology }) => topology.split(":")[0]));
+    return everyChange.has(name) && designs.size >= MIN_DESIGNS;
+  });
+  const special = all.topologies.filter(({ name }) => /^upgrade:|:as-written$/.test(name));
+  printSections(out, [
+    ["list-suites", all.suites.map(brief)],
+    ["list-general-scenarios", general.map(brief)],
+    ["list-topologies", all.topologies.filter((each) => !special.includes(each)).map(brief)],
+  ]);
+  const others = out.say("list-other-topologies", { names: out.list(special.map(({ name }) => name)) });
+  const more = out.say("list-more", { count: all.scenarios.length - general.length });
+  out.write(`${[...wrap(`  ${others}`, out.width, "    "), "", ...wrap(more, out.width, "")].join("\n")}\n`);
+  out.write(`  ${out.cyan("faultline list TEXT")}\n  ${out.cyan("faultline list --all")}\n`);
+}
+
+function printFound(out: Terminal, found: Listed, detailed: boolean): void {
+  const size = ({ modes, cases, seeds }: Listed["suites"][number]): string =>
+    out.list([counted("entry", modes, out), counted("case", cases, out), counted("seed", seeds, out)]);
+  const expected = ({ expectations }: Listed["scenarios"][number]): string[] =>
+    expectations.map(({ topology, ...expectation }) =>
+      out.say("list-on", { topology, expectation: expectationText(expectation, out.language) }),
+    );
+  printSections(out, [
+    ["list-suites", found.suites.map((each) => [each.name, each.summary, size(each)])],
+    ["list-scenarios", found.scenarios.map((each) => [each.name, each.summary, ...(detailed ? expected(each) : [])])],
+    ["list-topologies", found.topologies.map(brief)],
+  ]);
+}
+
+function brief({ name, summary }: Listed["topologies"][number]): Row {
+  return [name, summary];
+}
+
+function printSections(out: Terminal, sections: readonly (readonly [MessageId, readonly Row[]])[]): void {
+  for (const [at, [title, rows]] of sections.filter(([, each]) => each.length > 0).entries()) {
+    out.write(`${at > 0 ? "\n" : ""}${out.bold(out.say(title))}\n`);
+    printRows(out, rows);
   }
-  if (scenarios.length > 0) head(out.say("list-scenarios"));
-  for (const { name, summary, expectations } of scenarios) {
-    line(name, summary);
-    for (const { topology, ...expectation } of expectations) {
-      remark(out.say("list-on", { topology, expectation: expectationText(expectation, out.language) }));
-    }
-  }
-  if (topologies.length > 0) head(out.say("list-topologies"));
-  for (const { name, summary } of topologies) line(name, summary);
 }

@@ -17,6 +17,7 @@ import { diffChinese } from "./diff.ts";
 import { documentChinese } from "./document.ts";
 import { faultsChinese } from "./faults.ts";
 import { filesChinese } from "./files.ts";
+import { firstStepsChinese } from "./first-steps.ts";
 import { hardwareChinese } from "./hardware.ts";
 import { helpChinese } from "./help.ts";
 import { lessonsChinese } from "./lessons.ts";
@@ -226,6 +227,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...filesChinese,
   ...hardwareChinese,
   ...helpChinese,
+  ...firstStepsChinese,
   ...lessonsChinese,
   ...linearizabilityChinese,
   ...marksChinese,

@@ -16,6 +16,7 @@ import { diffEnglish } from "./diff.ts";
 import { documentEnglish } from "./document.ts";
 import { faultsEnglish } from "./faults.ts";
 import { filesEnglish } from "./files.ts";
+import { firstStepsEnglish } from "./first-steps.ts";
 import { hardwareEnglish } from "./hardware.ts";
 import { helpEnglish } from "./help.ts";
 import { lessonsEnglish } from "./lessons.ts";
@@ -241,6 +242,7 @@ const messages = {
   ...filesEnglish,
   ...hardwareEnglish,
   ...helpEnglish,
+  ...firstStepsEnglish,
   ...lessonsEnglish,
   ...linearizabilityEnglish,
   ...marksEnglish,

@@ -24,8 +24,8 @@ export const helpEnglish = {
 
   "command-list": "list suites, scenarios and topologies",
   "help-list":
-    "all names that run, replay and other commands accept; with TEXT, those that contain it or run on such a topology",
-  "help-list-json": "print them as one JSON object",
+    "the most useful names that run and replay accept; with TEXT, all that contain it or run on such a topology",
+  "help-list-json": "print everything as one JSON object",
 
   "command-run": "run a scenario or a suite with many seeds, and print what they found",
   "help-run":
@@ -175,8 +175,8 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
 
   "command-list": "列出套件、场景和拓扑",
   "help-list":
-    "run、replay 等命令可以使用的所有名称；给出 TEXT 时，只列出名称含有 TEXT 的，以及在名称含有 TEXT 的拓扑上运行的场景",
-  "help-list-json": "以一个 JSON 对象输出",
+    "run、replay 等命令最常用的名称；给出 TEXT 时，列出所有名称含有 TEXT 的，以及在名称含有 TEXT 的拓扑上运行的场景",
+  "help-list-json": "以一个 JSON 对象输出全部内容",
 
   "command-run": "用许多种子运行一个场景或套件，并打印发现的问题",
   "help-run": "在场景列出的每种拓扑上运行种子 1 到 100；场景用名称或文件路径指定",

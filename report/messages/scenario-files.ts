@@ -112,7 +112,7 @@ export const scenarioFilesChinese: Readonly<Record<keyof typeof scenarioFilesEng
   "topology-file": "拓扑文件 {path}：{reason}",
   "topology-hint": "完整的例子见 docs/writing-a-design.md",
   "topology-object": "{place}：必须是对象，包含拓扑的各个方法和字段",
-  "topology-no-node": "方案必须有 'serve' 或 'startNode' 方法",
+  "topology-no-node": "设计必须有 'serve' 或 'startNode' 方法",
   "topology-function": "{place}：必须是函数",
   "topology-text": "{place}：必须是文本",
   "topology-list": "{place}：必须是列表",

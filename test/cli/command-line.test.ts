@@ -95,6 +95,25 @@ describe("a command", () => {
     expect((await faultline("--version")).out).toMatch(/^faultline \d+\.\d+\.\d+, build [0-9a-f]{7}\n$/);
   });
 
+  test("help describes seven commands, and names every other one", async () => {
+    const [, main = "", more = ""] = (await answer("help")).out.split("\n\n");
+    const described = main.split("\n").map((line) => line.trim().split(" ")[0] ?? "");
+    const named = more
+      .split("\n")
+      .slice(1)
+      .flatMap((line) => line.split(/ {2,}/).at(-1)?.split(", ") ?? []);
+    expect(described).toHaveLength(7);
+    expect([...described, ...named].sort()).toEqual([...commands.keys()].sort());
+  });
+
+  test("list fits on a screen and a half, and shows everything on request", async () => {
+    expect((await answer("list")).out.split("\n").length).toBeLessThanOrEqual(72);
+    const [all, json] = [await answer("list --all"), await answer("list --json")];
+    expect([...scenarios.keys()].filter((name) => !all.out.includes(`\n  ${name}`))).toEqual([]);
+    expect(all.out).toContain("on shared-disk:as-written: violates SD-2");
+    expect((JSON.parse(json.out) as { scenarios: unknown[] }).scenarios).toHaveLength(scenarios.size);
+  });
+
   test("list shows what contains a text, also to programs", async () => {
     const some = await answer("list sharded:lease");
     expect(some.out).toMatch(/^scenarios\n {2}register /);
