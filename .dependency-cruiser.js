@@ -44,6 +44,19 @@ const PLATFORMS = [
   { path: "host/browser", importers: ["host/browser", "report-ui", "test", "bench"] },
 ];
 
+/** The packages that the product may import. package.json cannot tell: they are bundled, so it lists them for development. */
+const PRODUCT_PACKAGES = [
+  "@preact/signals",
+  "d3",
+  "fast-check",
+  "fflate",
+  "json5",
+  "memfs",
+  "preact",
+  "seedrandom",
+  "valibot",
+];
+
 /** @param {readonly string[]} folders */
 const anyOf = (folders) => `^(${folders.join("|")})/`;
 
@@ -147,7 +160,10 @@ export default {
         // The adapter for abstract-level is of use only to programs that have installed that package.
         pathNot: "^(cli/faultline\\.js$|node-api/abstract-level/)",
       },
-      to: { dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown", "npm-optional", "npm-peer"] },
+      to: {
+        dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown", "npm-optional", "npm-peer"],
+        pathNot: `(^|/)node_modules/(${PRODUCT_PACKAGES.join("|")})/`,
+      },
     },
     {
       name: "resolvable",

@@ -20,16 +20,17 @@ export default defineConfig({
     target: "node20.19",
     outDir: "dist/cli",
     emptyOutDir: true,
-    minify: false,
+    // Only a checkout has the maps: `node --enable-source-maps` shows its stacks with the lines of the sources.
     sourcemap: true,
+    license: { fileName: "licenses.md" },
     rolldownOptions: {
       input: Object.fromEntries(entries.map((name): [string, string] => [name, join(root, "cli", `${name}.ts`)])),
       // Keep all files in one folder, because chunks locate the worker relative to themselves.
       output: {
         entryFileNames: "[name].js",
         chunkFileNames: "[name]-[hash].js",
-        // Every thread reads the bundle anew, and comments are a quarter of it.
-        comments: { jsdoc: false },
+        // Halves what is installed, and what every thread reads anew. Stacks still name their functions.
+        minify: { compress: false, mangle: { keepNames: true } },
       },
     },
   },

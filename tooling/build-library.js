@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { replaceFolder } from "./replace-folder.js";
+import { trimDeclarations } from "./trim-declarations.js";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const COMPILER = join(dirname(fileURLToPath(import.meta.resolve("typescript-native/package.json"))), "bin/tsc");
@@ -28,7 +29,7 @@ const NODE_ENTRIES = {
 const REQUIRED_ENTRIES = { crash: "crash/library/index.ts" };
 
 /** Packages that the user installs, and that are not bundled. */
-const PEERS = ["abstract-level"];
+const PEERS = ["abstract-level", "fast-check"];
 
 /** Declarations of the platform and of packages without types. No module imports them, so the compiler must be given them. */
 const SEEDRANDOM = "sim/seedrandom-tychei.d.ts";
@@ -58,7 +59,21 @@ export async function buildLibrary() {
     for (const [name, source] of Object.entries(REQUIRED_ENTRIES)) await forward(folder, name, source);
     declare(folder, ENTRIES, AMBIENT, []);
     declare(folder, { ...NODE_ENTRIES, ...REQUIRED_ENTRIES }, [SEEDRANDOM], ["node"]);
+    trimDeclarations(folder, DECLARATIONS, PEERS);
+    copyLicenseOfSeedrandom(folder);
   });
+}
+
+/**
+ * The bundler lists the license file of each bundled package, but this one has its license at the end of its README.
+ *
+ * @param {string} folder
+ */
+function copyLicenseOfSeedrandom(folder) {
+  const readme = readFileSync(new URL("README.md", import.meta.resolve("seedrandom")), "utf8");
+  const [, license] = readme.split(/^LICENSE \(MIT\)\s+-+/m);
+  if (license === undefined) throw new Error("the README of seedrandom no longer has its license");
+  writeFileSync(join(folder, "licenses-seedrandom.md"), `## seedrandom (MIT)${license}`);
 }
 
 /**
@@ -80,12 +95,19 @@ async function bundle(outDir, entries, format) {
       target: "node20.19",
       outDir,
       emptyOutDir: false,
+      // Node prints the line that threw an uncaught error, which would be the whole file.
       minify: false,
-      sourcemap: true,
+      license: { fileName: `licenses-${format}.md` },
       rolldownOptions: {
         input,
         external: PEERS,
-        output: { format, entryFileNames: `[name].${extension}`, chunkFileNames: `[name]-[hash].${extension}` },
+        output: {
+          format,
+          entryFileNames: `[name].${extension}`,
+          chunkFileNames: `[name]-[hash].${extension}`,
+          // Editors take the comments from the declarations.
+          comments: { jsdoc: false },
+        },
       },
     },
   });

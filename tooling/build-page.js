@@ -11,6 +11,8 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 /** The first versions with DecompressionStream, which the page needs to unpack its data. */
 const TARGET = ["chrome105", "firefox113", "safari16.4"];
 
+const LICENSES = "licenses.md";
+
 export const JSX = /** @type {const} */ ({ runtime: "automatic", importSource: "preact" });
 
 /**
@@ -31,6 +33,8 @@ export async function buildPage() {
   await replaceFolder(join(root, "dist/page"), async (folder) => {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, "report.html"), html);
+    const licenses = new Set([page, worker, loader].flatMap((part) => part.licenses.split(/^(?=## )/m).slice(1)));
+    writeFileSync(join(folder, LICENSES), `# Licenses of the packages in report.html\n\n${[...licenses].join("\n")}`);
     // Date the page back to when it was begun, so that sources changed in the meantime count as newer.
     utimesSync(join(folder, "report.html"), start, start);
   });
@@ -40,6 +44,7 @@ export async function buildPage() {
  * @typedef {object} Bundle
  * @property {string} script
  * @property {string} style
+ * @property {string} licenses those of the packages in the script, as Markdown with a section for each
  */
 
 /**
@@ -64,6 +69,7 @@ export async function bundle(entry, hash) {
       modulePreload: false,
       cssCodeSplit: false,
       assetsInlineLimit: 0,
+      license: { fileName: LICENSES },
       rolldownOptions: {
         input: join(root, entry),
         output: { format: "iife", entryFileNames: "program.js", codeSplitting: false },
@@ -72,11 +78,12 @@ export async function bundle(entry, hash) {
   });
   const [{ output }] = /** @type {[import("vite").Rolldown.RolldownOutput]} */ (Array.isArray(built) ? built : [built]);
   const script = output.flatMap((part) => (part.type === "chunk" ? [part.code] : []));
-  const styles = output.flatMap((part) =>
-    part.type === "asset" && part.fileName.endsWith(".css") ? [String(part.source)] : [],
-  );
+  const assets = (/** @type {string} */ ending) =>
+    output
+      .flatMap((part) => (part.type === "asset" && part.fileName.endsWith(ending) ? [String(part.source)] : []))
+      .join("\n");
   if (script.length !== 1) throw new Error(`${entry} became ${script.length} scripts rather than one`);
-  return { script: /** @type {string} */ (script[0]), style: styles.join("\n") };
+  return { script: /** @type {string} */ (script[0]), style: assets(".css"), licenses: assets(LICENSES) };
 }
 
 /**

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { drawPlan } from "../draw-plan.ts";
 import type { Plan } from "../plan.ts";
 import type { Scenario } from "../scenario.ts";
@@ -37,8 +37,14 @@ class PlanArbitrary extends fc.Arbitrary<Plan> {
   }
 
   override shrink(plan: Plan): fc.Stream<fc.Value<Plan>> {
-    return new fc.Stream(smallerPlans(plan)).map((smaller) => new fc.Value(smaller, undefined));
+    const values = valuesOf(smallerPlans(plan));
+    // The user chooses the version of fast-check. Version 5 has no Stream, and takes the iterator itself.
+    return Object.hasOwn(fc, "Stream") ? new fc.Stream(values) : (values as unknown as fc.Stream<fc.Value<Plan>>);
   }
+}
+
+function* valuesOf(plans: Iterable<Plan>): Generator<fc.Value<Plan>> {
+  for (const plan of plans) yield new fc.Value(plan, undefined);
 }
 
 /**

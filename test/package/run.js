@@ -1,9 +1,10 @@
 /**
  * Packs the package, installs it into an empty folder under each supported version of Node, and runs a suite and the scenario of
  * docs/writing-scenarios.md there. Installs it for all projects and from a git URL. Then tests libraries with it, as
- * docs/crash-testing.md describes.
+ * docs/crash-testing.md describes, weighs it, and uses it with each supported version of fast-check.
  *
- * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git" or "crash-test".
+ * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "crash-test",
+ * "fast-check" or "weight".
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
@@ -11,6 +12,7 @@ import { join } from "node:path";
 import { otherNodes } from "../support/other-nodes.js";
 import { run } from "../support/run.js";
 import { checkCrashTest } from "./crash-test.js";
+import { checkFastCheck, checkWeight } from "./light-package.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall } from "./other-installs.js";
 
@@ -27,6 +29,8 @@ try {
   const parts = new Map([
     ["git", (home) => checkGitInstall(home, root)],
     ["crash-test", (home) => checkCrashTest(home, archive)],
+    ["fast-check", (home) => checkFastCheck(home, archive)],
+    ["weight", (home) => checkWeight(home, archive)],
   ]);
   for (const node of nodes) {
     const version = (await run([node, "--print", "process.versions.node"], folder)).stdout.trim();
