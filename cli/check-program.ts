@@ -11,8 +11,8 @@ function send(message: FromChecker): Promise<void> {
   });
 }
 
-// Ctrl-C sends SIGINT to all processes of the terminal. Ignore it here: the parent process handles it and ends this one.
-process.on("SIGINT", () => undefined);
+// Ctrl-C and `timeout` signal all processes of a group. Ignore that here: the parent process handles it and ends this one.
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => undefined);
 process.on("message", (request: CheckRequest) => {
   let reported = 0;
   const onProgress = (operations: number): void => {

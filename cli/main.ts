@@ -3,6 +3,9 @@ import { languageOf } from "./terminal/language.ts";
 import { runCommand } from "./run-command.ts";
 import { labelled, terminal } from "./terminal/terminal.ts";
 
+/** Milliseconds that a command has to end after SIGTERM. Kubernetes kills a pod after 30 seconds by default. */
+const TIME_TO_STOP = 10_000;
+
 /** A closed pipe must not change the exit code, but a failed write must. */
 function watchOutput(stream: NodeJS.WriteStream): void {
   stream.on("error", (error: NodeJS.ErrnoException) => {
@@ -21,6 +24,12 @@ process.on("SIGINT", () => {
   // A second Ctrl-C exits at once.
   if (interruption.signal.aborted) process.exit(ExitCode.INTERRUPTED);
   interruption.abort();
+});
+// Kubernetes, systemd and `timeout` stop a program with SIGTERM. It may arrive twice, because programs that started this one
+// pass it on, so a second one must not end the saving. Nobody is there to insist either, so a timer does.
+process.on("SIGTERM", () => {
+  interruption.abort();
+  setTimeout(() => process.exit(ExitCode.INTERRUPTED), TIME_TO_STOP).unref();
 });
 
 const language = languageOf(process.env);
