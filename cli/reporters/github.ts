@@ -68,10 +68,10 @@ export class GitHubReporter implements Reporter {
       this.out.command(`::${level} title=${escapeProperty(title)}::${escapeData(message)}`);
     }
     const rest = levels.flatMap((annotations) => annotations.slice(MAX_OF_A_LEVEL));
-    if (this.summaryFile === undefined || this.summaryFile === "") {
-      if (rest.length > 0) this.out.write(`${this.out.say("github-more", { count: rest.length })}\n`);
-      return;
-    }
+    // Notices have a limit of their own, so GitHub shows this one beside the others.
+    if (rest.length > 0)
+      this.out.command(`::notice::${escapeData(this.out.say("github-more", { count: rest.length }))}`);
+    if (this.summaryFile === undefined || this.summaryFile === "") return;
     try {
       // Append, because other steps of the job write to the same file.
       const explanations = explained.map((seed) => explanation(report, seed, this.page, this.out));

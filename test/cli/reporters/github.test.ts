@@ -26,7 +26,8 @@ test("ten errors become annotations, and the job's summary lists the others", ()
   const buffer = textTerminal();
   new GitHubReporter(buffer, file).end(broken);
   const lines = buffer.text.trimEnd().split("\n");
-  expect(lines).toHaveLength(10);
+  expect(lines).toHaveLength(11);
+  expect(lines.at(-1)).toMatch(/^::notice::and 6 more: GitHub shows only ten/);
   expect(lines[0]).toMatch(
     /^::error title=compaction-race on single%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx faultline replay compaction-race/,
   );
@@ -78,7 +79,7 @@ test("the annotation of an explained seed tells its story", () => {
 test("without a summary file, the other errors are only counted, and nothing is printed if all is as expected", () => {
   const buffer = textTerminal();
   new GitHubReporter(buffer, undefined).end(broken);
-  expect(buffer.text).toMatch(/\nand 6 more\n$/);
+  expect(buffer.text).toMatch(/\n::notice::and 6 more: .*\n$/);
   const silent = textTerminal();
   new GitHubReporter(silent, "").end(reportOf([[single, [holding(1)]]]));
   expect(silent.text).toBe("");
