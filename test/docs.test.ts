@@ -6,7 +6,7 @@ import { LAYERS } from "../.dependency-cruiser.js";
 const ROOT = join(import.meta.dirname, "..");
 const READMES = ["README.md", "README.zh-CN.md"];
 const SOURCE_FOLDERS = Object.keys(LAYERS);
-const FOLDERS = [...SOURCE_FOLDERS, "bench", "docs", "test", "tooling", "\\.ci", "\\.github"];
+const FOLDERS = [...SOURCE_FOLDERS, "bench", "deploy", "docs", "test", "tooling", "\\.ci", "\\.github"];
 
 function pagesIn(folder: string): string[] {
   const names = readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" });

@@ -9,12 +9,10 @@ import { bundled } from "./support/faultline.ts";
 const ROOT = join(import.meta.dirname, "../..");
 const DOCUMENT = readFileSync(join(ROOT, "docs/ci.md"), "utf8");
 
-/** The commands in all code blocks of a language, in order. */
-function commandsIn(kind: "sh" | "yaml"): string[] {
-  const blocks = [...DOCUMENT.matchAll(new RegExp(`\`\`\`${kind}\n([\\s\\S]*?)\`\`\``, "g"))];
-  const lines = blocks.flatMap(([, block = ""]) => block.split("\n")).filter((line) => line !== "");
-  if (kind === "sh") return lines;
-  return lines.flatMap((line) => /^\s*- run: (.*)$/.exec(line)?.[1] ?? []).filter((line) => line !== "npm ci");
+/** The commands in all shell blocks, in order. */
+function shellCommands(): string[] {
+  const blocks = [...DOCUMENT.matchAll(/```sh\n([\s\S]*?)```/g)];
+  return blocks.flatMap(([, block = ""]) => block.split("\n")).filter((line) => line !== "");
 }
 
 /** The document's command with less work, but otherwise unchanged: the suite has only two modes of this design. */
@@ -45,7 +43,6 @@ function shell(command: string, folder: string): Promise<{ readonly code: number
       ...process.env,
       PATH: `${join(folder, "bin")}:${process.env["PATH"] ?? ""}`,
       NO_COLOR: "1",
-      GITHUB_STEP_SUMMARY: join(folder, "summary.md"),
     };
     const child = spawn("bash", ["-e", "-c", command], { cwd: folder, env });
     let output = "";
@@ -60,7 +57,7 @@ beforeAll(bundled, 120_000);
 describe("docs/ci.md", () => {
   test("its shell commands work one after the other", async () => {
     const folder = folderWithNpx();
-    const commands = commandsIn("sh");
+    const commands = shellCommands();
     expect(commands.length).toBeGreaterThanOrEqual(5);
     for (const command of commands) {
       expect(command).toMatch(/^npx faultline /);
@@ -73,21 +70,5 @@ describe("docs/ci.md", () => {
     expect(report("report")).toMatchObject({ suite: "ci", ended: "complete" });
     expect(report("night")).toMatchObject({ suite: "nightly", ended: "time" });
     expect(readFileSync(join(folder, "out/junit.xml"), "utf8")).toContain("<testsuites");
-  });
-
-  test("its GitHub workflow runs all shards and merges them", async () => {
-    const folder = folderWithNpx();
-    const [shard = "", merge = "", ...more] = commandsIn("yaml");
-    expect(more).toEqual([]);
-    const [, numbers = ""] = /shard: \[([^\]]*)\]/.exec(DOCUMENT) ?? [];
-    for (const number of numbers.split(", ")) {
-      const command = shard.replaceAll("${{ matrix.shard }}", number);
-      const { code, output } = await shell(lightened(command), folder);
-      expect([command, code, output]).toEqual([command, 0, output]);
-    }
-    const { code, output } = await shell(merge, folder);
-    expect(output).toMatch(/suite ci · \d+ entries · 4 shards/);
-    expect([0, 2], output).toContain(code);
-    expect(readFileSync(join(folder, "summary.md"), "utf8")).toContain("### Faultline: ci ");
   });
 });

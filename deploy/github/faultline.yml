@@ -1,0 +1,97 @@
+# Runs your scenario and design on four machines, and publishes the report on GitHub Pages. Copy it to .github/workflows/.
+name: faultline
+
+on: [push, pull_request]
+
+permissions:
+  contents: read
+
+jobs:
+  shard:
+    runs-on: ubuntu-latest
+    strategy:
+      # A shard that finds a bug does not stop the others.
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    env:
+      SHARD: ${{ matrix.shard }}
+      SHARDS: 4
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: >-
+          npx faultline run ./scenario.mjs --topology ./design.mjs --seeds 10000
+          --shard "$SHARD/$SHARDS" --blob "out/$SHARD.blob" --reporter dot
+      - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
+        with:
+          name: blob-${{ matrix.shard }}
+          path: out/${{ matrix.shard }}.blob
+          overwrite: true
+
+  merge:
+    needs: shard
+    # Also after a shard has found a bug.
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-latest
+    env:
+      PUBLISHES: ${{ github.event_name == 'push' && github.ref_name == github.event.repository.default_branch }}
+      PAGE: https://${{ github.repository_owner }}.github.io/${{ github.event.repository.name }}/
+    outputs:
+      page: ${{ steps.page.outcome }}
+      artifact: page-${{ github.run_attempt }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: blob-*
+          path: out
+          merge-multiple: true
+      - run: >-
+          npx faultline merge out/*.blob --reporter list --reporter github
+          --reporter junit=out/junit.xml --reporter html=site/index.html
+        env:
+          FAULTLINE_REPORT_URL: ${{ env.PUBLISHES == 'true' && env.PAGE || '' }}
+      - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
+        with:
+          name: report
+          path: |
+            site/index.html
+            out/junit.xml
+          overwrite: true
+      - id: page
+        uses: actions/upload-pages-artifact@v5
+        if: ${{ !cancelled() && env.PUBLISHES == 'true' && hashFiles('site/index.html') != '' }}
+        with:
+          # A repeated job would otherwise leave two artifacts of one name, which cannot be deployed.
+          name: page-${{ github.run_attempt }}
+          path: site
+
+  publish:
+    needs: merge
+    if: ${{ !cancelled() && needs.merge.outputs.page == 'success' }}
+    runs-on: ubuntu-latest
+    concurrency: pages
+    permissions:
+      pages: write
+      id-token: write
+    environment: github-pages
+    steps:
+      - uses: actions/deploy-pages@v5
+        with:
+          artifact_name: ${{ needs.merge.outputs.artifact }}

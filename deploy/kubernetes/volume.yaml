@@ -1,0 +1,11 @@
+# The shards' progress and results, and the merged report.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: faultline-results
+spec:
+  # Pods on several nodes write to it. The default class of many clusters cannot do that: add the storageClassName of one
+  # that can, such as NFS.
+  accessModes: [ReadWriteMany]
+  resources:
+    requests: { storage: 1Gi }
