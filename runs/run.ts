@@ -248,6 +248,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
       ({ planned, strike }) =>
         planned.fault.kind === "pause" && strike?.hosts.some((host) => !cluster.machines.has(host)) === true,
     ),
+    patience: plan.clients.map(({ patience }) => patience),
     calmUntil: firstStrike(faults),
     isSlowed: plan.priorities === true,
     steps: undisturbedSteps(faults),

@@ -30,6 +30,8 @@ export interface Evidence {
   readonly nonsenseFrom?: () => number;
   /** Whether priorities made some processors, disks or links late at every step. Default false. */
   readonly isSlowed?: boolean;
+  /** How long each client tries to carry out an operation, where the plan says so. */
+  readonly patience?: readonly (Duration | undefined)[];
   /** Whether a fault stopped the process of a client for a while. */
   readonly clientsPaused: boolean;
   /** The step invariants that did not hold, in order of time. */

@@ -52,14 +52,23 @@ export function unservedWhenCalm(within: Duration, evidence: Evidence): Finding[
  * Finds the first operation whose client waited longer than it may. Clients of a load choose their own timeout, and one that
  * was stopped could not end its operation.
  */
-export function overdueAnswers(within: Duration, { operations, clientsPaused, time }: Evidence): Finding[] {
+export function overdueAnswers(
+  within: Duration,
+  { operations, clientsPaused, patience = [], time }: Evidence,
+): Finding[] {
   if (clientsPaused) return [];
+  // A plan may tell a client to try for longer. The factor allows for a slow clock, as in the promise.
+  const limitOf = ({ process }: RecordedOperation): Duration => Math.max(within, 2 * (patience[process] ?? 0));
   const overdue = operations.find(
-    (operation) => operation.by === "client" && operation.request === undefined && waitOf(operation, time) > within,
+    (operation) =>
+      operation.by === "client" && operation.request === undefined && waitOf(operation, time) > limitOf(operation),
   );
   if (overdue === undefined) return [];
-  const finding = findingOf("answer-overdue", overdue, operations, { waited: waitOf(overdue, time), within });
-  return [{ ...finding, time: overdue.invoked + within }];
+  const finding = findingOf("answer-overdue", overdue, operations, {
+    waited: waitOf(overdue, time),
+    within: limitOf(overdue),
+  });
+  return [{ ...finding, time: overdue.invoked + limitOf(overdue) }];
 }
 
 /** Returns how long a client waited for an answer. @param end when the run ended, perhaps without one */

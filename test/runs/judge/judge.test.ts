@@ -283,6 +283,15 @@ test("a client that is not stopped gives up in time", () => {
   expect(kinds(true, 12 * SECOND)).toEqual([]);
 });
 
+test("a client that the plan tells to try for ten seconds is not overdue after them", () => {
+  const kinds = (end: number): string[] => {
+    const history = [entry(0, "invoke", {}), entry(end, "info", { error: "timeout" })];
+    return judged(history, [], raftReadIndex, { patience: [10 * SECOND], time: end }).map(({ kind }) => kind);
+  };
+  expect(kinds(11 * SECOND)).toEqual([]);
+  expect(kinds(21 * SECOND)).toEqual(["answer-overdue"]);
+});
+
 test("a node gives its data up only after a fault that damages or erases data", () => {
   const damaged = [record(1, 50, "node-1", { kind: "data-damaged", reason: "a checksum is wrong" })];
   expect(judged([], damaged, raftReadIndex, { damageFrom: 40 })).toEqual([]);
