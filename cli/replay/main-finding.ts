@@ -16,8 +16,13 @@ export function mainFinding(
     const saved = findings.find((found) => found.kind === shows?.finding && found.claim === shows.claim);
     return findings.find((found) => found.kind === named) ?? saved ?? selectFinding(findings, expectation);
   }
-  const asked = findings.find((found) => found.kind === kind);
+  const asked = findings.find((found) => found.kind === kind || nameOfFinding(found) === kind);
   if (asked !== undefined) return asked;
-  const kinds = [...new Set(findings.map((found) => found.kind))];
+  const kinds = [...new Set(findings.flatMap((found) => [found.kind, nameOfFinding(found)]))];
   throw new UsageError(text("error-no-finding", { kind }), text("error-findings", { kinds: kinds.join(", ") || "–" }));
+}
+
+/** Returns the word by which `--finding` tells a finding from others: its kind, or the name of its invariant. */
+export function nameOfFinding({ kind, message }: Finding): string {
+  return kind === "invariant-broken" ? String(message.params["invariant"] ?? kind) : kind;
 }

@@ -25,7 +25,7 @@ import { printStory } from "../reporters/print-story.ts";
 import { printTested } from "../reporters/print-tested.ts";
 import { printTimeline } from "../reporters/print-timeline.ts";
 import { failureJson, replayJson } from "./replay-json.ts";
-import { mainFinding } from "./main-finding.ts";
+import { mainFinding, nameOfFinding } from "./main-finding.ts";
 import { counted } from "../reporters/wording.ts";
 import { highlighted, labelled, textTerminal, wrap, type Terminal } from "../terminal/terminal.ts";
 import { thrownAt } from "../files/thrown-at.ts";
@@ -236,11 +236,20 @@ function printVerdict(out: Terminal, report: RunReport, finding: Finding | undef
   out.write(`  ${highlighted(out.say("replay-verdict", { verdict: word, fingerprint }), word, paint)}\n`);
 }
 
-/** Says that there are more findings, and how to see those of other kinds. */
+/** Other findings often show what the first one led to, but a few are enough. */
+const MAX_OTHERS = 4;
+
+/** Lists the first finding of each other kind, and says how to see their stories. */
 function printOthers(out: Terminal, more: string, { findings }: RunReport, shown: Finding | undefined): void {
-  const kinds = [...new Set(findings.map(({ kind }) => kind))].filter((kind) => kind !== shown?.kind);
-  const line = kinds.length === 0 ? more : out.say("replay-other-kinds", { more, kinds: kinds.join(", ") });
-  for (const each of wrap(`  ${line}`, out.width, "    ")) out.write(`${out.dim(each)}\n`);
+  const names = findings.map(nameOfFinding);
+  const others = findings.filter(
+    (each, at) => names.indexOf(nameOfFinding(each)) === at && names[at] !== (shown && nameOfFinding(shown)),
+  );
+  out.write(`  ${out.dim(others.length === 0 ? more : out.say("replay-other-kinds", { more }))}\n`);
+  for (const [at, other] of others.entries()) {
+    const what = at < MAX_OTHERS ? ` (${formatMoment(other.time)})${out.colon}${out.render(other.message)}` : "";
+    for (const line of wrap(`    ${nameOfFinding(other)}${what}`, out.width, "      ")) out.write(`${out.dim(line)}\n`);
+  }
 }
 
 function printFailure(err: Terminal, name: Text, { failure }: SeedResult): void {

@@ -32,7 +32,7 @@ export const storyEnglish = {
   "story-is-down": "{host} is down",
   "story-has-failed": "{host} has given up",
   "story-role": "{host} is {role:word}",
-  "story-role-in-term": "{host} is {role:word} (term {number}, log to {last})",
+  "story-role-in-term": "{host} is {role:word} (term {number}, log to {last}, voters {voters:list})",
   "story-role-in-epoch": "{host} is {role:word} (epoch {number})",
 
   "story-why": "Why",
@@ -212,7 +212,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-is-down": "{host} 已停机",
   "story-has-failed": "{host} 已放弃运行",
   "story-role": "{host} 是 {role:word}",
-  "story-role-in-term": "{host} 是 {role:word}（任期 {number}，日志到 {last}）",
+  "story-role-in-term": "{host} 是 {role:word}（任期 {number}，日志到 {last}，投票成员 {voters:list}）",
   "story-role-in-epoch": "{host} 是 {role:word}（纪元 {number}）",
 
   "story-why": "原因",

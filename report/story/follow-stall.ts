@@ -67,10 +67,17 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     .filter((each, at) => all.findIndex((other) => kindOf(other) === kindOf(each)) === at)
     .sort((a, b) => isEffect(a) - isEffect(b))
     .slice(0, 2);
+  // A node that has started anew since has left a failure behind.
+  const isOvercome = ({ host, index, data }: TraceRecord): boolean =>
+    /failed$|full$/.test(data.kind) &&
+    past.some((later) => later.index > index && later.host === host && later.data.kind === "host-started");
   const turns = latestKinds(
     past.filter(
       (record) =>
-        nodes.includes(record.host) && TURNS.test(record.data.kind) && (record.incarnation > 0 || isDown(record)),
+        nodes.includes(record.host) &&
+        !isOvercome(record) &&
+        TURNS.test(record.data.kind) &&
+        (record.incarnation > 0 || isDown(record)),
     ),
     3,
   ).filter((record) => !loops.some((loop) => sameness(loop.record) === sameness(record)));
@@ -158,16 +165,23 @@ function fieldOf(fields: readonly FieldChange[], host: string, path: string): Tr
 
 /** Says what role a node has, and in which term or epoch. */
 function standingOf(fields: readonly FieldChange[], host: string): Message {
-  const [role, inRaft, term, epoch, last, failed] = [
+  const [role, inRaft, term, epoch, last, failed, voters] = [
     "role",
     "core.role",
     "fields.term",
     "fields.epoch",
     "core.lastIndex",
     "fields.failed",
+    "core.configuration.configuration.voters",
   ].map((path) => fieldOf(fields, host, path));
   if (role === undefined || failed === true || role === "none")
     return told(role === undefined ? "is-down" : failed === true ? "has-failed" : "has-no-role", { host });
-  const params = { host, role: String(inRaft ?? role), number: Number(term ?? epoch ?? 0), last: Number(last ?? 0) };
+  const params = {
+    host,
+    role: String(inRaft ?? role),
+    number: Number(term ?? epoch ?? 0),
+    last: Number(last ?? 0),
+    voters: String(voters ?? ""),
+  };
   return told(term !== undefined ? "role-in-term" : epoch !== undefined ? "role-in-epoch" : "role", params);
 }

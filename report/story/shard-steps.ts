@@ -37,7 +37,7 @@ export function arrivalsOf(commands: readonly TraceRecord[], key: string): Trace
 }
 
 const MOVE_STEPS: ReadonlyMap<string, number> = new Map([
-  ["shard-refused", Weight.IMPORTANT],
+  ["shard-refused", Weight.ESSENTIAL],
   ["shard-freeze", Weight.IMPORTANT],
   ["shard-hand-over", Weight.HELPFUL],
   ["shard-call-off", Weight.HELPFUL],

@@ -164,7 +164,7 @@ describe("a command", () => {
   test("a replay says how to see its findings of other kinds", async () => {
     const { out } = await answer("replay failover --topology raft:as-written --seed 1");
     const [, other = ""] =
-      /--finding KIND shows one of another kind: ([\w-]+)/.exec(out.replaceAll(/\n +/g, " ")) ?? [];
+      /--finding NAME tells the story of one of these: ([\w-]+)/.exec(out.replaceAll(/\n +/g, " ")) ?? [];
     const asked = await answer(`replay failover --topology raft:as-written --seed 1 --finding ${other}`);
     expect(asked.code).toBe(1);
     expect(asked.out).not.toBe(out);

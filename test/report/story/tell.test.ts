@@ -103,7 +103,7 @@ test("a cluster that does not recover is told by who refuses whom, and by the ro
   const { story, text } = await told(planOf("removed-leader", "raft:read-index+RF-28", 18));
   expect(story.why.id).toBe("story-why-no-leader");
   expect(text).toMatch(/sends PreVote term \d+ to node-\d \d+ times, and is answered: pre-vote refused/);
-  expect(text).toMatch(/node-\d is follower \(term \d+, log to \d+\)/);
+  expect(text).toMatch(/node-\d is follower \(term \d+, log to \d+, voters /);
 });
 
 test("a vanished table is that of the client's own read, and was deleted before it", async () => {

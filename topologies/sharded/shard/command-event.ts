@@ -1,4 +1,5 @@
 import type { TraceEvent } from "../../../host/trace.ts";
+import { isReadOnly } from "../../operation.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
 import { nameOfStored } from "../../stored-values.ts";
 import { ownKeys, type ShardCommand } from "../command.ts";
@@ -21,16 +22,17 @@ export function commandEvent(
   // Asking for the result of a change ends it only if it had none.
   const givenUp = command.do === "settle" && outcome.ok && outcome.told?.ok === false;
   const keys = [...new Set([...keysNamed(command), ...changed])];
-  const [from, to, , owner] = "route" in command ? command.route : [];
+  const [from, to, epoch, owner] = "route" in command ? command.route : [];
   return {
     kind: outcome.ok ? `shard-${givenUp ? "give-up" : command.do}` : "shard-refused",
     command: command.do,
     entry,
     keys: keys.join(" "),
     tokens: keys.map((key) => placement.tokenOf(key)).join(" "),
-    ...(from === undefined ? {} : { from, to: to ?? undefined, owner }),
+    ...(from === undefined ? {} : { from, to: to ?? undefined, end: to ?? "∞", epoch, owner }),
     ...(id === undefined ? {} : { change: `${id.session}.${id.sequence}` }),
     ...("procedure" in command ? { procedure: command.procedure } : {}),
+    ...(command.do === "lock" ? { purpose: isReadOnly(command.operation) ? "reading" : "writing" } : {}),
     ...("part" in command ? { part: command.part } : {}),
     ...(outcome.ok ? {} : { code: outcome.code }),
   };
