@@ -53,6 +53,7 @@ export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
     schema: first.report.schema,
     build: first.report.build,
     suite: first.report.suite,
+    ...(first.report.scenarioFiles === undefined ? {} : { scenarioFiles: first.report.scenarioFiles }),
     options,
     ...(sources === undefined ? {} : { sources }),
     shard: null,

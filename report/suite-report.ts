@@ -223,6 +223,8 @@ const suiteReport = v.strictObject({
     time: v.nullable(seconds),
     bail: v.boolean(),
   }),
+  /** In a suite, the files of the user's scenarios, by the scenarios' names. Missing if there are none. */
+  scenarioFiles: v.exactOptional(v.record(v.string(), v.string())),
   /** The user's scenario and designs, and all files that they import. Missing if there are none, and in older reports. */
   sources: v.exactOptional(rows({ path: v.string(), hash: v.string() })),
   /** The shard that this report covers; null for the whole suite. */
@@ -318,4 +320,12 @@ export function readSuiteReport(input: unknown): SuiteReport {
  */
 export function deterministicPart({ timings: _, ...rest }: SuiteReport): Omit<SuiteReport, "timings"> {
   return rest;
+}
+
+/** Returns what the command line calls a scenario of a report: its name, or the path of its file. */
+export function scenarioWord(
+  { options, scenarioFiles = {} }: Pick<SuiteReport, "options" | "scenarioFiles">,
+  name: string,
+): string {
+  return options.scenario ?? (Object.hasOwn(scenarioFiles, name) ? (scenarioFiles[name] as string) : name);
 }

@@ -35,6 +35,7 @@ const SHORT = [
     "set",
     "bank",
     "list-append",
+    "hot-key",
     "broken-disk",
     "failover",
     "ranked-failover",

@@ -5,6 +5,7 @@ import { single } from "../topologies/single/single.ts";
 import { sharedDiskAsWritten } from "../topologies/shared-disk/as-written.ts";
 import { sharedDiskCareful } from "../topologies/shared-disk/careful.ts";
 import { sharedDiskMode } from "../topologies/shared-disk/shared-disk.ts";
+import { hotKey } from "./hot-key.ts";
 import { ownTopologies } from "./own-topologies.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { walStreamAsWritten } from "../topologies/wal-stream/as-written/as-written.ts";
@@ -55,6 +56,7 @@ export const scenarios: ReadonlyMap<string, Scenario> = new Map(
     bank,
     listAppend,
     ycsb,
+    hotKey,
     steadyLoad,
     brokenDisk,
     failover,

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { computeBuildHash } from "./build-hash.js";
 import { replaceFolder } from "./replace-folder.js";
 import { trimDeclarations } from "./trim-declarations.js";
 
@@ -20,6 +21,7 @@ const ENTRIES = {
 const NODE_ENTRIES = {
   "abstract-level": "node-api/abstract-level/faultline-level.ts",
   engine: "node-api/engine.ts",
+  test: "cli/library/index.ts",
 };
 
 /**
@@ -89,6 +91,7 @@ async function bundle(outDir, entries, format) {
     configFile: false,
     root,
     logLevel: "silent",
+    define: { __FAULTLINE_BUILD__: JSON.stringify(computeBuildHash(root)) },
     ssr: { noExternal: true },
     build: {
       ssr: true,

@@ -18,7 +18,7 @@ import {
   readMeasurements,
 } from "../compare/saved-measurements.ts";
 import { readSystemFile, writeTemplate } from "../compare/system-file.ts";
-import { findTopology } from "../files/choose.ts";
+import { findTopology } from "../files/find-topology.ts";
 import { loadTopology } from "../files/load-topology.ts";
 import { REPORT_FOLDER } from "../files/saved-report.ts";
 import { numberOfWorkers, oneOf, wholeNumber } from "../terminal/arguments.ts";

@@ -7,7 +7,7 @@ import {
   type ChangedFinding,
   type ReportDifference,
 } from "../../report/report-difference.ts";
-import type { SuiteReport } from "../../report/suite-report.ts";
+import { scenarioWord, type SuiteReport } from "../../report/suite-report.ts";
 import { build } from "../build.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, entryName, findingTitle, problemText } from "../reporters/wording.ts";
@@ -106,7 +106,7 @@ function replayOf(changed: ChangedFinding, seed: number, report: SuiteReport): s
   const { scenario, topology, case: file, finding } = changed;
   // A replay of a case explains what it was saved for, unless it is asked for another finding.
   const ofCase = (path: string): string => fileReplay(path) + (finding === null ? "" : ` --finding ${finding}`);
-  const command = file === null ? seedReplay(report.options.scenario ?? scenario, topology, seed) : ofCase(file);
+  const command = file === null ? seedReplay(scenarioWord(report, scenario), topology, seed) : ofCase(file);
   const { commit } = report.timings;
   return report.build === build || commit === undefined ? command : `${command} --at-build ${commit}`;
 }

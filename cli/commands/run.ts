@@ -7,7 +7,7 @@ import { defineCommand } from "../terminal/command.ts";
 import { REPORTER_OPTION, WORKERS_OPTION, type Arguments } from "../terminal/syntax.ts";
 
 const FORMS = [
-  { usage: "SCENARIO", help: "help-run" },
+  { usage: "SCENARIO...", help: "help-run" },
   {
     usage: "--suite",
     help: "help-run-suite",
@@ -35,7 +35,7 @@ export type RunArguments = Arguments<typeof FORMS>;
 export const run = defineCommand({
   name: "run",
   forms: FORMS,
-  maxWords: 1,
+  maxWords: Infinity,
   notes: [{ help: "help-run-exit-codes" }],
 
   async run(parsed, context) {

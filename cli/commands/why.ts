@@ -6,6 +6,7 @@ import { formatCellWithUnit } from "../../report/comparison/format-cell.ts";
 import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { seedReplay } from "../../report/replay-command.ts";
+import { scenarioWord } from "../../report/suite-report.ts";
 import { oneOf } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { printCaution } from "../reporters/print-comparison.ts";
@@ -56,7 +57,7 @@ export const why = defineCommand({
     if (metric === undefined) {
       throw new UsageError(text("error-which-metric"), text("error-valid", { names: [...METRICS.keys()].join(", ") }));
     }
-    const word = report.options.scenario ?? chosen.scenario;
+    const word = scenarioWord(report, chosen.scenario);
     // Name the report's build rather than this one, so that the replay warns if the seed may now give another run.
     const replay = (seed: number): string =>
       seedReplay(word, topologyFound(compared.topology, place), seed, report.build);

@@ -76,7 +76,7 @@ export async function measureInto(
 
 /** A user's design counts as another build once its file, or one that it imports, has changed. */
 function buildOf(design: string): string {
-  return [build, ...sourcesOf("", [design]).map(({ hash }) => hash.slice(0, 7))].join("+");
+  return [build, ...sourcesOf([], [design]).map(({ hash }) => hash.slice(0, 7))].join("+");
 }
 
 function missingSeeds(measurements: OpenMeasurements, { designs, seeds, settings }: MeasuringRequest): Task[] {

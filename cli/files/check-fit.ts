@@ -42,7 +42,7 @@ export function checkPlans(path: string, scenario: Scenario, designs: readonly T
       const reason = text("error-plan-of-seed", { seed: plan.seed }, { reason: planProblemText(problem) });
       throw new UsageError(text("scenario-file", { path }, { reason }));
     }
-    checkActions(path, plan, designs);
+    if (designs.length > 0) checkActions(path, plan, designs);
   }
 }
 
@@ -74,6 +74,20 @@ export function checkActions(
 
 function actionsOf({ actions }: Topology): string[] {
   return actions.map(({ name }) => name);
+}
+
+/** Whether a scenario asks nothing of a design that it lacks altogether: an operation for each workload, or an operator's step. */
+export function canRun(scenario: Scenario, design: Topology): boolean {
+  const plans = [...firstPlans(scenario, design.id)];
+  const isPossible = ({ fault }: Plan["faults"][number]): boolean =>
+    fault.kind !== "operator" || actionsOf(design).includes(fault.action);
+  // A load measures, and needs a way to fill the database that a design may lack without saying so.
+  if (plans.some(({ load }) => load !== undefined)) return false;
+  const faults = plans.flatMap((plan) => plan.faults);
+  return (
+    plans.some((plan) => missingOperations(plan, design).length === 0) &&
+    (faults.length === 0 || faults.some(isPossible))
+  );
 }
 
 /** @throws UsageError if the design declares its operations, and nothing of the scenario's first plans can run with those */

@@ -1,12 +1,11 @@
-import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
 import type { Expectation, Scenario } from "../../runs/scenario.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { UnknownModeError } from "../../topologies/unknown-mode.ts";
-import { didYouMean, oneOf, someScenarios } from "../terminal/arguments.ts";
+import { someScenarios } from "../terminal/arguments.ts";
 import { seedReplay } from "../../report/replay-command.ts";
 import { build } from "../build.ts";
 import { checkDeterminism } from "../run/check-determinism.ts";
 import { checkOperations, checkPlans } from "./check-fit.ts";
+import { findTopology } from "./find-topology.ts";
 import { loadTopology } from "./load-topology.ts";
 import { loadScenario } from "./load-scenario.ts";
 import { isDataFile, isScenarioModule } from "./scenario-word.ts";
@@ -85,23 +84,6 @@ function chooseTopology(scenario: Scenario, word: string, topology: string): Cho
   // Without an expectation of the scenario, a design is expected to keep its promises.
   const expectation = scenario.expectations.get(topology) ?? { kind: "holds" };
   return { scenario, word, topology, expectation };
-}
-
-/** Returns the topology or mode with this id. @throws UsageError if there is none */
-export function findTopology(id: string): Topology {
-  try {
-    const found = topologyNamed(id);
-    if (found !== undefined) return found;
-  } catch (error) {
-    if (!(error instanceof UnknownModeError)) throw error;
-    const { part, what, known } = error;
-    throw new UsageError(
-      text("error-unknown-part", { id, part, what }),
-      ...didYouMean(part, known),
-      text("error-valid", { names: known.join(", ") }),
-    );
-  }
-  return oneOf("topology", id, topologies);
 }
 
 /** Returns the command that replays a seed. @param word the scenario's name, or the path of its file */

@@ -14,6 +14,10 @@ import { splitTraceOptions } from "./trace-options.ts";
  */
 export function withScenarioFound(report: SuiteReport, path: string): SuiteReport {
   const { scenario, scenarioHash } = report.options;
+  if (report.scenarioFiles !== undefined) {
+    const found = Object.entries(report.scenarioFiles).map(([name, file]) => [name, findAgain(file, path)] as const);
+    return { ...report, scenarioFiles: Object.fromEntries(found) };
+  }
   if (scenario === null || !isScenarioFile(scenario)) return report;
   const { path: word, options } = splitTraceOptions(scenario);
   const found = [findAgain(word, path, scenarioHash ?? undefined), ...options].join(" ");

@@ -55,6 +55,11 @@ export async function loadScenario(nameOrPath: string): Promise<Scenario> {
   const name = basename(nameOrPath)
     .replace(/\.[cm]?[jt]sx?$/i, "")
     .replaceAll(/[^\w.-]/g, "-");
+  return completeScenario(checkedScenario(nameOrPath, exported), name);
+}
+
+/** @param nameOrPath what errors call it @throws UsageError if the value is not a scenario */
+export function checkedScenario(nameOrPath: string, exported: unknown): ScenarioFile {
   const problems = problemsOf(exported);
   if (typeof exported !== "object" || exported === null) throw notAScenario(nameOrPath, problems);
   // Every field has a default, so anything else would run as a scenario without faults.
@@ -71,7 +76,7 @@ export async function loadScenario(nameOrPath: string): Promise<Scenario> {
   };
   const wrong = [...problems, ...problemsOfPlan(completeScenario(planAlone))];
   if (wrong.length > 0) throw notAScenario(nameOrPath, wrong);
-  return completeScenario(file, name);
+  return file;
 }
 
 /** @throws MessageError for a promise, which would pass for a plan with nothing but defaults */

@@ -1,4 +1,4 @@
-import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
+import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { loadScenario } from "./load-scenario.ts";
@@ -17,9 +17,25 @@ const FEW = 20;
  *
  * @returns no plans for a scenario of this build, which the page has itself
  */
-export async function ownPlans({ options, entries }: SuiteReport, err: Terminal): Promise<Plan[]> {
-  const { scenario: word } = options;
-  if (word === null || !isScenarioFile(word)) return [];
+export async function ownPlans(report: SuiteReport, err: Terminal): Promise<Plan[]> {
+  const words = new Set(
+    report.entries.flatMap((entry) => (entry.case === null ? scenarioWord(report, entry.scenario) : [])),
+  );
+  const files = [...words].filter(isScenarioFile);
+  const plans: Plan[] = [];
+  for (const word of files) {
+    const entries = report.entries.filter(({ scenario }) => scenarioWord(report, scenario) === word);
+    plans.push(...(await plansOf(word, entries, MAX_PLAN_BYTES / files.length, err)));
+  }
+  return plans;
+}
+
+async function plansOf(
+  word: string,
+  entries: readonly SuiteReportEntry[],
+  maxBytes: number,
+  err: Terminal,
+): Promise<Plan[]> {
   const plans: Plan[] = [];
   try {
     const scenario = await loadScenario(word);
@@ -28,7 +44,7 @@ export async function ownPlans({ options, entries }: SuiteReport, err: Terminal)
       // All designs get the same plan.
       const plan = drawPlan(scenario, entries[0]?.topology ?? "", seed);
       size += JSON.stringify(plan).length;
-      if (size > MAX_PLAN_BYTES) break;
+      if (size > maxBytes) break;
       plans.push(plan);
     }
   } catch (error) {

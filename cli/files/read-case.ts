@@ -8,7 +8,7 @@ import type { Plan } from "../../runs/plan.ts";
 import { parsePlan, PlanShapeError } from "../../runs/plan-schema.ts";
 import { checkMachineNames } from "../../runs/machine-names.ts";
 import { checkActions } from "./check-fit.ts";
-import { findTopology } from "./choose.ts";
+import { findTopology } from "./find-topology.ts";
 import type { Subject } from "../replay/replay-plan.ts";
 import { isDataFile, looksLikePlan, looksLikeTrace } from "./scenario-word.ts";
 import { isTopologyFile, loadTopology } from "./load-topology.ts";
@@ -35,17 +35,21 @@ export interface FileSubject extends Subject {
   readonly build: string | undefined;
 }
 
-/** Reads a case or plan, and the design that it names. @throws UsageError that says what is wrong with a file */
-export async function readSubject(path: string): Promise<FileSubject> {
+/**
+ * Reads a case or plan, and the design that it names.
+ *
+ * @param other a design to run it on instead
+ * @throws UsageError that says what is wrong with a file
+ */
+export async function readSubject(path: string, other?: string): Promise<FileSubject> {
   // An installed package has no case files; its cases are part of the bundle.
   const kept = existsSync(path) ? undefined : keptCases().get(path);
-  if (kept !== undefined) return caseSubject(path, kept);
-  const content = readJson(path);
+  const content = kept ?? readJson(path);
   try {
     const read = isPlan(content)
       ? planSubject(text("subject-plan", { path }), parsePlan(content))
       : caseSubject(path, parseCase(content));
-    const topology = topologyFound(read.plan.topology, path);
+    const topology = other ?? topologyFound(read.plan.topology, path);
     const subject = { ...read, plan: { ...read.plan, topology } };
     if (isTopologyFile(topology)) await loadTopology(topology);
     else findTopology(topology);

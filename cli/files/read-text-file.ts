@@ -18,6 +18,7 @@ const REASONS: ReadonlyMap<string, Message> = new Map([
 export type FileKind =
   | "trace"
   | "case"
+  | "suite"
   | "report"
   | "blob"
   | "outcomes"

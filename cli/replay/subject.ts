@@ -43,10 +43,8 @@ export async function subjectOf(
     return { ...subject, named: coded.finding };
   }
   if (word !== undefined && isCaseFile(word)) {
-    for (const [option, value] of [["topology", topology] as const, ["seed", seed] as const]) {
-      if (value !== undefined) throw new UsageError(text("error-case-option", { option }));
-    }
-    const subject = await readSubject(word);
+    if (seed !== undefined) throw new UsageError(text("error-case-option", { option: "seed" }));
+    const subject = await readSubject(word, topology);
     if (subject.build !== undefined) noteOtherBuild(subject.build, "replay-case-build", context);
     return subject;
   }

@@ -3,7 +3,7 @@ import { gapMessage } from "../../report/describe-tested.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, wordFor, type Language } from "../../report/messages/render.ts";
-import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
+import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { untestedFaults, type Problem } from "../../runs/agreement.ts";
 import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import type { Expectation } from "../../runs/scenario.ts";
@@ -124,7 +124,7 @@ export function entryName({
 }
 
 /** Returns the command that replays a seed of an entry. */
-export function replayOf({ options }: SuiteReport, entry: SuiteReportEntry, seed: number): string {
+export function replayOf(report: SuiteReport, entry: SuiteReportEntry, seed: number): string {
   if (entry.case !== null) {
     // A replay explains what the case was saved for, unless it is asked for another finding.
     const { counts, expectation } = entry;
@@ -132,7 +132,7 @@ export function replayOf({ options }: SuiteReport, entry: SuiteReportEntry, seed
     const isOther = worst !== undefined && expectation.kind === "violates" && worst !== expectation.finding;
     return `npx faultline replay ${entry.case} --build ${build}${isOther ? ` --finding ${worst}` : ""}`;
   }
-  return replayCommand(options.scenario ?? entry.scenario, entry.topology, seed);
+  return replayCommand(scenarioWord(report, entry.scenario), entry.topology, seed);
 }
 
 /** Returns the seed of an entry to replay first, or undefined if all of them hold. */

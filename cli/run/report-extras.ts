@@ -1,5 +1,5 @@
 import type { Story } from "../../report/story/story.ts";
-import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
+import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { ownPlans } from "../files/own-plans.ts";
 import { readSubject } from "../files/read-case.ts";
@@ -53,11 +53,11 @@ async function explainViolations(report: SuiteReport, context: CommandContext): 
   return explained;
 }
 
-async function subjectOf({ options }: SuiteReport, entry: SuiteReportEntry, seed: number): Promise<Subject> {
+async function subjectOf(report: SuiteReport, entry: SuiteReportEntry, seed: number): Promise<Subject> {
   if (entry.case !== null) return readSubject(entry.case);
   const { scenario, topology, expectation } = await chooseAny(
     "replay",
-    options.scenario ?? entry.scenario,
+    scenarioWord(report, entry.scenario),
     entry.topology,
   );
   return { plan: drawPlan(scenario, topology, seed), name: text("replay-seed", { seed }), expectation };

@@ -5,19 +5,22 @@ import { coveredBy } from "../../scenarios/claims/entries-for.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { modesOf, type Shard, type Suite } from "../../runs/suite.ts";
 import { suites } from "../../scenarios/suites.ts";
+import { loadSuite, type OwnEntry } from "../files/load-suite.ts";
+import { isTopologyFile } from "../files/load-topology.ts";
+import { isScenarioFile } from "../files/scenario-word.ts";
 import { numberOfWorkers, oneOf, someScenarios, wholeNumber } from "../terminal/arguments.ts";
 import type { RunArguments } from "../commands/run.ts";
 import { readCases } from "./case-folder.ts";
 import { chooseAll, MAX_SEED, type Choice } from "../files/choose.ts";
 import { parseSeconds } from "../terminal/duration.ts";
 import { scenarioHash, scenarioReference } from "../files/load-scenario.ts";
+import { DEFAULT_SEEDS, generalEntries, requestOwnSuite } from "./own-suite.ts";
 import { parseShard } from "./shard.ts";
 import { sourcesOf } from "./sources.ts";
 import { seedsToRun, type SuiteRequest } from "./suite-runner.ts";
 import { TRACE_OPTIONS } from "../files/trace-options.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
-const DEFAULT_SEEDS = 100;
 /** The maximum number of seeds per mode in one run. */
 export const MAX_SEEDS = 1_000_000_000;
 /** The number of seeds per mode up to which a comparison lists every run, so that its figures have a spread. */
@@ -58,17 +61,25 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
     }
   }
   const traceOption = Object.keys(TRACE_OPTIONS).find((name) => name in values);
-  if (suite !== undefined && traceOption !== undefined) {
-    throw new UsageError(text("error-exclusive", { one: "--suite", other: `--${traceOption}` }));
+  if ((suite !== undefined || parsed.words.length > 1) && traceOption !== undefined) {
+    throw new UsageError(
+      text("error-exclusive", {
+        one: suite === undefined ? parsed.words.join(" ") : "--suite",
+        other: `--${traceOption}`,
+      }),
+    );
   }
   const repeated = chosen.find((topology, at) => chosen.indexOf(topology) !== at);
   if (repeated !== undefined) throw new UsageError(text("error-same-topology", { topology: repeated }));
   const options = { ...seedOptions(values), bail: bail === true, topology: chosen.join(TOPOLOGY_SEPARATOR) || null };
   const part = shard === undefined ? undefined : parseShard(shard, process.env);
+  const listed = parsed.words.map((word) => ({ scenario: word, topologies: chosen }));
   const request =
-    suite === undefined
-      ? await requestScenario(await chooseAll("run", scenario, chosen, values), options, part)
-      : requestSuite(oneOf("suite", suite, suites), options, part, chosen);
+    suite !== undefined
+      ? await requestNamed(suite, options, part, chosen)
+      : listed.length > 1
+        ? await requestOwnSuite(parsed.words.join(" "), listed, options, part)
+        : await requestScenario(await chooseAll("run", scenario, chosen, values), options, part);
   const lanes = numberOfWorkers(values.workers);
   const kept = cases === undefined ? [] : await readCases(cases, request.modes);
   const all = { ...request, cases: [...kept, ...request.cases] };
@@ -115,7 +126,7 @@ export async function requestScenario(
     tables: [],
     options: { scenario: word, scenarioHash: (await scenarioHash(word)) ?? null, ...options },
     sources: sourcesOf(
-      word,
+      [word],
       modes.map(({ topology }) => topology),
     ),
     shard,
@@ -123,6 +134,26 @@ export async function requestScenario(
     // The same seeds are listed with and without a time limit, so that a saved run can be continued without it.
     listed: modes.length > 1 && (options.seeds ?? (options.time === null ? 0 : Infinity)) <= MAX_LISTED,
   };
+}
+
+/** Builds the request for a user's suite, or for one of ours, on our designs or on the user's. */
+async function requestNamed(
+  word: string,
+  options: SharedOptions,
+  shard: Shard | undefined,
+  chosen: readonly string[],
+): Promise<SuiteRequest> {
+  if (isScenarioFile(word)) {
+    const entries = (await loadSuite(word)).map((entry) =>
+      chosen.length === 0 ? entry : { ...entry, topologies: chosen },
+    );
+    return requestOwnSuite(word, entries, options, shard);
+  }
+  const suite = oneOf("suite", word, suites);
+  if (!chosen.some(isTopologyFile)) return requestSuite(suite, options, shard, chosen);
+  const entries: OwnEntry[] = [];
+  for (const topology of chosen) entries.push(...(await generalEntries(suite, topology)));
+  return requestOwnSuite(word, entries, options, shard);
 }
 
 /**

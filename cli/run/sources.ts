@@ -9,9 +9,9 @@ import { isTopologyFile } from "../files/load-topology.ts";
 import { isScenarioModule } from "../files/scenario-word.ts";
 import { splitTraceOptions } from "../files/trace-options.ts";
 
-/** Hashes a user's scenario and designs, which must have been loaded, and all files that they import. */
-export function sourcesOf(scenario: string, topologies: readonly string[]): Sources {
-  const modules = [...(isScenarioModule(scenario) ? [scenario] : []), ...topologies.filter(isTopologyFile)];
+/** Hashes a user's scenarios and designs, which must have been loaded, and all files that they import. */
+export function sourcesOf(scenarios: readonly string[], topologies: readonly string[]): Sources {
+  const modules = [...scenarios.filter(isScenarioModule), ...topologies.filter(isTopologyFile)];
   return [...new Set(modules.flatMap(filesOfModule))].sort().flatMap((file) => {
     const hash = hashOf(file);
     return hash === undefined ? [] : [{ path: relative(process.cwd(), file).replaceAll(sep, "/"), hash }];

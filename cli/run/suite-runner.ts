@@ -28,6 +28,8 @@ export interface SuiteRequest {
   /** The marks that the runs must reach. Default none. */
   readonly marks?: MarkNeeds | undefined;
   readonly options: SuiteReport["options"];
+  /** The files of the scenarios by their names, in a suite that a user has put together; undefined in any other request. */
+  readonly scenarioFiles?: Readonly<Record<string, string>>;
   /** The user's files. Default none. */
   readonly sources?: Sources;
   readonly shard: Shard | undefined;
@@ -252,19 +254,21 @@ export class SuiteRun {
 
   /** @param whole whether the report has all runs, rather than a part that others are added to */
   private report(whole: boolean): SuiteReport {
-    const { suite, options, sources = [], shard, workers } = this.request;
+    const { suite, options, sources = [], scenarioFiles = {}, shard, workers } = this.request;
     const commit = currentCommit();
     const entries = this.records.map((record) => record.finish(whole));
     const claims = judgeClaims(this.request.claims, entries, whole);
     const { topology } = options;
-    const marks =
-      suite === undefined ? undefined : judgeMarks(needsOf(this.request.marks), entries, { whole, topology });
+    // Nobody has meant a user's suite to reach the marks of the built-in designs.
+    const hasMarks = suite !== undefined && this.request.scenarioFiles === undefined;
+    const marks = !hasMarks ? undefined : judgeMarks(needsOf(this.request.marks), entries, { whole, topology });
     return {
       format: "faultline-report",
       schema: REPORT_SCHEMA,
       build,
       suite: suite ?? null,
       options,
+      ...(Object.keys(scenarioFiles).length === 0 ? {} : { scenarioFiles }),
       ...(sources.length === 0 ? {} : { sources }),
       shard: shard === undefined ? null : { index: shard.index, of: shard.of },
       ended: this.ended,

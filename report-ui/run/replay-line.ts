@@ -1,6 +1,6 @@
 import type { Language } from "../../report/messages/render.ts";
 import { fileReplay, seedReplay } from "../../report/replay-command.ts";
-import type { SuiteReport } from "../../report/suite-report.ts";
+import { scenarioWord, type SuiteReport } from "../../report/suite-report.ts";
 import { formatRoute } from "../shell/route.ts";
 import { nameOf, type OpenedRun } from "./run-session.ts";
 
@@ -23,6 +23,7 @@ export function replayLine(
     return fileReplay(formatRoute({ at: "open-run", screen: "timeline", run: subject }).slice(1)) + lang;
   const { scenario, topology, seed } = nameOf(subject);
   // A user's own scenario is replayed by its file, since the command line does not know its name.
-  const own = report?.entries.some((entry) => entry.scenario === scenario) === true ? report.options.scenario : null;
+  const own =
+    report?.entries.some((entry) => entry.scenario === scenario) === true ? scenarioWord(report, scenario) : null;
   return seedReplay(own ?? scenario, topology, seed, build) + lang;
 }

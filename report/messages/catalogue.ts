@@ -88,6 +88,7 @@ const SCENARIOS: ReadonlyMap<string, string> = new Map([
   ["set", "多个客户端向集合添加元素"],
   ["bank", "账户间转账，总额必须不变"],
   ["list-append", "向列表追加并读取列表的事务"],
+  ["hot-key", "多个客户端不停地读写同一个键，同时有机器变慢或发生故障"],
   ["ycsb", "YCSB 的 A 到 F 负载，在从节点上读取"],
   ["steady-load", "在已有数据的数据库上每秒 1,000 次读写，没有故障，用于测量延迟"],
   ["broken-disk", "磁盘位翻转、fsync 谎报成功、丢失写入；无论如何都不得返回错误的数据"],

@@ -29,8 +29,8 @@ export const helpEnglish = {
 
   "command-run": "run a scenario or a suite with many seeds, and print what they found",
   "help-run":
-    "seeds 1 to 100 of a scenario, given by its name or by the path of a file, on every topology that it lists",
-  "help-run-suite": "a whole suite",
+    "seeds 1 to 100 of each scenario, given by its name or by the path of a file, on every topology that it lists",
+  "help-run-suite": "a whole suite: a name, or the path of your own",
   "help-run-topology": "run only on this topology: a name, or the path of your own design; can be given several times",
   "help-run-seeds": "run N seeds of each entry (a scenario on a topology); if some hunt for bugs, only of these",
   "help-run-seed": "run only seed S",
@@ -180,7 +180,7 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
 
   "command-run": "用许多种子运行一个场景或套件，并打印发现的问题",
   "help-run": "在场景列出的每种拓扑上运行种子 1 到 100；场景用名称或文件路径指定",
-  "help-run-suite": "运行整个套件",
+  "help-run-suite": "运行整个套件：名称，或你自己的套件文件",
   "help-run-topology": "只在该拓扑上运行：名称，或你自己的设计的文件路径；可指定多次",
   "help-run-seeds": "每个条目（一个场景与一种拓扑的组合）运行 N 个种子；套件若有专门寻找缺陷的条目，则只对其生效",
   "help-run-seed": "只运行种子 S",

@@ -34,6 +34,13 @@ export const scenarioFilesEnglish = {
   "type-one-of": "one of {values}",
 
   "topology-file": "topology file {path}: {reason}",
+  "suite-unknown-field": "{place} is no field of a suite",
+  "suite-example":
+    'a suite lists "scenarios" by name or path, and may have "topologies" and "seeds"; see docs/running.md',
+  "error-same-name": "{one} and {other} are both called '{name}'; give one of them another name",
+  "error-same-entry": "{scenario} would run on {topology} twice; list it once",
+  "error-no-general": "suite {suite} has no general scenario that {topology} can run",
+  "error-try-suite-ci": "suites ci, careful and nightly have some",
   "topology-hint": "docs/writing-a-design.md builds a complete design",
   "topology-object": "{place}: must be an object with the methods and fields of a topology",
   "topology-no-node": "a design needs the method 'serve' or 'startNode'",
@@ -110,6 +117,12 @@ export const scenarioFilesChinese: Readonly<Record<keyof typeof scenarioFilesEng
   "type-one-of": "以下之一：{values}",
 
   "topology-file": "拓扑文件 {path}：{reason}",
+  "suite-unknown-field": "套件没有字段 {place}",
+  "suite-example": '套件用 "scenarios" 列出场景的名称或路径，还可以有 "topologies" 和 "seeds"；见 docs/running.md',
+  "error-same-name": "{one} 和 {other} 都叫“{name}”；请给其中一个改名",
+  "error-same-entry": "{scenario} 会在 {topology} 上运行两遍；请只列出一次",
+  "error-no-general": "套件 {suite} 中没有 {topology} 能运行的通用场景",
+  "error-try-suite-ci": "套件 ci、careful 和 nightly 中有",
   "topology-hint": "完整的例子见 docs/writing-a-design.md",
   "topology-object": "{place}：必须是对象，包含拓扑的各个方法和字段",
   "topology-no-node": "设计必须有 'serve' 或 'startNode' 方法",

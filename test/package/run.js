@@ -13,6 +13,7 @@ import { otherNodes } from "../support/other-nodes.js";
 import { run } from "../support/run.js";
 import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
+import { checkTestRunners } from "./test-runners.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall } from "./other-installs.js";
 
@@ -28,6 +29,7 @@ try {
   /** Those that take longest come first. @type {Map<string, (home: string) => Promise<void>>} */
   const parts = new Map([
     ["git", (home) => checkGitInstall(home, root)],
+    ["test-runners", (home) => checkTestRunners(home, archive)],
     ["crash-test", (home) => checkCrashTest(home, archive)],
     ["fast-check", (home) => checkFastCheck(home, archive)],
     ["weight", (home) => checkWeight(home, archive)],

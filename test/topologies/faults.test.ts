@@ -1,4 +1,6 @@
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { total } from "../../runs/tested.ts";
+import { runPlan as runInFull } from "../../scenarios/run-plan.ts";
+import { planArbitrary, runPlan } from "../../cli/library/index.ts";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
@@ -9,7 +11,6 @@ import { COMMON_FAULTS, SHARED_DISK_FAULTS, type DrawnKind } from "../../topolog
 import { drawFaults } from "../../runs/faults/draw-faults.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { isForeseen, type Expectation, type Scenario } from "../../runs/scenario.ts";
-import { planArbitrary } from "../../runs/shrink/plan-arbitrary.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { Topology } from "../../topologies/topology.ts";
 
@@ -24,7 +25,7 @@ const failover = scenarios.get("failover") as Scenario;
 function during(scenario: Scenario, name: string, ...groups: readonly (readonly DrawnKind[])[]): Scenario {
   return {
     ...scenario,
-    name,
+    name: name.replaceAll(" ", "-"),
     plan: (random) => ({
       ...scenario.plan(random),
       faults: groups.flatMap((classes, index) =>
@@ -107,14 +108,14 @@ describe.each(onShared)("%s", (id, seed) => {
       let fired = 0;
       await fc.assert(
         fc.asyncProperty(planArbitrary(scenario, id), async (plan) => {
-          const { verdict, findings, failure, faults } = await runPlan(plan, { drain: new NodeDrain() });
-          planned += faults.length;
-          fired += faults.filter(({ fate }) => fate === "fired").length;
+          const { verdict, findings, remarks, faults } = await runPlan(plan);
+          planned += total(faults, (each) => each.planned);
+          fired += total(faults, (each) => each.fired);
           const unforeseen = findings.filter(({ kind }) => !isForeseen(expectation, kind));
-          expect({ failure, unforeseen }).toEqual({ failure: undefined, unforeseen: [] });
-          expect(["holds", "violated"]).toContain(verdict);
+          expect(unforeseen).toEqual([]);
+          expect(["holds", "violated"], remarks.join("; ")).toContain(verdict);
         }),
-        { numRuns: id === "single" ? RUNS_WITH_FAULTS : 1, seed, endOnFailure: true },
+        { numRuns: id === "single" ? RUNS_WITH_FAULTS : 1, seed },
       );
       // The baseline tolerates nearly all of these faults, so they do occur. Faults that a mode does not tolerate are
       // withheld.
@@ -129,7 +130,7 @@ test.each(numbered)("%s never returns a value that nobody wrote, whatever fails"
   const plans = fc.sample(planArbitrary(BEYOND, id), { numRuns: tolerant ? 1 : RUNS_WITH_FAULTS, seed });
   let beyond = false;
   for (const plan of plans) {
-    const { findings, failure, faults } = await runPlan(plan, { drain: new NodeDrain() });
+    const { findings, failure, faults } = await runInFull(plan, { drain: new NodeDrain() });
     // If no fault exceeded the model, the run is judged by all promises, so the expected findings are allowed.
     const unforeseen = findings.filter(({ kind }) => !isForeseen(expectationOf(race, id), kind));
     expect({ seed: plan.seed, unforeseen, failure }).toEqual({ seed: plan.seed, unforeseen: [], failure: undefined });
@@ -146,7 +147,7 @@ describe("the baseline has neither of the shared disk's problems", () => {
     for (let seed = 1; seed <= seeds; seed++) {
       const plan = drawPlan(scenario, "single", seed);
       const trace = new RetainedTrace();
-      const { verdict, operations } = await runPlan(plan, { drain: new NodeDrain(), trace });
+      const { verdict, operations } = await runInFull(plan, { drain: new NodeDrain(), trace });
       expect(verdict).toBe("holds");
       for (const { outcome, node } of operations) if (outcome === "ok") expect(node).toBe("primary");
       poll(plan, trace);

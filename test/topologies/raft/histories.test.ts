@@ -1,13 +1,11 @@
-import { runPlan } from "../../../scenarios/run-plan.ts";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { SECOND } from "../../../host/time.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawFaults } from "../../../runs/faults/draw-faults.ts";
 import { type DrawnKind } from "../../../topologies/fault-model.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
-import { planArbitrary } from "../../../runs/shrink/plan-arbitrary.ts";
+import { planArbitrary, runPlan } from "../../../cli/library/index.ts";
 
 const chaos = scenarios.get("raft-chaos") as Scenario;
 const membership = scenarios.get("membership") as Scenario;
@@ -22,7 +20,7 @@ const SHORT_LOG = { keptBytes: 512, segmentBytes: 256, chunkBytes: 256 };
 function during(scenario: Scenario, name: string, classes: readonly DrawnKind[], settings = {}): Scenario {
   return {
     ...scenario,
-    name,
+    name: name.replaceAll(" ", "-"),
     plan: (random) => {
       const drawn = scenario.plan(random);
       return {
@@ -53,7 +51,7 @@ const SITUATIONS: readonly (readonly [mode: string, scenario: Scenario])[] = [
   ],
   ["raft:read-index", during(chaos, "crashes", ["kill", "power-loss", "disk-stall"])],
   ["raft:lease", during(chaos, "lost disks", ["wipe", "power-loss"], SHORT_LOG)],
-  ["raft:read-index", { ...membership, name: "members come and go" }],
+  ["raft:read-index", { ...membership, name: "members-come-and-go" }],
   ["raft:lease", during(chaos, "clocks", ["clock-drift", "pause", "partition"])],
 ];
 
@@ -62,15 +60,9 @@ test.each(SITUATIONS.map(([id, scenario]) => [id, scenario.name, scenario] as co
   async (id, _name, scenario) => {
     // The suites run many more seeds, so one run in which faults occurred is enough here.
     for (const plan of fc.sample(planArbitrary(scenario, id), { numRuns: 3, seed: 11 })) {
-      const { verdict, findings, failure, faults } = await runPlan(plan, { drain: new NodeDrain() });
-      const { seed } = plan;
-      expect({ seed, verdict, findings, failure }).toEqual({
-        seed,
-        verdict: "holds",
-        findings: [],
-        failure: undefined,
-      });
-      if (faults.some(({ fate }) => fate === "fired")) return;
+      const { verdict, findings, faults } = await runPlan(plan);
+      expect({ verdict, findings }, `seed ${plan.seed}`).toEqual({ verdict: "holds", findings: [] });
+      if (faults.some(({ fired }) => fired > 0)) return;
     }
     expect.fail("no fault occurred");
   },

@@ -1,0 +1,92 @@
+import { availableParallelism } from "node:os";
+import { familyOf } from "../../report/designs/family.ts";
+import type { Scenario } from "../../runs/scenario.ts";
+import type { Shard, Suite } from "../../runs/suite.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { canRun } from "../files/check-fit.ts";
+import { chooseAll } from "../files/choose.ts";
+import { findTopology } from "../files/find-topology.ts";
+import { scenarioReference } from "../files/load-scenario.ts";
+import type { OwnEntry } from "../files/load-suite.ts";
+import { loadTopology } from "../files/load-topology.ts";
+import { isScenarioFile } from "../files/scenario-word.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import { sourcesOf } from "./sources.ts";
+import type { RequestedMode, SuiteRequest } from "./suite-runner.ts";
+
+/** The seeds of a scenario on a topology, unless the user or a suite says otherwise. */
+export const DEFAULT_SEEDS = 100;
+
+/**
+ * Builds the request for scenarios that a user has listed, on the command line or in a file.
+ *
+ * @throws UsageError if one cannot be loaded or run, or if two would be the same entry of the report
+ */
+export async function requestOwnSuite(
+  name: string,
+  entries: readonly OwnEntry[],
+  options: Omit<SuiteRequest["options"], "scenario" | "scenarioHash">,
+  shard: Shard | undefined,
+): Promise<SuiteRequest> {
+  const modes: RequestedMode[] = [];
+  const words = new Map<string, string>();
+  for (const entry of entries) {
+    for (const { scenario, word, topology, expectation } of await chooseAll("run", entry.scenario, entry.topologies)) {
+      const other = words.get(scenario.name) ?? word;
+      if (other !== word)
+        throw new UsageError(text("error-same-name", { name: scenario.name, one: other, other: word }));
+      if (modes.some((mode) => mode.scenario.name === scenario.name && mode.topology === topology))
+        throw new UsageError(text("error-same-entry", { scenario: word, topology }));
+      words.set(scenario.name, word);
+      // With fewer seeds, nobody could tell whether the expectation is met.
+      const seeds = Math.max(
+        entry.seeds ?? DEFAULT_SEEDS,
+        expectation.kind === "violates" ? expectation.withinSeeds : 0,
+      );
+      modes.push({ scenario, topology, expectation, seeds, reference: scenarioReference(word) });
+    }
+  }
+  const files = [...words].filter(([, word]) => isScenarioFile(word));
+  return {
+    suite: name,
+    modes,
+    cases: [],
+    claims: [],
+    tables: [],
+    options: { scenario: null, scenarioHash: null, ...options },
+    scenarioFiles: Object.fromEntries(files),
+    sources: sourcesOf(
+      [...words.values()],
+      modes.map(({ topology }) => topology),
+    ),
+    shard,
+    workers: availableParallelism(),
+  };
+}
+
+/** A scenario that expects something of this many designs assumes nothing about one of them. */
+const GENERAL = 3;
+
+/**
+ * Returns the entries of one of our suites for a user's design: its general scenarios, as far as the design has their operations.
+ *
+ * @throws UsageError if there are none
+ */
+export async function generalEntries(suite: Suite, topology: string): Promise<OwnEntry[]> {
+  await loadTopology(topology);
+  const seeds = new Map<Scenario, number>();
+  for (const entry of suite.entries) {
+    const scenario = scenarios.get(entry.scenario);
+    if (scenario !== undefined && isGeneral(scenario))
+      seeds.set(scenario, Math.max(entry.seeds, seeds.get(scenario) ?? 0));
+  }
+  const entries = [...seeds].flatMap(([scenario, count]) =>
+    canRun(scenario, findTopology(topology)) ? { scenario: scenario.name, topologies: [topology], seeds: count } : [],
+  );
+  if (entries.length > 0) return entries;
+  throw new UsageError(text("error-no-general", { suite: suite.name, topology }), text("error-try-suite-ci"));
+}
+
+function isGeneral({ expectations }: Scenario): boolean {
+  return new Set([...expectations.keys()].map(familyOf)).size >= GENERAL;
+}

@@ -1,0 +1,45 @@
+import { MILLISECOND, SECOND } from "../host/time.ts";
+import { drawFaults } from "../runs/faults/draw-faults.ts";
+import type { Scenario } from "../runs/scenario.ts";
+import { COMMON_FAULTS } from "../topologies/fault-model.ts";
+import { drawCluster } from "./drawn-cluster.ts";
+import { hold } from "./expectations.ts";
+import { registerClients } from "./workloads/register.ts";
+
+/**
+ * Many reads of one key overlap with its writes. Some bugs show only while a single write is under way, such as a read that
+ * returns the new value from one replica just before another returns the old one; with several keys, few reads meet that moment.
+ */
+export const hotKey: Scenario = {
+  name: "hot-key",
+  summary: "clients read and write a single key without a pause, while some machines are slow or fail",
+  claims: [],
+  expectations: new Map(hold("single", "wal-stream:semi", "raft:read-index", "sharded:read-index")),
+
+  plan(random) {
+    const limits = random("limits");
+    const common = { keys: 1, bytes: [8, 8], readFrom: limits.pick(["primary", "replica"] as const) } as const;
+    const span = 100 * MILLISECOND;
+    return {
+      ...drawCluster(limits),
+      // Priorities keep some machines late at every step, so that a write reaches the replicas at very different times.
+      priorities: limits.below(2) === 0,
+      clients: registerClients(random("clients"), {
+        ...common,
+        clients: limits.between(3, 6),
+        steps: 30,
+        pause: [0, limits.pick([0, MILLISECOND])],
+        weights: { read: 4, write: 1, delete: 0 },
+      }),
+      faults: drawFaults(random("faults"), {
+        classes: COMMON_FAULTS,
+        roles: ["replica", "node", "client"],
+        span,
+        longest: span,
+      }),
+      onCall: { reaction: span },
+      healing: { after: 5 * SECOND, core: random("core").below(60) },
+      limit: 300 * SECOND,
+    };
+  },
+};

@@ -1,0 +1,20 @@
+import { single } from "../../../topologies/single/single.ts";
+import type { Topology } from "../../../topologies/topology.ts";
+
+/** A single node whose clients take every third write for done without sending it. */
+const forgetful: Topology = {
+  ...single,
+  id: "forgetful",
+  connect(host, config, patience) {
+    const client = single.connect(host, config, patience);
+    let writes = 0;
+    return {
+      execute: (operation, ...rest) =>
+        operation.op === "write" && ++writes % 3 === 0
+          ? Promise.resolve({ value: null, node: "primary", position: undefined })
+          : client.execute(operation, ...rest),
+    };
+  },
+};
+
+export default forgetful;

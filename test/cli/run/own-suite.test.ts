@@ -1,0 +1,80 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { readSuiteReport } from "../../../report/suite-report.ts";
+import { answer, faultline } from "../support/faultline.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-suite-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+mkdirSync(join(folder, "other"));
+
+function file(name: string, content: string): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+const kills = file("kills.mjs", `export default { expectations: ["single"], plan: { faults: [{ fault: "kill" }] } };`);
+const calm = file("calm.mjs", `export default { expectations: ["single"] };`);
+const json = join(folder, "report.json");
+
+async function entriesOf(words: string): Promise<{ code: number; out: string; entries: string[] }> {
+  const { code, out } = await faultline(`run ${words} --workers 1 --reporter list --reporter json=${json}`);
+  const { entries } = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
+  return {
+    code,
+    out,
+    entries: entries.map(({ scenario, topology, counts }) => `${scenario} ${topology} ${counts.seeds}`),
+  };
+}
+
+test("several scenarios run together, and a failure is replayed by its file", async () => {
+  const { code, out, entries } = await entriesOf(`${kills} ${calm} --topology raft:as-written --seeds 2`);
+  expect(entries).toEqual(["kills raft:as-written 2", "calm raft:as-written 2"]);
+  expect(code).toBe(1);
+  expect(out).toContain(`npx faultline replay ${kills} --topology raft:as-written`);
+});
+
+test("a suite file names scenarios relative to itself, with topologies and seeds for all or for one", async () => {
+  const suite = { seeds: 2, scenarios: ["../kills.mjs", { scenario: "hot-key", topologies: ["single"], seeds: 3 }] };
+  const expected = { code: 0, entries: ["kills single 2", "hot-key single 3"] };
+  expect(await entriesOf(`--suite ${file("other/suite.json", `\ufeff${JSON.stringify(suite)}\r\n`)}`)).toMatchObject(
+    expected,
+  );
+  expect(
+    await entriesOf(`--suite ${file("other/suite.mjs", `export default ${JSON.stringify(suite)};`)}`),
+  ).toMatchObject(expected);
+});
+
+test("the shards of a suite file are merged", async () => {
+  const suite = file("sharded.json", JSON.stringify({ seeds: 2, scenarios: ["./calm.mjs", "./kills.mjs"] }));
+  const blobs = [1, 2].map((shard) => join(folder, `${shard}.blob`));
+  for (const [at, blob] of blobs.entries())
+    await faultline(`run --suite ${suite} --shard ${at + 1}/2 --blob ${blob} --workers 1`);
+  expect((await faultline(`merge ${blobs.join(" ")} --reporter json=${json}`)).code).toBe(0);
+  expect(readSuiteReport(JSON.parse(readFileSync(json, "utf8"))).scenarioFiles).toEqual({ calm, kills });
+});
+
+test("one of our suites runs its general scenarios on a user's design, as far as that has their operations", async () => {
+  const design = file("mine.mjs", `export default { operations: ["read", "write"], serve() {} };`);
+  const { out, err } = await faultline(
+    `run --suite ci --topology ${design} --time 0.001s --workers 1 --reporter json=${json}`,
+  );
+  const names = readSuiteReport(JSON.parse(readFileSync(json, "utf8"))).entries.map(({ scenario }) => scenario);
+  expect(names, out + err).toEqual(expect.arrayContaining(["register", "hot-key", "failover"]));
+  for (const other of ["bank", "raft-chaos", "steady-load"]) expect(names).not.toContain(other);
+});
+
+test.each([
+  [`{ "scenario": ["register"] }`, /suite .*bad\.json: scenario is no field of a suite did you mean 'scenarios'/i],
+  [`{ "scenarios": [{ "scenario": "register", "seeds": "9" }] }`, /scenarios\.0\.seeds/],
+  [`{ "scenarios": [] }`, /scenarios/],
+  [`{ "scenarios": ["register", "register"] }`, /twice/],
+  [`{ "scenarios": ["./calm.mjs", "./other/calm.mjs"] }`, /both called 'calm'/],
+  [`scenarios:`, /JSON/],
+])("the suite %s is refused with the place and a remedy", async (content, expected) => {
+  file("other/calm.mjs", "export default {};");
+  const { code, err } = await answer(`run --suite ${file("bad.json", content)}`);
+  expect(code).toBe(254);
+  expect(err.replaceAll(/\s+/g, " ")).toMatch(expected);
+});
