@@ -1,5 +1,5 @@
 /** The public module "faultline/test": runs scenarios and plans from a test of vitest, node:test or jest. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { render } from "../../report/messages/render.ts";
 import { judgeCounts } from "../../runs/agreement.ts";
@@ -179,7 +179,7 @@ class KnownPlans extends fc.Arbitrary<Plan> {
     return this.plans.canShrinkWithoutContext(value);
   }
 
-  override shrink(plan: Plan, context: unknown): fc.Stream<fc.Value<Plan>> {
+  override shrink(plan: Plan, context: unknown): ReturnType<fc.Arbitrary<Plan>["shrink"]> {
     return this.plans.shrink(plan, context).map((smaller) => this.known(smaller, true));
   }
 

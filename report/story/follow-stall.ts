@@ -7,7 +7,7 @@ import { render } from "../messages/render.ts";
 import { isRoutineMessage, nameMessageOf } from "../timeline/message-name.ts";
 import { clueAt, eventAt, faultClues, isDown, listOf, told, Weight, type Clue, type Trail } from "./clues.ts";
 import type { FieldChange } from "./field-history.ts";
-import { latestKinds } from "./follow-state.ts";
+import { latestKinds } from "./state-events.ts";
 import { lastRecord, messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
 
 /** Something that happens again and again. */

@@ -4,12 +4,13 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import { placeOf } from "../../topologies/position.ts";
 import { isRoutineMessage } from "../timeline/message-name.ts";
 import { clueAt, eventAt, faultClues, isDown, told, Weight, type Clue, type Trail } from "./clues.ts";
-import { ancestorsOf, includes, isOn, replicaOf, type Holding } from "./lineage.ts";
+import { type Lineage, ancestorsOf, includes, isOn, replicaOf, type Holding } from "./lineage.ts";
 import type { Miss, StoredMiss } from "./miss.ts";
 import { missedInMove } from "./missed-in-move.ts";
 import { changeClues, commandsIn, namesKey } from "./shard-steps.ts";
 import { holdingClue, storeClue, valueOf } from "./value-clues.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
+import { fromFiles } from "./shared-disk/missed-in-files.ts";
 
 const TAKEOVERS: ReadonlySet<string> = new Set(["became-leader", "epoch-began"]);
 
@@ -36,7 +37,8 @@ export async function followMiss(run: ToldRun, miss: Miss): Promise<Trail> {
   return { ...trail, clues: [...storeClue(lineage, version, Weight.ESSENTIAL), ...trail.clues] };
 }
 
-async function neverStored(run: ToldRun, { change, at }: Miss, params: Message["params"]): Promise<Trail> {
+async function neverStored(run: ToldRun, { lineage, change, at }: Miss, params: Message["params"]): Promise<Trail> {
+  if (!isVisible(run, lineage)) return { clues: [], why: await notCommitted(run, change, params) };
   const { invoked, node = "", completed } = change;
   const takeover = recordsIn(run, invoked, at.time).find(
     ({ host, data }) => TAKEOVERS.has(data.kind) && host !== node && data["group"] === undefined,
@@ -49,6 +51,18 @@ async function neverStored(run: ToldRun, { change, at }: Miss, params: Message["
         ? ((await notCommitted(run, change, params)) ?? told("why-never-stored", params))
         : told("why-never-applied", { ...params, writer: node, successor: takeover.host }),
   };
+}
+
+/** Whether the trace shows what the design stores. A user's design may keep its data elsewhere, or in a form of its own. */
+function isVisible({ trace, operations }: ToldRun, { versions }: Lineage): boolean {
+  const stored = versions.filter(({ record }) => record !== undefined);
+  if (stored.length > 0) return stored.some(({ operation }) => operation !== undefined);
+  const written = new Set(
+    operations.flatMap(({ op, key, input }) => (op === "write" ? JSON.stringify([key, input]) : [])),
+  );
+  return trace.records.some(
+    ({ data }) => data.kind === "key-stored" && written.has(JSON.stringify([data["key"], data["value"]])),
+  );
 }
 
 /** The change was acknowledged before any node had applied it. */
@@ -204,47 +218,6 @@ function neverSent({ run, first, at }: StoredMiss, to: string, params: Message["
 }
 
 const STEPS_DOWN: ReadonlySet<string> = new Set(["role-changed", "stepped-down", "demoted", "became-replica"]);
-
-/** The events in which a replica of a shared disk looks at the primary's files. */
-const LOOKS: ReadonlySet<string> = new Set(["manifest-read", "epoch-followed"]);
-const MISLED: ReadonlySet<string> = new Set(["stale-read", "stale-attributes", "stale-listing", "table-missing"]);
-
-/** A replica of a shared disk stores nothing: what matters is when it last looked, and at what. */
-function fromFiles({ run, host, first, at, since }: StoredMiss, obstacles: Clue[], params: Message["params"]): Trail {
-  const past = recordsIn(run, 0, at.time);
-  const own = past.filter((record) => record.host === host);
-  const looked = own.findLast(({ data }) => LOOKS.has(data.kind));
-  const misled = own.findLast(({ data, time }) => MISLED.has(data.kind) && time >= Math.min(since, first.time));
-  const began = past.findLast(({ data, index }) => data.kind === "epoch-began" && index < first.index);
-  const followed = own.findLast(({ data }) => data.kind === "epoch-followed");
-  const flushed = recordsIn(run, first.time, Infinity).find(
-    (record) => record.host === first.host && Number(record.data["flushed"]) >= Number(first.data["sequence"]),
-  );
-  const asked = own.findLast(({ data }) => isFileAnswer(data));
-  const trail = (id: string, ...clues: Clue[][]): Trail => ({
-    clues: [...clues.flat(), ...clueAt(looked, Weight.HELPFUL), ...obstacles],
-    why: told(id, { ...params, age: since - first.time }),
-  });
-  if (misled?.data.kind === "table-missing") return trail("why-table-skipped", clueAt(misled, Weight.ESSENTIAL));
-  const hasLooked = own.some(
-    ({ data, time }) =>
-      data.kind === "message-delivered" && run.machines.disks.includes(String(data["from"])) && time > first.time,
-  );
-  if (!hasLooked) return trail("why-not-looked", clueAt(asked, Weight.IMPORTANT));
-  if (began !== undefined && began.host !== host && Number(followed?.data["epoch"] ?? 1) < Number(began.data["epoch"]))
-    return trail("why-old-epoch", clueAt(followed, Weight.ESSENTIAL), clueAt(began, Weight.ESSENTIAL));
-  if (misled !== undefined) return trail("why-cached", clueAt(misled, Weight.ESSENTIAL));
-  if ((asked?.time ?? 0) < first.time) return trail("why-not-looked", clueAt(asked, Weight.IMPORTANT));
-  return trail(
-    (flushed?.time ?? Infinity) > (asked?.time ?? 0) ? "why-only-in-log" : "why-older-files",
-    clueAt(asked, Weight.IMPORTANT),
-    clueAt(flushed, Weight.IMPORTANT),
-  );
-}
-
-function isFileAnswer({ kind, name }: TraceRecord["data"]): boolean {
-  return kind === "message-delivered" && /MANIFEST|\.log/.test(String(name));
-}
 
 /** Returns the nodes that have the change at a record. */
 function holdersOf({ lineage, change }: StoredMiss, index: number): string[] {

@@ -8,7 +8,7 @@ const JEST = "jest@30";
 
 /** @param {string} header what gives the file its `test` */
 const testFile = (header) => `${header}
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assertHolds, planArbitrary, runPlan } from "faultline/test";
 
 test("holds", () => assertHolds("hot-key", { topology: "single", seeds: 3 }));

@@ -55,6 +55,18 @@ describe("a value that is wrong", () => {
   });
 });
 
+test("a design that stores its data in a form of its own is not said to have stored nothing", async () => {
+  const connect: Topology["connect"] = ({ clock }) => ({
+    execute: () => clock.sleep(1_000).then(() => ({ value: null, node: "node-1", position: undefined })),
+  });
+  const { story, text } = await told(planOf("hot-key", raftReadIndex.id, 1), "nonlinearizable", {
+    ...raftReadIndex,
+    connect,
+  });
+  expect(story.explained).toBe(false);
+  expect(text).toMatch(/write k00 = [^]*read k00 → nothing/);
+});
+
 describe("replicas that differ", () => {
   test("are told by the key, both values, and the change that one of them never got", async () => {
     const { story, text } = await told(planOf("failover", "wal-stream:async:as-written", 1));

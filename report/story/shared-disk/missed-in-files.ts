@@ -1,0 +1,50 @@
+import type { Message } from "../../../checkers/message.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import { clueAt, told, Weight, type Clue, type Trail } from "../clues.ts";
+import type { StoredMiss } from "../miss.ts";
+import { recordsIn } from "../told-run.ts";
+
+/** The events in which a replica of a shared disk looks at the primary's files. */
+const LOOKS: ReadonlySet<string> = new Set(["manifest-read", "epoch-followed"]);
+const MISLED: ReadonlySet<string> = new Set(["stale-read", "stale-attributes", "stale-listing", "table-missing"]);
+
+/** A replica of a shared disk stores nothing: what matters is when it last looked, and at what. */
+export function fromFiles(
+  { run, host, first, at, since }: StoredMiss,
+  obstacles: Clue[],
+  params: Message["params"],
+): Trail {
+  const past = recordsIn(run, 0, at.time);
+  const own = past.filter((record) => record.host === host);
+  const looked = own.findLast(({ data }) => LOOKS.has(data.kind));
+  const misled = own.findLast(({ data, time }) => MISLED.has(data.kind) && time >= Math.min(since, first.time));
+  const began = past.findLast(({ data, index }) => data.kind === "epoch-began" && index < first.index);
+  const followed = own.findLast(({ data }) => data.kind === "epoch-followed");
+  const flushed = recordsIn(run, first.time, Infinity).find(
+    (record) => record.host === first.host && Number(record.data["flushed"]) >= Number(first.data["sequence"]),
+  );
+  const asked = own.findLast(({ data }) => isFileAnswer(data));
+  const trail = (id: string, ...clues: Clue[][]): Trail => ({
+    clues: [...clues.flat(), ...clueAt(looked, Weight.HELPFUL), ...obstacles],
+    why: told(id, { ...params, age: since - first.time }),
+  });
+  if (misled?.data.kind === "table-missing") return trail("why-table-skipped", clueAt(misled, Weight.ESSENTIAL));
+  const hasLooked = own.some(
+    ({ data, time }) =>
+      data.kind === "message-delivered" && run.machines.disks.includes(String(data["from"])) && time > first.time,
+  );
+  if (!hasLooked) return trail("why-not-looked", clueAt(asked, Weight.IMPORTANT));
+  if (began !== undefined && began.host !== host && Number(followed?.data["epoch"] ?? 1) < Number(began.data["epoch"]))
+    return trail("why-old-epoch", clueAt(followed, Weight.ESSENTIAL), clueAt(began, Weight.ESSENTIAL));
+  if (misled !== undefined) return trail("why-cached", clueAt(misled, Weight.ESSENTIAL));
+  if ((asked?.time ?? 0) < first.time) return trail("why-not-looked", clueAt(asked, Weight.IMPORTANT));
+  return trail(
+    (flushed?.time ?? Infinity) > (asked?.time ?? 0) ? "why-only-in-log" : "why-older-files",
+    clueAt(asked, Weight.IMPORTANT),
+    clueAt(flushed, Weight.IMPORTANT),
+  );
+}
+
+function isFileAnswer({ kind, name }: TraceRecord["data"]): boolean {
+  return kind === "message-delivered" && /MANIFEST|\.log/.test(String(name));
+}

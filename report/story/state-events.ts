@@ -1,0 +1,103 @@
+import { isOfEngine } from "../../engine/base/events.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { isRoutineMessage } from "../timeline/message-name.ts";
+import { clueAt, faultClues, isDown, Weight, type Clue } from "./clues.ts";
+import { commandsIn, isCommand } from "./shard-steps.ts";
+import { messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
+import type { Subject } from "./state-steps.ts";
+
+/** Chooses the events that bear on a finding about the state of nodes. */
+
+/** The events in which a node loses data, or gets other data than are on the disk. */
+const SETBACKS =
+  /^(bit-rotted|damage-read|write-lost|write-misdirected|sync-lied|write-back-lost|stale-\w+|log-truncated|rewound|full-sync-installed)$/;
+
+/** Returns the last restarts and losses of the nodes concerned, and of the node whose message they were reacting to. */
+export function setbackClues(run: ToldRun, { at, group }: Subject, hosts: readonly string[]): Clue[] {
+  const sender = messageBehind(run, at)?.data["from"];
+  const past = recordsIn(run, 0, at.time).filter(({ data }) => [group, undefined].includes(data["group"] as number));
+  const own = past.filter(({ host }) => hosts.includes(host) || host === sender);
+  const restart = own.findLast((record) => isDown(record) && record.host === hosts[0]);
+  return [
+    ...(restart === undefined
+      ? []
+      : faultClues(run, [restart.host], restart.time, restart.time, Weight.IMPORTANT).slice(0, 1)),
+    ...latestKinds(
+      own.filter(({ data }) => SETBACKS.test(data.kind) && data["lsn"] !== 0),
+      2,
+    ).map((record) => ({ record, weight: Weight.IMPORTANT })),
+  ];
+}
+
+/** A node sends a message of a rare kind at most this often in a run. */
+const RARE = 3;
+/** A message that was sent longer ago than this many nanoseconds has been answered or given up. */
+const RECENT = 100_000_000;
+
+/** Returns the last message of a rare kind that the first node sent, such as one that hands its role over. */
+export function rareMessages(run: ToldRun, { hosts: [host], at }: Subject): Clue[] {
+  const kindOf = ({ data }: TraceRecord): string => String(data["name"]).split(" ")[0] ?? "";
+  const sent = recordsIn(run, 0, at.time).filter(
+    (record) =>
+      record.host === host &&
+      record.data.kind === "message-sent" &&
+      run.machines.nodes.includes(String(record.data["to"])) &&
+      "name" in record.data &&
+      !isRoutineMessage(record),
+  );
+  const counts = new Map<string, number>();
+  for (const record of sent) counts.set(kindOf(record), (counts.get(kindOf(record)) ?? 0) + 1);
+  return clueAt(
+    sent.findLast((record) => (counts.get(kindOf(record)) ?? 0) <= RARE && at.time - record.time < RECENT),
+    Weight.HELPFUL,
+  );
+}
+
+/** Events that a node traces with every request or entry. */
+const ROUTINE =
+  /^(applied|get-|mark-reached|replication-lag|change-noticed|notice-sent|node-ready|client-|message-dropped|cluster-founded)/;
+
+/** Returns what the nodes traced about the things that a finding names, and else what they traced last. The latest is first. */
+export function eventClues(run: ToldRun, { params, hosts, group, at }: Subject): Clue[] {
+  const past = recordsIn(run, 0, at.time);
+  const commands = commandsIn(past);
+  const ofProcedures = commands.filter(({ data }) => data["procedure"] !== undefined && data["group"] === group);
+  // A finding about the ranges of a group is about the last procedure that the group took part in.
+  const procedure = params["procedure"] ?? (hosts.length === 0 ? ofProcedures.at(-1)?.data["procedure"] : undefined);
+  const names = Object.entries(params)
+    .filter(([name]) => ["key", "keys", "change", "command", "table", "now"].includes(name))
+    .flatMap(([, value]) => String(value).split(" "));
+  const mentions = ({ data }: TraceRecord): boolean =>
+    (procedure !== undefined && data["procedure"] === procedure && !/^shard-(track|expect)$/.test(data.kind)) ||
+    ["keys", "change", "file", "tables", "files", "removed"].some((field) =>
+      String(data[field] ?? "")
+        .split(/[ ,]/)
+        .some((each) => names.includes(each.replace(/^0+(\d+)\.sst$/, "$1"))),
+    );
+  const isOwn = (record: TraceRecord): boolean => {
+    const { host, incarnation, data } = record;
+    if (isCommand(record)) return false;
+    const isInGroup = data["group"] === undefined || group === undefined || data["group"] === group;
+    return incarnation > 0 && isInGroup && (hosts.length === 0 ? run.machines.nodes : hosts).includes(host);
+  };
+  const isOfDesign = (record: TraceRecord): boolean => !isOfEngine(record.data) && !ROUTINE.test(record.data.kind);
+  const isRetry = ({ data }: TraceRecord): boolean => data.kind === "shard-refused" && data["procedure"] === undefined;
+  const related = [
+    ...commands.filter((command) => mentions(command) && !isRetry(command)),
+    ...past.filter((record) => isOwn(record) && mentions(record)),
+  ];
+  const recent = [...past.filter((record) => isOwn(record) && isOfDesign(record)), ...ofProcedures];
+  const clues = [
+    ...latestKinds(related, 6).map((record) => ({ record, weight: Weight.IMPORTANT })),
+    ...latestKinds(recent, 6).map((record, age) => ({ record, weight: age < 1 ? Weight.IMPORTANT : Weight.HELPFUL })),
+  ];
+  return clues.sort((a, b) => b.weight - a.weight || b.record.index - a.record.index);
+}
+
+/** Returns the last record of each kind on each replica, the latest first, so that a frequent kind hides no other. */
+export function latestKinds(records: readonly TraceRecord[], max: number): TraceRecord[] {
+  const sorted = [...records].sort((a, b) => a.index - b.index);
+  const nameOf = ({ host, data }: TraceRecord): string => [data["group"] ?? host, data.kind, data["phase"]].join(" ");
+  const latest = new Map(sorted.map((record) => [nameOf(record), record]));
+  return [...latest.values()].sort((a, b) => b.index - a.index).slice(0, max);
+}
