@@ -5,7 +5,7 @@ import type { Problem } from "../runs/agreement.ts";
 import { COLUMN_IDS } from "./comparison/columns.ts";
 import type { MarkCount } from "../runs/marks.ts";
 import { claimSchema, tableSchema } from "./claims-schema.ts";
-import { Distribution, DistributionError } from "../runs/metrics/distribution.ts";
+import { checkedBuckets, DistributionError } from "../runs/metrics/distribution.ts";
 import type { MetricSummary, RatioSummary } from "../runs/metrics/metrics-tally.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
 import type { FindingKind } from "../runs/scenario.ts";
@@ -264,9 +264,9 @@ const suiteReport = v.strictObject({
   }),
 });
 
-function isDistribution({ count, sum, least: min, greatest, buckets }: MetricSummary): boolean {
+function isDistribution({ count, buckets }: MetricSummary): boolean {
   try {
-    Distribution.of({ count, sum, min: min.value, max: greatest.value, buckets });
+    if (count !== 0) checkedBuckets(buckets, count);
     return true;
   } catch (error) {
     if (error instanceof DistributionError) return false;

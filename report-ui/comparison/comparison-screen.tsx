@@ -29,7 +29,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
     <article class="comparison">
       <Decision systems={systems} measured={measured} choice={choice} hunts={hunts} />
       {hasTables && <FigureTables system={system} measurements={measured} />}
-      <Candidates choice={choice} measurements={measurements} hunts={hunts} />
+      {hasTables && <Candidates choice={choice} measurements={measurements} hunts={hunts} />}
     </article>
   );
 }

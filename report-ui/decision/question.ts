@@ -20,6 +20,8 @@ export interface Systems {
 export function systemsOf(report: Pick<SuiteReport, "measurements">): Systems {
   const all = new Map<SystemName, Measurements>(STANDARD_NAMES.map((name) => [name, SHIPPED[name]]));
   const nameOf = (measurements: Measurements): SystemName => {
+    const shipped = STANDARD_NAMES.find((name) => SHIPPED[name] === measurements);
+    if (shipped !== undefined) return shipped;
     const content = JSON.stringify(measurements);
     return STANDARD_NAMES.find((name) => JSON.stringify(SHIPPED[name]) === content) ?? "report";
   };

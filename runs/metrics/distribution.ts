@@ -83,9 +83,7 @@ export class Distribution {
   /** Adds the values of another distribution. @throws DistributionError for damaged data */
   merge({ count, sum: [high, low], min, max, buckets }: DistributionData): void {
     if (count === 0) return;
-    const found = parseBuckets(buckets);
-    const total = found.reduce((sum, [, many]) => sum + many, 0);
-    if (total !== count) throw new DistributionError(`the buckets '${buckets}' hold ${total} values, not ${count}`);
+    const found = checkedBuckets(buckets, count);
     this.widen(min, max);
     this.counted += count;
     this.addSum(high, low);
@@ -137,6 +135,14 @@ export class Distribution {
   private inOrder(): [bucket: number, count: number][] {
     return [...this.buckets].sort(([a], [b]) => a - b);
   }
+}
+
+/** Reads the buckets of a distribution's data. @throws DistributionError unless they hold that many values */
+export function checkedBuckets(buckets: string, count: number): ReturnType<typeof parseBuckets> {
+  const found = parseBuckets(buckets);
+  const total = found.reduce((sum, [, many]) => sum + many, 0);
+  if (total !== count) throw new DistributionError(`the buckets '${buckets}' hold ${total} values, not ${count}`);
+  return found;
 }
 
 function bucketOf(value: number): number {

@@ -71,16 +71,18 @@ export function resampledInterval(
  */
 export function intervalOf(seeds: number, statistic: Statistic): Interval | undefined {
   const random = new NamedStream("resampling");
-  const figures: number[] = [];
+  // A typed array sorts several times faster, and the first screen waits for a hundred intervals.
+  const all = new Float64Array(RESAMPLES);
+  let count = 0;
   const drawn = new Uint16Array(seeds);
   for (let round = 0; round < RESAMPLES; round++) {
     drawn.fill(0);
     for (let left = drawn.length; left > 0; left--) (drawn[random.below(drawn.length)] as number)++;
     const value = statistic(drawn);
-    if (!Number.isNaN(value)) figures.push(value);
+    if (!Number.isNaN(value)) all[count++] = value;
   }
-  if (figures.length === 0) return undefined;
-  figures.sort((a, b) => a - b);
+  if (count === 0) return undefined;
+  const figures = all.subarray(0, count).sort();
   const [, tail] = TAILS.find(([min]) => seeds >= min) ?? [0, 0];
   const left = Math.floor(figures.length * tail);
   return { low: figures[left] as number, high: figures[figures.length - 1 - left] as number };
