@@ -11,16 +11,16 @@ import uncommittedWrite from "./cases/uncommitted-write.json" with { type: "json
 import staleShardRead from "./cases/stale-shard-read.json" with { type: "json" };
 import type { SuiteCase } from "../runs/suite.ts";
 
-/** The saved cases in `scenarios/cases/`, by file path. Each is a short run that violates a promise. */
+/** The saved cases in `scenarios/cases/`, by file path. Each is a short run that violates a promise. The first of a mode is the one that is offered. */
 const KEPT: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ["scenarios/cases/vanishing-table.json", vanishingTable],
   ["scenarios/cases/stale-handle.json", staleHandle],
   ["scenarios/cases/stale-manifest.json", staleManifest],
+  ["scenarios/cases/uncommitted-write.json", uncommittedWrite],
   ["scenarios/cases/stale-local-read.json", staleLocalRead],
   ["scenarios/cases/lost-acknowledged-write.json", lostWrite],
   ["scenarios/cases/missed-entry.json", missedEntry],
   ["scenarios/cases/late-replica.json", lateReplica],
-  ["scenarios/cases/uncommitted-write.json", uncommittedWrite],
   ["scenarios/cases/stale-shard-read.json", staleShardRead],
 ]);
 

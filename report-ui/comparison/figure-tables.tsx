@@ -6,11 +6,12 @@ import { figuresCsv, figuresMarkdown } from "../../report/designs/copy-figures.t
 import { bestIn, designRows, figureIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/format-figure.ts";
 import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
+import { isMessageId } from "../../report/messages/english.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../decision/question.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { usePage } from "../shell/page.ts";
-import { DesignLabel } from "../shell/topology-name.tsx";
+import { DesignLabel, DesignWords } from "../shell/topology-name.tsx";
 import { FigureRuns } from "./figure-runs.tsx";
 
 /** Shows the figures of designs on the same system, like `faultline compare`. */
@@ -66,13 +67,17 @@ export function FigureTable({
   readonly title: string;
   readonly ids: readonly FigureId[];
   readonly rows: readonly DesignRow[];
-  /** Whether columns have their full titles. The short ones rely on the title of their group. */
+  /** Whether columns and rows are named in plain words, for readers who know neither RTO and RPO nor the ids of modes. */
   readonly inWords?: boolean;
   /** Shows the runs of the figure that the address names. Without it, figures are plain text. */
   readonly runsOf?: (id: FigureId, design: string) => ComponentChildren;
 }) {
   const page = usePage();
   const columns = useMemo(() => ids.map((id) => ({ id, best: bestIn(id, rows) })), [rows]);
+  const plainTitle = (id: FigureId): string => {
+    const plain = `lesson-measured-${id}`;
+    return page.say(isMessageId(plain) ? plain : `measured-${id}`);
+  };
   const { figure, design } = page.settings;
   const asked = runsOf && ids.find((id) => id === figure);
   return (
@@ -85,7 +90,7 @@ export function FigureTable({
               <th scope="col">{page.say("column-mode")}</th>
               {ids.map((id) => (
                 <th key={id} scope="col" title={page.say(`measured-${id}`)}>
-                  {inWords ? page.say(`measured-${id}`) : page.say(`head-measured-${id}`).replace("|", "\n")}
+                  {inWords ? plainTitle(id) : page.say(`head-measured-${id}`).replace("|", "\n")}
                 </th>
               ))}
             </tr>
@@ -95,7 +100,7 @@ export function FigureTable({
               <Fragment key={row.design}>
                 <tr>
                   <th scope="row">
-                    <DesignLabel topology={row.design} />
+                    {inWords ? <DesignWords topology={row.design} /> : <DesignLabel topology={row.design} />}
                   </th>
                   {columns.map(({ id, best }) => {
                     const { value, below } = cellText(row, id, page.language.value);

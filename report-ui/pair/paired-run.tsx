@@ -56,7 +56,7 @@ export function PairedRun({
           </select>
         </label>
         {"plan" in subject ? (
-          <p>{page.say("pair-own-plan", { faults: subject.plan.faults.length })}</p>
+          <p class="paired-plan">{page.say("pair-own-plan", { faults: subject.plan.faults.length })}</p>
         ) : (
           <label>
             {page.say("playground-seed-label")}
@@ -121,12 +121,13 @@ function Pictured({
   const record = records[step?.record ?? -1];
   // Each run may have a finding of its own, elsewhere.
   const isWrong = step !== undefined && step.record >= (operation?.invoked ?? moment) && step.record <= moment;
-  const marks: Mark[] = isWrong && record ? marksOf(step, record, film.at(moment), (id) => page.say(id)) : [];
+  const before = useMemo(() => operation && film.at(operation.invoked), [film, operation]);
+  const marks: Mark[] = isWrong && record ? marksOf(step, record, film.at(moment), (id) => page.say(id), before) : [];
   const tone = isWrong ? "wrong" : outcome.verdict === "holds" && operation?.outcome === "ok" ? "good" : "look";
   if (operation !== undefined && operation.host !== step?.hosts[0]) marks.push({ on: { host: operation.host }, tone });
   const said = isWrong
     ? page.words(step.message)
-    : operation && `${operation.host}: ${new Words(language).operation(operation)}`;
+    : operation && page.say("pair-said", { host: operation.host, operation: new Words(language).operation(operation) });
   return (
     <div class="paired-picture">
       <p class={`paired-said is-${tone}`}>

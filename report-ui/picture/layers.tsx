@@ -2,7 +2,7 @@ import { easeCubicInOut } from "d3";
 import type { CSSProperties, SVGAttributes } from "preact";
 import type { MessageScene, Scene } from "../../report/picture/scene.ts";
 import { messageName } from "../../report/timeline/message-name.ts";
-import { besideOf, placeOf, type Mark } from "./marks.ts";
+import { besideOf, gapsBelow, placeOf, type Mark } from "./marks.ts";
 import { SMALL } from "./node-card.ts";
 import { angleOn, crackOf, dropOf, pathOf, pointOn, routeOf, type Route } from "./routes.ts";
 import { fitted, widthOf, type Card, type Shape } from "./shapes.ts";
@@ -283,7 +283,11 @@ export function Marks({ marks, stage }: { readonly marks: readonly Mark[]; reado
             />
             {text !== "" && (
               <g class="caption">
-                {box !== card && !beside && <line x1={centre} x2={centre} y1={box.y + box.height + 3} y2={y} />}
+                {box !== card &&
+                  !beside &&
+                  gapsBelow(box, card, y).map(([from, to]) => (
+                    <line key={from} x1={centre} x2={centre} y1={from} y2={to} />
+                  ))}
                 <rect x={x} y={y} width={width} height={20} rx={5} />
                 <text x={x + width / 2} y={y + 10} dy="0.35em">
                   {text}

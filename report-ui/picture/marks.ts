@@ -44,6 +44,22 @@ export function besideOf(box: Box, card: Card, width: number): Pick<Box, "x" | "
   return isFree ? { x: end + 10, y: card.y + middle - 10 } : undefined;
 }
 
+/** Returns the parts of a line from a thing down to `end` that cross nothing. A whole line would strike out the cells below. */
+export function gapsBelow(box: Box, card: Card, end: number): (readonly [from: number, to: number])[] {
+  const centre = box.x + box.width / 2 - card.x;
+  let from = box.y + box.height + 3;
+  const crossed = card.shapes
+    .filter(({ text, x, y, width }) => Boolean(text) && x <= centre && centre <= x + width && card.y + y >= from)
+    .sort((one, other) => one.y - other.y);
+  const gaps: [number, number][] = [];
+  for (const { y, height } of crossed) {
+    gaps.push([from, Math.min(end, card.y + y)]);
+    from = card.y + y + height;
+  }
+  gaps.push([from, end]);
+  return gaps.filter(([top, bottom]) => top < bottom);
+}
+
 function idOf(target: Target): string | undefined {
   const group = "group" in target ? ` of ${target.group}` : "";
   if ("range" in target) return `range ${target.range}`;

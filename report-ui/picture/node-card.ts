@@ -1,4 +1,5 @@
 import type { CellScene, NodeScene, Scene, StoreScene, TableScene, ValueScene } from "../../report/picture/scene.ts";
+import { PROBE_KEY } from "../../runs/verifier.ts";
 import {
   fitted,
   GAP,
@@ -96,7 +97,7 @@ export function lookOf({ power, role }: NodeScene): string {
 export function headOf(node: NodeScene, width: number, { scene, words, shows }: Drawing): Shape[] {
   const name = fitted(node.host, width / 2, 8);
   const sign = node.power === "off" ? "⚡ " : "";
-  const room = width - widthOf(name, 8.6) - 3 * PAD;
+  const room = width - widthOf(name, 8.6) - 3.5 * PAD;
   const whole = sign + words.standing(node);
   const standing = fitted(widthOf(whole, 6.4) > room ? whole.replace(/ · .*/, "") : whole, room, 6.4);
   const size = widthOf(standing, 6.4) + 14;
@@ -134,7 +135,10 @@ export function valueChip(value: ValueScene, room: number, { keys, words }: Draw
 
 function memoryRow({ memory, frozen, memoryCount, values, tables }: StoreScene, box: Box, drawing: Drawing): Shape[] {
   const { keys } = drawing;
-  const all = [...memory, ...frozen.filter(({ key }) => !memory.some((each) => each.key === key))];
+  const all = [...memory, ...frozen.filter(({ key }) => !memory.some((each) => each.key === key))].filter(
+    // The write that tests for recovery after a run is not one of its clients'.
+    ({ key }) => key !== PROBE_KEY || keys.includes(key),
+  );
   // That an acknowledged write has not arrived at all must be seen as well as an old value.
   const held = [...all, ...tables.flatMap(({ answers }) => answers)];
   all.push(...values.filter(({ key, outdated }) => outdated && !held.some((each) => each.key === key)));

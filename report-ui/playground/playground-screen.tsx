@@ -2,8 +2,8 @@ import { useComputed } from "@preact/signals";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { SECOND } from "../../host/time.ts";
 import { familyOf } from "../../report/designs/family.ts";
+import { modeName } from "../../report/designs/names.ts";
 import { topologySummary } from "../../report/messages/catalogue.ts";
-import { isMessageId } from "../../report/messages/english.ts";
 import { ExerciseNote } from "../lesson/exercise-note.tsx";
 import type { Action } from "../picture/layers.tsx";
 import { Picture, PictureLegend } from "../picture/picture.tsx";
@@ -77,10 +77,7 @@ function DesignChoice({
   const page = usePage();
   const family = familyOf(design);
   const modes = [...new Set([...(family === "other" ? [] : MODES[family]), design])];
-  const nameOf = (mode: string): string => {
-    const id = `playground-mode-${mode}`;
-    return isMessageId(id) ? page.say(id) : mode;
-  };
+  const nameOf = (mode: string): string => modeName(mode, page.language.value) ?? mode;
   return (
     <div class="design-choice">
       <div class="design-tabs" role="group" aria-label={page.say("playground-design")}>

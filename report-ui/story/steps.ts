@@ -62,8 +62,12 @@ export function focusOf(run: Recording, shown = run): Focus {
   return { machines: [...story.machines, ...nodes, ...(client === undefined ? [] : [client])], keys: story.keys };
 }
 
-/** Points at what a step is about, and at the damage that can be seen in its scene. */
-export function marksOf(step: StoryStep, { host, data }: TraceRecord, scene: Scene, say: Say): Mark[] {
+/**
+ * Points at what a step is about, and at the damage that can be seen in its scene.
+ *
+ * @param before the scene in which the operation of the finding began
+ */
+export function marksOf(step: StoryStep, { host, data }: TraceRecord, scene: Scene, say: Say, before?: Scene): Mark[] {
   const group = typeof data["group"] === "number" ? { group: data["group"] } : {};
   const table = Number(/(\d+)(\.sst)?$/.exec(String(data["file"]))?.[1]);
   const subject = step.hosts[0] ?? host;
@@ -78,6 +82,7 @@ export function marksOf(step: StoryStep, { host, data }: TraceRecord, scene: Sce
       ...(isBlamed ? wrongRead(node.host, store, scene, say) : []),
       ...lostEntry(node.host, store, say),
       ...(isBlamed ? heldValue(node.host, store, step, scene, say) : []),
+      ...(isBlamed && before !== undefined ? lateValue(node.host, store, before, say) : []),
     ]);
     if (damage !== undefined) marks.push({ ...damage, tone: "wrong" });
   }
@@ -100,6 +105,16 @@ function lostEntry(host: string, { log = [], group }: StoreScene, say: Say): Mar
   if (gone === undefined) return [];
   const on = { host, entry: gone.index, ...(group === undefined ? {} : { group }) };
   return [{ on, caption: say(gone.state === "lost" ? "told-lost-here" : "told-only-here") }];
+}
+
+/** A node may have caught up while its answer was on the way. The picture would then show nothing wrong with it. */
+function lateValue(host: string, { values, group }: StoreScene, before: Scene, say: Say): Mark[] {
+  const earlier = before.nodes.find((node) => node.host === host)?.stores.find((store) => store.group === group);
+  const late = values.find(
+    ({ key, outdated }) => !outdated && earlier?.values.some((old) => old.key === key && old.outdated),
+  );
+  if (late === undefined) return [];
+  return [{ on: { host, key: late.key, ...(group === undefined ? {} : { group }) }, caption: say("told-too-late") }];
 }
 
 /** Points at a node's value if it is old, or if the step compares it with that of another node. */

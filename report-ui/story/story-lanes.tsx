@@ -1,5 +1,5 @@
 import { pairs, scaleLinear } from "d3";
-import { useMemo, useRef } from "preact/hooks";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 import { formatDuration, formatMoment } from "../../report/format.ts";
 import type { Film } from "../../report/picture/film.ts";
 import { History, timeOf } from "../../report/picture/history.ts";
@@ -83,6 +83,13 @@ export function StoryLanes({ playback, lanes, steps, onStep }: LanesProps) {
   };
   const height = lanesHeight(lanes.length);
   const goal = playback.goal.value;
+  // Where the lanes scroll, the step must not be left outside.
+  useEffect(() => {
+    const frame = element.current;
+    if (frame === null || width > MIN_WIDTH) return;
+    const place = x(goal) - frame.scrollLeft;
+    if (place < 0 || place > frame.clientWidth) frame.scrollLeft = x(goal) - 0.75 * frame.clientWidth;
+  }, [goal, x]);
   return (
     <div
       class="story-lanes"

@@ -1,5 +1,5 @@
 import { effect, untracked, useComputed, useSignal } from "@preact/signals";
-import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { familyOf } from "../../report/designs/family.ts";
 import { formatMoment } from "../../report/format.ts";
 import { Film } from "../../report/picture/film.ts";
@@ -15,8 +15,8 @@ import { lanesHeight, StoryLanes } from "./story-lanes.tsx";
 import { StoryNotes } from "./story-notes.tsx";
 import "./story.css";
 
-/** The height of everything but the picture and the lanes: the page's header, the title and the controls. */
-const FRAME = 200;
+/** The height of the controls, and of the borders and gaps around the picture and the lanes. */
+const FRAME = 76;
 const PICTURE = { min: 330, max: 660 };
 /** Below this width, the steps follow the picture instead of standing beside it; see story.css. */
 const TWO_COLUMNS = 900;
@@ -86,7 +86,11 @@ export function StoryScreen({ view, outcome }: { readonly view: RunView; readonl
   const hasArrived = useComputed(() => steps.some(({ record }) => record === playback.moment.value)).value;
   const step = steps[current];
   const record = hasArrived ? records[step?.record ?? -1] : undefined;
-  const marks = step && record && marksOf(step, record, film.at(step.record), (id) => page.say(id));
+  const before = useMemo(() => {
+    const operation = operationOf(recording);
+    return operation && film.at(operation.invoked);
+  }, [film]);
+  const marks = step && record && marksOf(step, record, film.at(step.record), (id) => page.say(id), before);
   const language = page.language.value;
   const onNode = useMemo(
     () => ({
@@ -97,10 +101,17 @@ export function StoryScreen({ view, outcome }: { readonly view: RunView; readonl
     [zoom, language],
   );
   const { innerWidth, innerHeight } = useWindow();
+  // Warnings and long titles push the story down, and the picture must give way.
+  const section = useRef<HTMLElement>(null);
+  const [top, setTop] = useState(0);
+  useLayoutEffect(
+    () => setTop(Math.round((section.current?.getBoundingClientRect().top ?? 0) + scrollY)),
+    [innerWidth, language],
+  );
   const height =
     innerWidth < TWO_COLUMNS
       ? undefined
-      : Math.max(PICTURE.min, Math.min(PICTURE.max, innerHeight - FRAME - lanesHeight(lanes.length)));
+      : Math.max(PICTURE.min, Math.min(PICTURE.max, innerHeight - top - FRAME - lanesHeight(lanes.length)));
   const { topology } = outcome.plan;
   const play = (): void => {
     const from = current + 1 < steps.length && step?.wrong !== true ? current + 1 : 0;
@@ -117,7 +128,7 @@ export function StoryScreen({ view, outcome }: { readonly view: RunView; readonl
   };
   const isPlaying = playback.playing.value;
   return (
-    <section class="story" data-design={familyOf(topology)} aria-label={page.say("story-title")}>
+    <section ref={section} class="story" data-design={familyOf(topology)} aria-label={page.say("story-title")}>
       <div class="story-stage">
         <div class="story-controls">
           <button type="button" aria-label={page.say("told-previous")} onClick={() => goBy(-1)}>

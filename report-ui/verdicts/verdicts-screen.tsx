@@ -22,6 +22,7 @@ import { usePage, type Page } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { ModeName, TopologyName } from "../shell/topology-name.tsx";
 import { ScenarioList } from "./scenario-list.tsx";
+import { ShortFailures } from "./short-failures.tsx";
 import "./verdicts.css";
 
 const SIGNS: Readonly<Record<MatrixCell["verdict"], string>> = {
@@ -51,6 +52,7 @@ export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
         <h1>{page.say("matrix-title")}</h1>
         <p class="lead">{page.say("matrix-lead", { met, all: report.entries.length, runs })}</p>
       </header>
+      <ShortFailures report={report} />
       <div class="matrix-tools">
         <fieldset class="choice">
           <legend class="hidden-text">{page.say("matrix-show")}</legend>

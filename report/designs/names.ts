@@ -12,6 +12,12 @@ export function shortName(topology: string, language: Language): string {
   return nameOr(`short-name-${topology}`, topology, language);
 }
 
+/** Names the mode of a topology in the reader's words: "semi-synchronous". Undefined if it has no such name. */
+export function modeName(topology: string, language: Language): string | undefined {
+  const id = `mode-name-${topology}`;
+  return isMessageId(id) ? render({ id, params: {} }, language) : undefined;
+}
+
 function nameOr(id: string, otherwise: string, language: Language): string {
   return isMessageId(id) ? render({ id, params: {} }, language) : otherwise;
 }

@@ -365,5 +365,5 @@ export const anomaliesChinese: Readonly<Record<keyof typeof anomaliesEnglish, st
   "title-lost-write": "已确认的写入丢失",
   "title-resurrected-value": "已删除的值复活",
   "title-stale-final-read": "最终读陈旧",
-  "title-divergence": "各副本数据不一致",
+  "title-divergence": "各节点数据不一致",
 };

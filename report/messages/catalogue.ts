@@ -34,8 +34,8 @@ const TOPOLOGIES: ReadonlyMap<string, string> = new Map([
 
 /** Summaries of suites in Simplified Chinese. */
 const SUITES: ReadonlyMap<string, string> = new Map([
-  ["comparison", "所有设计的所有模式经历同样的故障，即 npm start 的对比"],
-  ["ci", "用于每次提交：各设计共同的场景，加上最能体现各设计特点的场景，每个大多运行至多十个种子"],
+  ["comparison", "所有方案的所有模式经历同样的故障，即 npm start 的对比"],
+  ["ci", "用于每次提交：各方案共同的场景，加上最能体现各方案特点的场景，每个大多运行至多十个种子"],
   ["nightly", "同样的场景，数千个种子：适合运行一整夜，或分到多台机器"],
   ["careful", "对所有补齐措施的模式运行 100,000 个带故障的种子，任何一个都不应报警：需要几个小时"],
   ["shared-disk", "文档所画的共享磁盘，以及关于它的全部论断（SD-1 至 SD-29）"],
@@ -144,8 +144,8 @@ const SCENARIOS: ReadonlyMap<string, string> = new Map([
   ["full-replica-reads", "客户端写入，并从主节点和从节点读取；没有故障"],
   ["double-failover", "主节点接连短暂故障，每次都有人立即将从节点提升为主节点"],
   ["long-outages", "机器暂停或断连，直到其他节点接管，然后恢复"],
-  ["calm-requests", "没有故障；客户端向主节点和从节点发出各种读请求，每一个都必须得到应答"],
-  ["calm-steps", "没有故障；运维人员依次执行该设计的每一种操作"],
+  ["calm-requests", "没有故障；客户端向主节点和从节点发出各种读请求，每一个都必须得到响应"],
+  ["calm-steps", "没有故障；运维人员依次执行该方案的每一种操作"],
   ["blackouts", "所有节点反复同时断电，其中一个可能再也不恢复"],
   ["interrupted-copies", "从节点一再需要全量同步，同步中途被打断，或刚完成就断电"],
   ["unconfirmed-primary", "主节点在写入之后立即断电，并先于同时宕机的从节点返回"],
@@ -223,7 +223,7 @@ const SCENARIOS: ReadonlyMap<string, string> = new Map([
   ["rival-logs", "被隔离的 Leader 带着旧任期的长日志回来，此时它的继任者已宕机"],
   ["late-messages", "各节点先后重启，它们此前发出的消息数秒后才到达"],
   ["expiring-leases", "时钟偏慢的 Leader 失去时钟偏快的节点，客户端一直读取到它的租约结束"],
-  ["expired-sessions", "客户端丢失更改的应答，再次请求时集群已忘记它们的会话"],
+  ["expired-sessions", "客户端丢失更改的响应，再次请求时集群已忘记它们的会话"],
   ["passed-on", "客户端无法连到 Leader 而由其他节点转发更改，Leader 在此时宕机，客户端很快放弃"],
   ["full-leaders", "客户端写入时，各个 Leader 的磁盘先后短暂写满"],
   ["settled-replicas", "副本迁移到其他节点，很久之后仍必须在那里"],

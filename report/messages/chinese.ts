@@ -77,20 +77,20 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "finding-wrong-mismatch": "对 {key} 的 CAS 被拒绝，而它当时的值正是预期的 {value}",
   "finding-lost-increment": "计数器 {key} 最终为 {value}；按已确认的增量，应在 {least} 到 {most} 之间",
   "finding-lost-append": "列表 {key} 最终缺少 {value}，而写入它的事务已被确认",
-  "finding-divergence": "{host} 与 {other} 在同一位置 {epoch}.{place} 上数据不同",
+  "finding-divergence": "{host} 与 {other} 的复制位点相同（{epoch}.{place}），但数据不一致",
   "finding-no-convergence": "各节点未能在 {within:duration} 内达到一致；它们分别处于 {held}",
   "unknown-cut-short": "运行在故障解除后只持续了 {time:duration}，未满 {within:duration}",
   "finding-no-recovery": "核心节点于 {healed:duration} 恢复，此后 {within:duration} 内没有任何写入成功",
   "unknown-unread": "运行结束时，对 {keys} 的读取已有 {time:duration} 没有成功，未满 {within:duration}",
   "finding-unread":
     "核心节点已恢复且可以写入，但 {within:duration} 内对 {keys} 的读取都没有成功；最后的错误码为 {code}",
-  "finding-unserved-when-calm": "尚未注入任何故障，{f}({key}) 却没有在承诺的时间内成功：{waited:duration}，{code}",
+  "finding-unserved-when-calm": "尚未注入任何故障，{f}({key}) 却没有在规定时间内成功：{waited:duration}，{code}",
   "finding-step-refused-when-calm": "{subject}：尚未发生任何故障，运维操作 {action} 却被拒绝或未完成：{code}，{reason}",
   "finding-answer-overdue": "{f}({key}) 的客户端等待了 {waited:duration} 仍没有结果；最多允许 {within:duration}",
   "unknown-uncleaned": "运行在最后一个请求之后只持续了 {time:duration}，未满清理所允许的 {within:duration}",
   "finding-not-cleaned-up": "有残留始终未被清理",
   "finding-answered-by-former-primary":
-    "{host} 以 epoch {epoch} 主节点的身份回答了 {f}({key})，而它收到请求时已不是主节点",
+    "{host} 以 epoch {epoch} 主节点的身份响应了 {f}({key})，而它收到请求时已不是主节点",
   "finding-sound-data-given-up": "{host} 放弃了自己的数据，而没有任何故障损坏或清除过数据：{reason}",
   "finding-message-not-understood": "{host} 无法解析来自本集群节点、客户端或运维人员的消息：{reason}",
   "finding-step-incomplete": "{subject}：尚未发生任何故障，运维操作 {action} 报告成功 {within:duration} 之后却仍未完成",
@@ -115,7 +115,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "title-no-progress": "没有进展",
   "title-answer-overdue": "客户端等待结果的时间过长",
   "title-not-cleaned-up": "已结束的工作留下残留",
-  "title-answered-by-former-primary": "已卸任的主节点仍在应答",
+  "title-answered-by-former-primary": "已卸任的主节点仍在响应",
   "title-sound-data-given-up": "节点放弃了未损坏的数据",
   "title-message-not-understood": "节点无法解析本集群的消息",
   "title-unserved-when-calm": "尚未注入任何故障，操作却未成功",
@@ -128,7 +128,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "explain-stale-version":
     "{host} 用版本 {held} 响应 {f}({key})；读取开始时，含有 {newer} 的新版本 {version} 早在 {age:duration} 前就已落盘。",
 
-  "value-nothing": "空值",
+  "value-nothing": "“键不存在”",
 
   "event-host-started": "启动（第 {incarnation} 次）",
   "event-host-killed": "进程被杀",

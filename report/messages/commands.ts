@@ -87,11 +87,11 @@ export const commandsChinese: Readonly<Record<keyof typeof commandsEnglish, stri
 
   "shrink-keeps": "要保留的问题：{title}",
   "shrink-progress": "{tries}，目前最少 {size} 个操作和故障",
-  "shrink-cut-short": "{tries}后提前结束：可能还能继续缩减",
-  "shrink-minimal": "已无法继续缩减（{tries}）",
+  "shrink-cut-short": "{tries}后提前结束：可能还能继续最小化",
+  "shrink-minimal": "已无法继续最小化（{tries}）",
   "shrink-result": "操作和故障由 {before} 个减到 {after} 个，已保存到 {file}",
   "error-not-judged": "{subject} 无法判定：{reason}",
-  "error-no-violation": "{subject} 没有违反承诺：{verdict}",
+  "error-no-violation": "{subject} 没有违例：{verdict}",
 
   "error-which-blobs": "faultline merge：请指定分片报告",
   "error-give-blobs": "请给出所有分片的报告",
@@ -132,6 +132,6 @@ export const commandsChinese: Readonly<Record<keyof typeof commandsEnglish, stri
   "outcome-open": "未定",
   "outcome-not-recorded": "没有记录",
 
-  "subject-case": "案例 {path}",
+  "subject-case": "用例 {path}",
   "subject-plan": "计划 {path}",
 };

@@ -59,7 +59,7 @@ export const comparisonEnglish = {
 
 /** The same in Simplified Chinese. */
 export const comparisonChinese: Readonly<Record<keyof typeof comparisonEnglish, string>> = {
-  "column-mode": "设计与模式",
+  "column-mode": "方案与模式",
   "column-consistency": "实际满足的一致性",
   "column-lost-writes": "已确认却丢失的写入",
   "column-answered-in-faults": "故障期间响应率",
@@ -70,13 +70,13 @@ export const comparisonChinese: Readonly<Record<keyof typeof comparisonEnglish, 
   "column-read-p99": "读 p99",
   "column-bytes-per-operation": "每次操作的字节数",
   "column-operator-steps": "人工操作步骤",
-  "column-parts": "声明的部件数",
+  "column-parts": "实现项数",
   "column-exposure": "实际触发的故障种类",
-  "hunt-figures": "这些数值来自为查找缺陷而注入故障的运行，不能用于比较各设计。",
+  "hunt-figures": "这些数值来自为查找缺陷而注入故障的运行，不能用于比较各方案。",
   "hunt-figures-instead": "比较设计请用 faultline compare。",
 
-  "define-consistency": "若每次运行都守住了全部承诺，则为该模式承诺的一致性；否则为违反的内容及其占运行的比例",
-  "define-exposure": "各次运行中实际触发的故障种类数；不注入该模式未承诺能容忍的故障",
+  "define-consistency": "没有违例时，为该模式保证的一致性；否则列出违例及其在运行中的占比",
+  "define-exposure": "各次运行中实际触发的故障种类数；不注入该模式容错范围之外的故障",
   "define-lost-writes": "已确认、未被覆盖、最终却不存在的写入；所有运行合计",
   "define-answered-in-faults":
     "故障期间发起的操作中得到响应的比例；因当前数据不满足条件而被拒绝的操作（如 CAS 不匹配）也算得到响应",

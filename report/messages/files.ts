@@ -88,7 +88,7 @@ export const filesChinese: Readonly<Record<keyof typeof filesEnglish, string>> =
   "file-is-blob": "这是分片的 blob：请用 faultline merge 读取",
   "file-is-run": "这是保存的运行：请用 faultline run --resume 继续",
   "file-is-exploration": "这是保存的探索：请用 faultline crash --resume 继续",
-  "file-is-measurements": "这是各设计的测量结果：请用 faultline compare --from 读取",
+  "file-is-measurements": "这是各方案的测量结果：请用 faultline compare --from 读取",
   "file-not-json": "不是 JSON：{reason}",
   "file-archive": "这是 {format} 归档：请先解包，再指定其中的文件",
   "file-compressed": "文件由 {format} 压缩：请提供文本或 gzip，例如：{command} FILE | faultline … -",
@@ -118,8 +118,8 @@ export const filesChinese: Readonly<Record<keyof typeof filesEnglish, string>> =
   "blob-foreign": "不是分片报告",
   "blob-changed": "内容在写出后被修改过",
   "blob-hint": "分片报告由 faultline run --shard I/N --blob FILE 生成",
-  "case-invalid": "不是当前构建能读取的案例或计划：{reason}",
-  "case-schema-hint": '当前构建的案例文件含有 "schema": {schema}；可用 faultline shrink 生成',
+  "case-invalid": "不是当前构建能读取的用例或计划：{reason}",
+  "case-schema-hint": '当前构建的用例文件含有 "schema": {schema}；可用 faultline shrink 生成',
 
   "output-unwritable": "无法写入 {path}：{reason}",
   "output-ENOSPC": "设备空间不足",
@@ -136,7 +136,7 @@ export const filesChinese: Readonly<Record<keyof typeof filesEnglish, string>> =
 
   "word-history": "历史",
   "word-trace": "操作轨迹",
-  "word-case": "案例",
+  "word-case": "用例",
   "word-suite": "套件",
   "word-report": "报告",
   "word-blob": "分片报告",

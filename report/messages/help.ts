@@ -151,7 +151,7 @@ export const helpEnglish = {
 
 /** The same in Simplified Chinese. */
 export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
-  "help-lead": "faultline：在各种故障下模拟多副本 LSM 存储，检验每种设计能否守住它的承诺",
+  "help-lead": "faultline：在各种故障下模拟多副本 LSM 存储，检验每种设计能否满足它的保证",
   "help-of-commands": "显示某个命令的用法，例如 faultline help run",
   "help-lang": "语言：en 或 zh-CN；默认依次读取环境变量 LC_ALL、LC_MESSAGES、LANG",
   "help-workers": "使用 N 个线程；默认每个处理器一个",
@@ -204,9 +204,9 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
   "help-diff-json": "把差异输出为一个 JSON 对象",
   "help-diff-exit-codes": "退出码：出现新的或重新出现的意外问题时为 1，否则为 0",
 
-  "command-replay": "重放一个种子或保存的案例，展示问题是怎样发生的",
-  "help-replay": "显示导致违反承诺的事件，最多 40 行",
-  "help-replay-case": "同上，重放保存的案例或计划",
+  "command-replay": "重放一个种子或保存的用例，展示问题是怎样发生的",
+  "help-replay": "显示导致违例的事件，最多 40 行",
+  "help-replay-case": "同上，重放保存的用例或计划",
   "help-replay-code": "同上，重放从报告页面复制的代码或链接",
   "help-replay-all": "显示整个运行，包括客户端",
   "help-replay-host": "只显示一台机器",
@@ -226,19 +226,19 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
   "help-cause-case": "对保存的用例或计划做同样的事",
   "help-cause-futures": "每个时刻尝试 N 种其他走向；默认：{futures}",
 
-  "command-shrink": "把违反承诺的运行缩减到仍能复现问题的最小规模，并保存为案例",
+  "command-shrink": "把违例的运行缩小到仍能复现问题的最小规模，并保存为用例",
   "help-shrink": "写出 SCENARIO-T-S.json",
-  "help-shrink-case": "继续缩减保存的案例",
+  "help-shrink-case": "继续最小化保存的用例",
   "help-shrink-finding": "要保留的问题；默认为不符合预期的，或场景所针对的问题",
-  "help-shrink-out": "案例的保存位置",
+  "help-shrink-out": "用例的保存位置",
   "help-shrink-tries": "最多运行 N 次；默认 {tries}",
-  "help-shrink-stop": "Ctrl-C 停止搜索，并保存目前最小的案例。",
+  "help-shrink-stop": "Ctrl-C 停止搜索，并保存目前最小的用例。",
 
   "command-check": "检查任意系统记录的操作历史，支持 JSON、EDN 和 Jepsen 日志格式",
   "help-check": "每个文件是一份历史；- 表示标准输入",
   "help-check-keyed": "值是 [键 值] 对，如 Jepsen 的 independent 所写",
   "help-check-init": "第一个操作之前的值，以 JSON 或 EDN 书写",
-  "help-check-consistency": "list-append、rw-register：所承诺的一致性模型；默认 strict-serializable",
+  "help-check-consistency": "list-append、rw-register：应满足的一致性模型；默认 strict-serializable",
   "help-check-total": "bank：所有账户的总额；默认取第一次读取的结果",
   "help-check-negative": "bank：账户允许透支",
   "help-check-linearizable": "set-full：读取必须返回它开始之前已知的所有元素",
@@ -264,17 +264,17 @@ export const helpChinese: Readonly<Record<keyof typeof helpEnglish, string>> = {
   "help-crash-long": "随机负载，直到检验完 N 种不同的状态（默认 1,000,000 种）",
   "help-crash-resume": "定期把进度保存到 FILE，再次运行时从中断处继续",
   "help-crash-state":
-    "重新检验一个案例，并逐步说明；S 是崩溃后留下的磁盘状态，写法同失败信息中打印的，也可以是 'kill'；省略 --state 则检验所有状态",
+    "重新检验一个用例，并逐步说明；S 是崩溃后留下的磁盘状态，写法同失败信息中打印的，也可以是 'kill'；省略 --state 则检验所有状态",
   "help-crash-fault": "重新检验一个磁盘故障",
   "help-crash-rot": "重新检验一次位翻转",
   "help-crash-file":
     "测试一个库：模块中 `workload` 保存的数据在崩溃后是否仍在，由 `check` 检验（见 docs/crash-testing.md）",
   "help-crash-only": "重新检验失败信息中给出的一种情况",
 
-  "command-bugs": "把已公开的缺陷植入引擎和各设计，并展示捕获每个缺陷的案例",
+  "command-bugs": "把已公开的缺陷植入引擎和各设计，并展示捕获每个缺陷的用例",
   "help-bugs": "所有植入的缺陷，以及在这里不可能出现的缺陷和理由",
   "help-bugs-one": "其中一个",
-  "help-bugs-times": "同时显示捕获每个缺陷所需的处理器时间；逐个运行",
+  "help-bugs-times": "同时显示捕获每个缺陷所需的 CPU 时间；逐个运行",
 
   "command-completion": "按 Tab 键时，在 shell 中补全命令、选项和名称",
   "help-completion-bash": '在 ~/.bashrc 中加入一行：eval "$(faultline completion bash)"',

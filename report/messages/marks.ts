@@ -116,6 +116,6 @@ export const marksChinese: Readonly<Record<keyof typeof marksEnglish, string>> =
   "mark-abandoned-decision-cleaned": "节点清理被放弃的事务留下的决定",
   "mark-hot-key-reported": "均衡器报告某个键占了所在区间的大部分负载",
 
-  "exemption-no-snapshots": "没有哪种设计使用快照；由 faultline crash 测试",
+  "exemption-no-snapshots": "没有哪种方案使用快照；由 faultline crash 测试",
   "exemption-no-scenario": "尚无已知能达到它的场景",
 };

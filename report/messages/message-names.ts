@@ -22,7 +22,7 @@ export const messageNamesChinese: Readonly<Record<keyof typeof messageNamesEngli
   "message-name-granted": "{name:word} 获准",
   "message-name-refused": "{name:word} 被拒绝",
   "message-name-refused-detail": "{name:word} 被拒绝：{detail}",
-  "message-name-reply": "{name:word} 应答",
+  "message-name-reply": "{name:word} 响应",
   "word-heartbeat": "心跳",
   "word-vote": "投票",
   "word-pre-vote": "预投票",

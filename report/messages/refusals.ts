@@ -141,7 +141,7 @@ export const refusalsChinese: Readonly<Record<keyof typeof refusalsEnglish, stri
   "error-code-of-file": "此代码属于场景 '{scenario}'，它不是 Faultline 自带的场景",
   "error-give-file": "请改为指定它的文件：faultline {command} FILE --topology {topology} --seed {seed}",
   "error-unknown-part": "--topology：模式 '{id}' 中没有名为 '{part}' 的{what:word}",
-  "error-case-option": "--{option}：案例已自带此项",
+  "error-case-option": "--{option}：用例已自带此项",
   "error-no-machine": "--host：没有机器 '{host}'",
   "error-no-finding": "--finding：本次运行中没有 '{kind}'",
   "error-findings": "其中有：{kinds}",

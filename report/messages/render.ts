@@ -58,7 +58,7 @@ function shown(
   others: Formats | undefined,
 ): string {
   if (value === undefined) return `{${name}}`;
-  if (format === undefined) return String(value);
+  if (format === undefined) return language === "zh-CN" ? withChineseUnit(String(value)) : String(value);
   if (format === "either") return String(value).replaceAll(", ", language === "zh-CN" ? " 或 " : " or ");
   if (format === "fault") return faultName(String(value), language);
   if (format === "metrics") {
@@ -71,6 +71,13 @@ function shown(
   return (others?.get(format) ?? formats.get(format))?.(value) ?? String(value);
 }
 
+/** Chinese has no space before a percent sign, and words for minutes and hours. Only a parameter that is just a figure changes. */
+function withChineseUnit(text: string): string {
+  const [, number, unit] = /^([\d.,]+) (%|min|h)$/.exec(text) ?? [];
+  if (number === undefined) return text;
+  return number + (unit === "%" ? "%" : unit === "min" ? " 分钟" : " 小时");
+}
+
 /**
  * Joins two pieces of a sentence. Chinese templates put spaces around parameters, which is right for Latin letters and digits;
  * between two Chinese characters, the space is removed.
@@ -78,6 +85,9 @@ function shown(
 function joined(left: string, right: string): string {
   if (/\p{Script=Han} $/u.test(left) && /^\p{Script=Han}/u.test(right)) return left.slice(0, -1) + right;
   if (/\p{Script=Han}$/u.test(left) && /^ \p{Script=Han}/u.test(right)) return left + right.slice(1);
+  // Full-width punctuation brings its own space.
+  if (/[）”]$/u.test(left) && /^ \p{Script=Han}/u.test(right)) return left + right.slice(1);
+  if (/\p{Script=Han} $/u.test(left) && right.startsWith("“")) return left.slice(0, -1) + right;
   return left + right;
 }
 

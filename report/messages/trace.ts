@@ -106,7 +106,7 @@ export const traceChinese: Readonly<Record<keyof typeof traceEnglish, string>> =
   "trace-connection-reset": "与 {peer} 的连接被重置",
   "trace-connection-timed-out": "与 {peer} 的连接超时",
   "trace-connection-refused": "{peer} 拒绝连接",
-  "trace-connection-unanswered": "{peer} 没有应答",
+  "trace-connection-unanswered": "{peer} 没有响应",
 
   "trace-bit-rotted": "{path:name} 的一个位翻转",
   "trace-buffer-changed-in-flight": "{path:name} 的缓冲区在写入途中被改动",

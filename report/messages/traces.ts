@@ -23,7 +23,7 @@ export const tracesEnglish = {
 
 /** The same in Simplified Chinese. */
 export const tracesChinese: Readonly<Record<keyof typeof tracesEnglish, string>> = {
-  "help-trace": "录制的操作轨迹：CSV、JSON，或 docs/workloads.md 列出的格式：",
+  "help-trace": "操作 trace：CSV、JSON，或 docs/workloads.md 列出的格式：",
   "help-trace-unit": "其中时间的单位：ns、100ns、us、ms 或 s；默认按格式或时间戳的数值判断，较小的数值按 ms 计",
   "help-trace-columns": "各列的名称，例如 time=when,key=id,size=length",
   "help-trace-most": "最多允许 N 个操作；默认 100,000",
@@ -34,8 +34,8 @@ export const tracesChinese: Readonly<Record<keyof typeof tracesEnglish, string>>
   "console-trace-untimed": "{count:count} 个操作，历时 {span:duration}（轨迹没有时间，假定每行间隔 1 毫秒）",
 
   "trace-example": "docs/workloads.md 说明了格式：时间、操作、键、值的大小",
-  "trace-is-plan": "这是一个案例或计划，而不是操作轨迹：请用 faultline replay 运行",
-  "error-trace-option": "--{option} 只用于录制的操作轨迹，而 {word} 不是",
+  "trace-is-plan": "这是一个用例或计划，而不是操作轨迹：请用 faultline replay 运行",
+  "error-trace-option": "--{option} 只用于操作 trace，而 {word} 不是",
   "error-columns": "--columns：'{text}' 没有指定列名",
   "error-columns-example": "写法如 time=when,key=id",
   "word-unit": "单位",

@@ -22,7 +22,7 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
   ["clients: the waits of '{1}' alone exceed the limit", "clients：仅 '{1}' 的等待时间就超过了 limit"],
   ["{1} schema {2}; this build reads schema {3}: {4}", "{1} 的 schema 为 {2}，当前构建只能读取 {3}：{4}"],
   ["a newer build wrote it", "它由更新的构建写出"],
-  ["draw or shrink it anew", "请重新生成或缩减"],
+  ["draw or shrink it anew", "请重新生成或最小化"],
   ["cluster.engine: there is no option '{1}'", "cluster.engine：没有选项 '{1}'"],
   ["cluster.engine: {1}", "cluster.engine：{1}"],
   ["clients[{1}].steps[{2}].operation: {3}", "clients[{1}].steps[{2}].operation：{3}"],

@@ -115,6 +115,10 @@ export const wordsEnglish = {
   "field-path": "path",
   "field-bytes": "bytes",
   "field-reason": "reason",
+  "field-from": "from",
+  "field-to": "to",
+  "field-packet": "packet",
+  "field-number": "number",
 } as const;
 
 /** The same in Simplified Chinese. */
@@ -202,7 +206,7 @@ export const wordsChinese: Readonly<Record<keyof typeof wordsEnglish, string>> =
   "field-version": "版本",
   "field-promised": "只跟随不早于此的 epoch",
   "field-branch": "分支",
-  "field-copy": "数据副本",
+  "field-copy": "全量数据",
   "field-digest": "摘要",
   "field-deposed": "已被取代",
   "field-failed": "已失效",
@@ -231,4 +235,8 @@ export const wordsChinese: Readonly<Record<keyof typeof wordsEnglish, string>> =
   "field-path": "路径",
   "field-bytes": "字节数",
   "field-reason": "原因",
+  "field-from": "来源",
+  "field-to": "目标",
+  "field-packet": "数据包",
+  "field-number": "编号",
 };

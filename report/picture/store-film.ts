@@ -143,7 +143,8 @@ export class StoreFilm {
       return { ...table, path, state: isGone ? "missing" : inputs.includes(table.number) ? "merging" : "live" };
     });
     // A read keeps the version in which it began, even if the node has loaded a newer one since.
-    const read = running ? index.reading.get(host)?.at(moment) : undefined;
+    // On a node's own disk, a file that is open outlives its deletion.
+    const read = running && database.follows ? index.reading.get(host)?.at(moment) : undefined;
     const old = read !== undefined && onDisk.get(read)?.state === "gone" ? this.named.get(read) : undefined;
     if (read !== undefined && old !== undefined)
       tables.push({ number: old.number, level: old.level, writes: old.writes, path: read, state: "missing" });

@@ -102,6 +102,23 @@ export async function doReaderTasks(language, { check, say, open, address }) {
   check(`${language}: a colleague sees the same step`, shown === seen, [shown, seen]);
   await colleague.page.close();
 
+  // The same from the results of the report, for every design that fails there.
+  await start("#verdicts");
+  const failures = page.locator(".short-failures button");
+  await failures.first().waitFor();
+  const count = await failures.count();
+  check(`${language}: the results offer short failures of several designs`, count >= 3, count);
+  for (let place = 0; place < count; place++) {
+    await page.click('a[href="#verdicts"]');
+    const title = (await failures.nth(place).locator("b").textContent())?.replace("▶ ", "");
+    await failures.nth(place).click();
+    await page.locator(".story .mark.wrong .caption").first().waitFor();
+    const steps = await page.locator(".story-steps button").count();
+    const lanes = await page.locator(".story-lanes").boundingBox();
+    const fits = lanes !== null && lanes.y + lanes.height <= 800;
+    check(`${language}: "${title}" is told in ${steps} steps on one screen`, steps <= 6 && fits, lanes);
+  }
+
   // Add a partition to a run.
   reader = await start("#m1/0/failover/wal-stream:semi/1/timeline");
   await page.waitForSelector(".plot-canvas");
