@@ -3,7 +3,7 @@
  * docs/writing-scenarios.md there. Installs it for all projects and from a git URL. Then tests libraries with it, as
  * docs/crash-testing.md describes, weighs it, and uses it with each supported version of fast-check.
  *
- * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "crash-test",
+ * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "init", "crash-test",
  * "fast-check" or "weight".
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -14,6 +14,7 @@ import { run } from "../support/run.js";
 import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
 import { checkTestRunners } from "./test-runners.js";
+import { checkFirstSteps } from "./first-steps.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall } from "./other-installs.js";
 
@@ -30,6 +31,7 @@ try {
   const parts = new Map([
     ["git", (home) => checkGitInstall(home, root)],
     ["test-runners", (home) => checkTestRunners(home, archive)],
+    ["init", (home) => checkFirstSteps(home, archive)],
     ["crash-test", (home) => checkCrashTest(home, archive)],
     ["fast-check", (home) => checkFastCheck(home, archive)],
     ["weight", (home) => checkWeight(home, archive)],
