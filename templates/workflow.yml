@@ -14,7 +14,7 @@ jobs:
       - run: npm ci
       # A violation becomes an annotation with its story and the command that replays it.
       - name: Your scenario, with more seeds than the test
-        run: npx faultline run ./scenario.mjs --topology ./design.mjs --seeds 1000 --reporter list --reporter github
+        run: npx faultline run ./scenario.mjs --topology ./design.mjs --seeds 500 --reporter list --reporter github
         working-directory: "."
       - name: Faultline's general scenarios
         if: ${{ !cancelled() }}

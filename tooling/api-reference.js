@@ -53,6 +53,19 @@ const PAGES = [
       { title: "Plans, machines and time", from: /./ },
     ],
   },
+  {
+    path: "docs/api-test.md",
+    module: "faultline/test",
+    entry: "cli/library/index.ts",
+    guide: "[Testing](testing.md)",
+    sections: [
+      {
+        title: "Running scenarios and plans",
+        from: /./,
+        reached: { "cli/library/failure.ts": ["FailureOptions"], "runs/run.ts": ["Verdict"] },
+      },
+    ],
+  },
 ];
 
 /** @typedef {{ name: string, file: string, code: string }} Declaration */

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import * as testing from "../../cli/library/index.ts";
 import * as scenarios from "../../scenarios/index.ts";
 import { apiReference } from "../../tooling/api-reference.js";
 import * as topologies from "../../topologies/index.ts";
@@ -14,6 +15,7 @@ test("the API reference is current; if not, run `npm run docs:api`", async () =>
 test.each([
   ["docs/api-topologies.md", topologies],
   ["docs/api-scenarios.md", scenarios],
+  ["docs/api-test.md", testing],
 ])("%s has everything that the module exports, with its type", (path, module) => {
   const page = read(path);
   expect(Object.keys(module).filter((name) => !page.includes(`\n### ${name}\n`))).toEqual([]);
