@@ -133,25 +133,19 @@ interface Lost extends Sent {
 
 /** Finds acknowledged messages that no poll returned, although a poll returned one with a higher offset. */
 function lostMessages(operations: readonly LogOperation[], logs: ReadonlyMap<string, KeyLog>): Lost[] {
-  const polled = new Map<string, Set<unknown>>();
   const highest = new Map<string, { readonly offset: number; readonly by: Operation }>();
-  for (const { operation, polled: messages } of operations) {
-    for (const { key, value, offset } of messages) {
-      const seen = polled.get(key);
-      if (seen === undefined) polled.set(key, new Set([identityOf(value)]));
-      else seen.add(identityOf(value));
+  for (const { operation, polled } of operations) {
+    for (const { key, offset } of polled) {
       if (offset !== undefined && offset > (highest.get(key)?.offset ?? -1))
         highest.set(key, { offset, by: operation });
     }
   }
-  return [...logs].flatMap(([key, { senders, places }]) =>
-    [...senders].flatMap(([identity, sent]): Lost[] => {
-      const top = highest.get(key);
-      const found = places.get(identity);
-      if (top === undefined || found === undefined || Math.max(...found) >= top.offset) return [];
-      return sent.by.outcome === "ok" && polled.get(key)?.has(identity) !== true ? [{ ...sent, later: top.by }] : [];
-    }),
-  );
+  return neverPolled(operations, logs).flatMap(({ key, identity, sent }): Lost[] => {
+    const top = highest.get(key);
+    const found = logs.get(key)?.places.get(identity);
+    if (top === undefined || found === undefined || Math.max(...found) >= top.offset) return [];
+    return [{ ...sent, later: top.by }];
+  });
 }
 
 /**
@@ -159,14 +153,25 @@ function lostMessages(operations: readonly LogOperation[], logs: ReadonlyMap<str
  * partition no later message shows whether they are lost or the consumers were only behind.
  */
 function unseenMessages(operations: readonly LogOperation[], logs: ReadonlyMap<string, KeyLog>): number {
-  const unseen = new Map([...logs].map(([key, { senders }]) => [key, new Map(senders)]));
   let lastPoll = -1;
-  for (const { operation, polls, polled } of operations) {
+  for (const { operation, polls } of operations) {
     if (polls && operation.outcome === "ok") lastPoll = Math.max(lastPoll, operation.start);
-    for (const { key, value } of polled) unseen.get(key)?.delete(identityOf(value));
   }
-  const sends = [...unseen.values()].flatMap((senders) => [...senders.values()]);
-  return sends.filter(({ by }) => by.outcome === "ok" && by.end < lastPoll).length;
+  return neverPolled(operations, logs).filter(({ sent }) => sent.by.end < lastPoll).length;
+}
+
+/** Returns the acknowledged messages that no poll returned. */
+function neverPolled(
+  operations: readonly LogOperation[],
+  logs: ReadonlyMap<string, KeyLog>,
+): { readonly key: string; readonly identity: Identity; readonly sent: Omit<Lost, "later"> }[] {
+  const left = new Map([...logs].map(([key, { senders }]) => [key, new Map(senders)]));
+  for (const { polled } of operations) {
+    for (const { key, value } of polled) left.get(key)?.delete(identityOf(value));
+  }
+  return [...left].flatMap(([key, senders]) =>
+    [...senders].flatMap(([identity, sent]) => (sent.by.outcome === "ok" ? { key, identity, sent } : [])),
+  );
 }
 
 /** Finds transactions that polled messages of one another, or messages that were sent only after the poll. */
