@@ -63,7 +63,7 @@ describe("Raft as written", () => {
 
   test("violates its promises in the saved cases, while ReadIndex keeps them", async () => {
     const kept = [...keptCases().values()].filter((found) => found.plan.topology === "raft:as-written");
-    expect(kept.length).toBe(2);
+    expect(kept.length).toBe(3);
     for (const found of kept) {
       const careful = { ...found.plan, topology: "raft:read-index" };
       const { verdict } = await runPlan(careful, { drain: new NodeDrain() });
