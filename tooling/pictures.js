@@ -28,7 +28,7 @@ async function firstScreen(page) {
 
 /** Plays the story of the shared disk's card with a clock of its own, so that the frames do not depend on the machine's speed. @param {Page} page */
 async function storyFrames(page) {
-  await page.setViewportSize({ width: 1180, height: 800 });
+  await page.setViewportSize({ width: 1280, height: 800 });
   await page.clock.install({ time: 0 });
   await page.goto(address);
   await page.locator('[data-design="shared-disk"] a[href*="/story"]').first().dispatchEvent("click");
