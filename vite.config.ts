@@ -29,8 +29,8 @@ export default defineConfig({
       output: {
         entryFileNames: "[name].js",
         chunkFileNames: "[name]-[hash].js",
-        // Halves what is installed, and what every thread reads anew. Stacks still name their functions.
-        minify: { compress: false, mangle: { keepNames: true } },
+        // A third less to install, and for every thread to read anew. Stacks still name their functions.
+        minify: { compress: { keepNames: { function: true, class: true } }, mangle: { keepNames: true } },
       },
     },
   },

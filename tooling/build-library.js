@@ -98,8 +98,6 @@ async function bundle(outDir, entries, format) {
       target: "node20.19",
       outDir,
       emptyOutDir: false,
-      // Node prints the line that threw an uncaught error, which would be the whole file.
-      minify: false,
       license: { fileName: `licenses-${format}.md` },
       rolldownOptions: {
         input,
@@ -109,7 +107,13 @@ async function bundle(outDir, entries, format) {
           entryFileNames: `[name].${extension}`,
           chunkFileNames: `[name]-[hash].${extension}`,
           // Editors take the comments from the declarations.
-          comments: { jsdoc: false },
+          comments: false,
+          // The lines stay, because Node prints the one that threw an uncaught error. Stacks still name their functions.
+          minify: {
+            compress: { keepNames: { function: true, class: true } },
+            mangle: { keepNames: true },
+            codegen: { removeWhitespace: false },
+          },
         },
       },
     },
