@@ -20,6 +20,7 @@ const manifest = JSON.parse(readFileSync(join(import.meta.dirname, "../../packag
 const PROPERTY = `
 import * as fc from "fast-check";
 import { planArbitrary, type Plan } from "faultline/scenarios";
+import * as faultline from "faultline/test";
 import scenario from "./my-scenario.mjs";
 
 const operations = (plan: Plan) => plan.clients.flatMap((client) => client.steps).length;
@@ -30,6 +31,11 @@ const property = fc.asyncProperty(plans, async (plan) => {
   return operations(plan) === 0;
 });
 await fc.assert(property, { seed: 1 }).catch(() => console.log(plans instanceof fc.Arbitrary, fewest));
+
+const holds = async (plan: Plan) => (await faultline.runPlan(plan)).verdict === "holds";
+await fc.assert(fc.asyncProperty(faultline.planArbitrary(scenario, "single"), holds), { seed: 1, numRuns: 2 });
+const failing = fc.asyncProperty(faultline.planArbitrary(scenario, "single"), async (plan) => operations(plan) === 0);
+await fc.assert(failing, { seed: 1 }).catch((error) => console.log(/Shrunk [1-9]/.test(String(error))));
 `;
 
 /**
@@ -114,6 +120,6 @@ export async function checkFastCheck(folder, archive) {
     const compiled = await run([process.execPath, compiler], home);
     check(`fast-check ${version}: all types resolve in a strict project`, compiled.status === 0, compiled.stdout);
     const { stdout } = await run([node, "property.js"], home);
-    check(`fast-check ${version}: a plan is shrunk to one operation`, stdout === "true 1\n", stdout);
+    check(`fast-check ${version}: plans are run and shrunk`, stdout === "true 1\ntrue\n", stdout);
   }
 }
