@@ -44,6 +44,8 @@ export const storyEnglish = {
     "{writer} acknowledged the change of {key} before any node had applied it, and {successor} took over without it.",
   "story-why-not-committed":
     "{writer} acknowledged the change of {key} as entry {entry} when only entry {commit} was committed. No node had applied it when the read began, so reading from the leader would not have helped.",
+  "story-why-acknowledged-early":
+    "{writer} acknowledged {key} = {value:value} {early:duration} before any node had stored it, and the read began in between.",
   "story-why-not-applied":
     "{writer} acknowledged {key} = {value:value} {early:duration} before any node had applied it, so reading from another node would not have helped.",
   "story-why-copy-early":
@@ -224,6 +226,8 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
     "{writer} 在任何节点应用之前就确认了对 {key} 的变更，随后接任的 {successor} 没有这条变更。",
   "story-why-not-committed":
     "{writer} 确认对 {key} 的变更（第 {entry} 条）时，只提交到了第 {commit} 条。读开始时还没有节点应用它，所以改从 Leader 读也没有用。",
+  "story-why-acknowledged-early":
+    "{writer} 确认 {key} = {value:value} 之后 {early:duration} 才有节点存入它，而读请求正好在这期间开始。",
   "story-why-not-applied":
     "{writer} 确认 {key} = {value:value} 之后 {early:duration} 才有节点应用它，所以换一个节点读也没有用。",
   "story-why-copy-early":

@@ -66,10 +66,13 @@ function isVisible({ trace, operations }: ToldRun, { versions }: Lineage): boole
 }
 
 /** The change was acknowledged before any node had applied it. */
-async function acknowledgedEarly({ run, change, first, since, params }: StoredMiss): Promise<Trail | undefined> {
+async function acknowledgedEarly({ run, change, first, since, at, params }: StoredMiss): Promise<Trail | undefined> {
   const { completed, node = "" } = change;
   if (first.time <= completed || first.time <= since || replicaOf(first).group !== undefined) return undefined;
-  const unapplied = told("why-not-applied", { ...params, writer: node, early: first.time - completed });
+  const early = { ...params, writer: node, early: first.time - completed };
+  // Some node stored it during the read, so another one might have had it in time.
+  if (first.index < at.index) return { clues: [], why: told("why-acknowledged-early", early) };
+  const unapplied = told("why-not-applied", early);
   return { clues: [], why: (await notCommitted(run, change, params)) ?? unapplied };
 }
 
