@@ -45,7 +45,7 @@ const ci: Suite = {
     { scenario: "list-append", seeds: 6 },
     { scenario: "ycsb", seeds: 20 },
     { scenario: "hot-key", topologies: ["single"], seeds: 100 },
-    { scenario: "hot-key", topologies: ["wal-stream:semi", "raft:read-index"], seeds: 4 },
+    { scenario: "hot-key", topologies: ["wal-stream:semi", "raft:read-index", "sharded:read-index"], seeds: 4 },
     { scenario: "steady-load", seeds: 1 },
     { scenario: "broken-disk", seeds: 100 },
     { scenario: "failover", seeds: 6 },

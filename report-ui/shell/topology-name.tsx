@@ -8,7 +8,7 @@ import { usePage } from "./page.ts";
 export function DesignWords({ topology }: { readonly topology: string }) {
   const language = usePage().language.value;
   return (
-    <span class="design-label" data-design={familyOf(topology)}>
+    <span class="design-label" data-design={familyOf(topology)} title={topology}>
       {wordsFor(topology, language) ?? topology}
     </span>
   );
@@ -20,7 +20,8 @@ export function DesignLabel({ topology }: { readonly topology: string }) {
   const words = language === "zh-CN" ? wordsFor(topology, language) : undefined;
   return (
     <span class="design-label" data-design={familyOf(topology)}>
-      {words ?? topology} {words !== undefined && <span class="design-id">{topology}</span>}
+      {words === undefined ? topology : `${words} `}
+      {words !== undefined && <span class="design-id">{topology}</span>}
     </span>
   );
 }

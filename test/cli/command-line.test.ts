@@ -30,7 +30,7 @@ describe("invalid arguments are answered in one line, with valid ones, and exit 
     ["list raftt", "no name or summary contains 'raftt'", "did you mean"],
     ["completion", "which shell?", "bash, zsh, fish"],
     ["completion basch", "unknown shell 'basch'", "did you mean 'bash'?"],
-    ["run compaction-race stale-manifest", "unexpected word 'stale-manifest'", ""],
+    ["replay compaction-race stale-manifest", "unexpected word 'stale-manifest'", ""],
     ["run compaction-race --seed 1 --seed 2", "--seed is given twice (1, 2)", "give --seed once"],
     ["run compaction-race --topology single --topology single", "--topology single is given twice", ""],
     ["run", "which scenario?", "--suite ci"],

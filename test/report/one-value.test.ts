@@ -42,7 +42,9 @@ const ALL = Object.values(FIGURE_GROUPS).flat();
 /** Returns the figure that a column shows. Columns of different groups have the same heads, so the first one counts. */
 function figureUnder(head: string, ids: readonly string[]): string {
   if (head === say("head-summary-rto")) return "writes-back";
-  const id = ids.find((each) => [say(`head-measured-${each}`), say(`measured-${each}`)].includes(head));
+  const id = ids.find((each) =>
+    [say(`head-measured-${each}`), say(`measured-${each}`), say(`lesson-measured-${each}`)].includes(head),
+  );
   if (id === undefined) throw new Error(`no figure has the head "${head}"`);
   return id;
 }
@@ -71,7 +73,7 @@ function inPageTables(page: Drawn): Found[] {
       row
         .all("td")
         .map((cell, column): Found => [
-          row.all("th")[0]?.text ?? "",
+          row.all(".design-label")[0]?.attributes.get("title") ?? row.all("th")[0]?.text ?? "",
           figures[column] ?? "",
           cell.childNodes[0]?.text ?? "",
         ]),

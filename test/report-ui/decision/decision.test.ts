@@ -11,7 +11,9 @@ import { holding, reportOf, single, violating } from "../../report/support/suite
 import { draw, type Drawn } from "../support/drawn.ts";
 
 const EMPTY = reportOf([]);
-const screen = (report: SuiteReport, hash = ""): Drawn => draw(h(ComparisonScreen, { report }), hash);
+// Unless the address names a figure, the tables are only drawn a moment later.
+const screen = (report: SuiteReport, hash = "#comparison?"): Drawn =>
+  draw(h(ComparisonScreen, { report }), `${hash}&figure=highest-rate`);
 const rowOf = (page: Drawn, design: string): Drawn | undefined =>
   page
     .all(".candidates")[0]
