@@ -13,7 +13,7 @@ import { draw, type Drawn } from "../support/drawn.ts";
 const EMPTY = reportOf([]);
 // Unless the address names a figure, the tables are only drawn a moment later.
 const screen = (report: SuiteReport, hash = "#comparison?"): Drawn =>
-  draw(h(ComparisonScreen, { report }), `${hash}&figure=highest-rate`);
+  draw(h(ComparisonScreen, { report }), hash.includes("figure=") ? hash : `${hash}&figure=highest-rate`);
 const rowOf = (page: Drawn, design: string): Drawn | undefined =>
   page
     .all(".candidates")[0]
