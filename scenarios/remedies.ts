@@ -28,6 +28,12 @@ const REPAIRS: readonly Repair[] = [
   },
   { of: "shared-disk:as-written", advice: "all-mitigations", topology: "shared-disk:careful" },
   { of: "wal-stream:async:as-written", advice: "number-entries", topology: "wal-stream:async" },
+  {
+    of: "wal-stream:semi:as-written",
+    prevents: ["lost-write"],
+    advice: "promote-most-advanced",
+    topology: "wal-stream:semi",
+  },
   { of: "wal-stream:semi:as-written", advice: "wait-then-show", topology: "wal-stream:semi" },
   { of: "wal-stream:full:as-written", advice: "read-from-primary", topology: "wal-stream:full" },
   { of: "raft:as-written", advice: "commit-and-confirm", topology: "raft:read-index" },

@@ -234,7 +234,7 @@ export function Messages({ scene, stage, words }: LayerProps) {
         const text = isNamed
           ? fitted(`${dropped ? "✕ " : ""}${messageName(sent, words.language).name}`, 150, SMALL)
           : "";
-        const width = isNamed ? widthOf(text, SMALL) + 12 : 8;
+        const width = isNamed ? widthOf(text, 7) + 12 : 8;
         const height = isNamed ? 17 : 8;
         return (
           <g key={place} class={`message${dropped ? " dropped" : ""}`}>

@@ -133,6 +133,7 @@ export const storyEnglish = {
   "story-remedy-without-switch": "Do without the change that the name of this mode adds to its base.",
   "story-remedy-number-entries":
     "Give each entry a position, so that a replica notices a gap and asks for what it has missed.",
+  "story-remedy-promote-most-advanced": "Ask the replicas how far they are, and promote the one with the longest log.",
   "story-remedy-wait-then-show": "Wait for the replicas first, and only then let readers see a write.",
   "story-remedy-read-from-primary":
     "Show a write only once the replicas have it. They still apply it at different times, so read from the primary or within a session.",
@@ -296,6 +297,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-remedy-all-mitigations": "只加一项防护措施不够，必须全部启用。",
   "story-remedy-without-switch": "撤销此模式对基础模式所做的改动。",
   "story-remedy-number-entries": "给每条日志编号，从节点就能发现缺口并补齐。",
+  "story-remedy-promote-most-advanced": "先询问各从节点的进度，提升日志最长的那一个。",
   "story-remedy-wait-then-show": "等从节点确认后，再让写入可见。",
   "story-remedy-read-from-primary":
     "从节点确认后才让写入可见。各节点应用的时刻仍有先后，所以要从主节点读，或在会话内读。",

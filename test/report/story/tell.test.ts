@@ -35,6 +35,7 @@ describe("a value that is wrong", () => {
   test("was left behind when a replica without it was promoted", async () => {
     const found = await firstTold("stale-promotion", "wal-stream:semi:as-written", "lost-write");
     expect(found.story.why).toMatchObject({ id: "story-why-left-behind", params: { successor: "node-2" } });
+    expect(found.story.remedy).toMatchObject({ message: { id: "story-remedy-promote-most-advanced" }, holds: true });
     expect(kindsOf(found)).toEqual(expect.arrayContaining(["key-stored", "client-answered", "epoch-began"]));
   });
 
