@@ -7,7 +7,7 @@ import { drawPlan } from "../../../runs/draw-plan.ts";
 import type { Plan } from "../../../runs/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { untruths } from "./untruths.ts";
 
@@ -42,6 +42,18 @@ export async function firstTold(scenario: string, topology: string, kind: string
     if (found.story !== undefined) return found;
   }
   throw new Error(`no ${kind} in 20 seeds`);
+}
+
+/** Tells the first finding of the first seed that has any. `told` checks the story against its run. */
+export async function expectTrueStory(scenario: string, topology: string, seeds: number): Promise<void> {
+  let plan: Plan | undefined;
+  for (let seed = 1; seed <= seeds && plan === undefined; seed++) {
+    const drawn = planOf(scenario, topology, seed);
+    const { verdict, shownBy } = await runPlan(drawn, { drain: new NodeDrain(), unmeasured: true });
+    if (verdict === "violated") plan = shownBy ?? drawn;
+  }
+  const { story } = await told(plan);
+  expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
 }
 
 function textOf({ title, steps, why, remedy }: Story, language = "en"): string {
