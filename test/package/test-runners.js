@@ -33,6 +33,6 @@ export async function checkTestRunners(home, archive) {
   const node = await run([process.execPath, "--test-reporter=tap", "node.mjs"], home);
   check("faultline/test works in node:test", node.stdout.includes("# pass 3"), node.stdout);
   const jest = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--testTimeout=300000"];
-  const { stderr } = await run([process.execPath, ...jest], home);
-  check("faultline/test works in jest", stderr.includes("3 passed"), stderr);
+  const { stdout } = await run([process.execPath, ...jest, "--json"], home);
+  check("faultline/test works in jest", stdout.includes('"numPassedTests":3,'), stdout);
 }
