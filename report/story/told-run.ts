@@ -1,4 +1,5 @@
 import type { Machines } from "../timeline/lanes.ts";
+import { countUntil } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { RetainedTrace, TraceRecord } from "../../sim/trace.ts";
 import type { FieldChange } from "./field-history.ts";
@@ -14,7 +15,7 @@ export interface ToldRun {
 
 /** Returns the records of a span of true time, both ends included. */
 export function recordsIn({ trace: { records } }: ToldRun, from: number, to: number): readonly TraceRecord[] {
-  return records.slice(countBefore(records, from), countBefore(records, to + 1));
+  return records.slice(countUntil(records, from - 1), countUntil(records, to));
 }
 
 /** Returns the last record up to a time, on one of the hosts if any of them has one. */
@@ -25,16 +26,6 @@ export function lastRecord(run: ToldRun, time: number, hosts: readonly string[])
   return last !== undefined && last.time === time
     ? (past.findLast((record) => record.time === time && isOwn(record)) ?? last)
     : (past.findLast(isOwn) ?? last);
-}
-
-function countBefore(records: readonly TraceRecord[], time: number): number {
-  let [from, to] = [0, records.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if ((records[middle] as TraceRecord).time < time) from = middle + 1;
-    else to = middle;
-  }
-  return from;
 }
 
 /** A message is followed back through at most this many steps of the node, such as a wait for the processor or the disk. */

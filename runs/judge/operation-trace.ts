@@ -38,7 +38,7 @@ export function traceOfRead(
 }
 
 /** Counts the records up to a time by bisection: they are in order of time, and there are many for each operation. */
-function countUntil(records: readonly TraceRecord[], time: number): number {
+export function countUntil(records: readonly TraceRecord[], time: number): number {
   let [from, to] = [0, records.length];
   while (from < to) {
     const middle = (from + to) >>> 1;
