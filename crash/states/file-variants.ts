@@ -3,6 +3,7 @@ import { pageAfterCrash, possibleFate, sizeAfterCrash } from "../../sim/fs/crash
 import {
   garbageOption,
   pageFate,
+  sizesOf,
   tornOption,
   type CrashChoice,
   type PageChoice,
@@ -80,13 +81,17 @@ export function fileVariants(
   random: RandomStream,
   sampling: Sampling,
 ): { readonly variants: readonly FileVariant[]; readonly isSample: boolean } {
-  const sizes = size?.choice.options ?? 1;
-  const chosenSizes = Array.from({ length: sizes }, (_, option) => sizeAfterCrash(file, option, floor));
+  const possible = size?.choice ?? sizesOf(file);
+  const { latest } = possible;
+  const sizes = possible.sizes.length;
+  const chosenSizes = possible.sizes.map((_, option) => sizeAfterCrash(possible, option, floor));
+  // A size inside a write leaves the same pages as the size at its end.
+  const wholeSizes = chosenSizes.slice(0, latest + 1);
   // A sparse draw must not spend its one page on one whose content the size decides, as in a new file on ext4.
   const isDecided = (choice: PageChoice): boolean => {
     const { page, touching } = choice;
     // The later the size, the more of the page's writes must have reached the disk with it.
-    const covering = chosenSizes.filter((chosen) => inside(choice, chosen));
+    const covering = wholeSizes.filter((chosen) => inside(choice, chosen));
     return [...covering.slice(0, 1), ...covering.slice(-1)].every((chosen) => {
       const versionUnder = (version: number): number =>
         possibleFate(volume.crashModel, file, page, touching, { ...UNTOUCHED, version }, chosen, floor).version;
@@ -124,14 +129,14 @@ export function fileVariants(
     }
     for (let draw = 0; draw < draws; draw++) {
       if (sampling === "sparse" && draw % 4 !== 0 && lists.length > 0) {
-        add(random.chance(3, 4) ? sizes - 1 : random.below(sizes), drawSparse(lists, none, all, random));
+        add(random.chance(3, 4) ? latest : random.below(sizes), drawSparse(lists, none, all, random));
         continue;
       }
       const drawn = lists.map((list) => random.pick(list));
       add(random.below(sizes), drawn);
     }
   }
-  add(sizes - 1, all);
+  add(latest, all);
   const [first] = [...found.values()].filter(({ options }) => options.every((option) => option === 0));
   const others = [...found.values()].filter((variant) => variant !== first);
   return { variants: first === undefined ? others : [first, ...others], isSample };

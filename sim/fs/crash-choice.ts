@@ -1,7 +1,7 @@
 import type { RandomStream } from "../../host/random.ts";
 import type { DirectoryInode, DirectoryOperation, FileInode } from "./inode.ts";
 import { PAGE_BYTES, pagesOf } from "./page.ts";
-import { TRUNCATION } from "./data-entry.ts";
+import { TRUNCATION, type DataEntry } from "./data-entry.ts";
 import type { Volume } from "./volume.ts";
 
 /**
@@ -33,12 +33,17 @@ export interface SizeAfterCrash {
   readonly entries: number;
 }
 
-/** Which of the sizes that a file has had is on the disk. */
-export interface SizeChoice {
+/** The sizes that a file may have after a crash; see {@link sizesOf}. */
+export interface Sizes {
+  readonly sizes: readonly SizeAfterCrash[];
+  /** The index of the file's latest size. The sizes after it end inside a write. */
+  readonly latest: number;
+}
+
+/** Which size of a file is on the disk. */
+export interface SizeChoice extends Sizes {
   readonly kind: "size";
   readonly file: FileInode;
-  /** The possible sizes; see {@link sizesOf}. */
-  readonly sizes: readonly SizeAfterCrash[];
   readonly options: number;
 }
 
@@ -65,6 +70,12 @@ export interface PageFate {
   readonly torn: number;
   readonly garbage: boolean;
 }
+
+/**
+ * A write with more page boundaries than this is cut only at this many, evenly spread from its first to its last.
+ * Otherwise, listing the contents of a file would take time in proportion to the square of its size.
+ */
+const MAX_SIZES_INSIDE = 16;
 
 const SECTORS_A_PAGE = 8;
 /** The number of sector sets that are neither empty nor the whole page. */
@@ -114,9 +125,9 @@ export function isJournaled({ orders }: JournalChoice, { order }: DirectoryOpera
 
 function fileChoices(volume: Volume, file: FileInode): CrashChoice[] {
   const { durableSize } = file.unsynced;
-  const sizes = sizesOf(file);
+  const { sizes, latest } = sizesOf(file);
   const choices: CrashChoice[] = [];
-  if (sizes.length > 1) choices.push({ kind: "size", file, sizes, options: sizes.length });
+  if (sizes.length > 1) choices.push({ kind: "size", file, sizes, latest, options: sizes.length });
   const strict = volume.options.crashModel === "strict";
   const tears = volume.options.sectorBytes < PAGE_BYTES;
   for (const [page, touching] of touchedPages(file)) {
@@ -129,18 +140,36 @@ function fileChoices(volume: Volume, file: FileInode): CrashChoice[] {
   return choices;
 }
 
-/** Lists a file's durable size, then each size its log led to. A rewrite of the whole file counts as one step. */
-export function sizesOf({ unsynced }: FileInode): SizeAfterCrash[] {
+/**
+ * Lists a file's durable size, then each size its log led to, then the sizes inside its writes. Those come last, so
+ * that saved outcomes keep their meaning. A rewrite of the whole file counts as one step.
+ */
+export function sizesOf({ unsynced }: FileInode): Sizes {
   const { entries, durableSize, base, rewrites } = unsynced;
-  const sizes = [{ size: durableSize, entries: 0 }];
-  entries.forEach(({ sizeAfter }, index) => {
+  const whole = [{ size: durableSize, entries: 0 }];
+  const inside: SizeAfterCrash[] = [];
+  entries.forEach((entry, index) => {
     const rewrite = rewrites.find(({ from, to }) => base + index >= from && base + index < to);
-    const changes = sizeAfter !== (sizes.at(-1) as SizeAfterCrash).size;
-    if (rewrite === undefined ? changes : base + index === rewrite.to - 1) {
-      sizes.push({ size: sizeAfter, entries: index + 1 });
+    const before = (whole.at(-1) as SizeAfterCrash).size;
+    if (rewrite === undefined ? entry.sizeAfter !== before : base + index === rewrite.to - 1) {
+      whole.push({ size: entry.sizeAfter, entries: index + 1 });
     }
+    if (rewrite === undefined) for (const size of sizesInside(entry, before)) inside.push({ size, entries: index + 1 });
   });
-  return sizes;
+  return { sizes: [...whole, ...inside], latest: whole.length - 1 };
+}
+
+/**
+ * Returns the sizes that a file passes through while a write extends it. ext4 moves the size to the end of each batch
+ * of pages that it writes back (`mpage_map_and_submit_extent`), and after a direct write only once.
+ */
+function sizesInside({ position, length, sizeAfter, direct }: DataEntry, sizeBefore: number): number[] {
+  if (length === TRUNCATION || direct) return [];
+  const first = Math.floor(Math.max(position, sizeBefore) / PAGE_BYTES) + 1;
+  const boundaries = pagesOf(sizeAfter) - first;
+  const count = Math.min(boundaries, MAX_SIZES_INSIDE);
+  const stride = count > 1 ? (boundaries - 1) / (count - 1) : 0;
+  return Array.from({ length: Math.max(0, count) }, (_, at) => (first + Math.round(at * stride)) * PAGE_BYTES);
 }
 
 /** Lists the pages that unsynced entries touch, in order, each with the indexes of those entries in the log. */
@@ -214,7 +243,7 @@ export function drawOutcome(choices: readonly CrashChoice[], random: RandomStrea
       case "journal":
         return random.below(choice.options);
       case "size":
-        return survives(choice.file) ? choice.options - 1 : random.below(choice.options);
+        return survives(choice.file) ? choice.latest : random.below(choice.options);
       case "page":
         return drawPage(choice, survives(choice.file), random);
     }

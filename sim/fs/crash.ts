@@ -8,6 +8,7 @@ import {
   type CrashChoice,
   type PageFate,
   type SizeAfterCrash,
+  type Sizes,
 } from "./crash-choice.ts";
 import type { DirectoryInode, DirectoryOperation, FileInode } from "./inode.ts";
 import { PAGE_BYTES, pagesOf } from "./page.ts";
@@ -85,7 +86,7 @@ export function applyCrash(volume: Volume, choices: readonly CrashChoice[], outc
   });
   const tally: Tally = { kept: 0, lost: 0, torn: 0 };
   for (const file of files) {
-    const size = sizeAfterCrash(file, sizes.get(file) ?? 0, floors.get(file) ?? 0);
+    const size = sizeAfterCrash(sizesOf(file), sizes.get(file) ?? 0, floors.get(file) ?? 0);
     crashFile(volume, file, size, fates.get(file) ?? new Map<number, PageFate>(), floors.get(file) ?? 0, tally);
   }
   const filesLost = rebuildFromDurable(volume);
@@ -114,10 +115,10 @@ function replayDirectoryOperation(directory: DirectoryInode, operation: Director
 }
 
 /** Decodes an option of a file's size choice. @param floor entries that an ordered file system has certainly written */
-export function sizeAfterCrash(file: FileInode, option: number, floor: number): SizeAfterCrash {
-  const sizes = sizesOf(file);
-  const min = sizes.findLastIndex(({ entries }) => entries <= floor);
-  return sizes[Math.max(option, min)] as SizeAfterCrash;
+export function sizeAfterCrash({ sizes, latest }: Sizes, option: number, floor: number): SizeAfterCrash {
+  const chosen = sizes[option] as SizeAfterCrash;
+  if (chosen.entries > floor) return chosen;
+  return sizes.findLast(({ entries }, at) => at <= latest && entries <= floor) as SizeAfterCrash;
 }
 
 function crashFile(

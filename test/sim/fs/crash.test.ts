@@ -268,10 +268,27 @@ describe("under the other crash models", () => {
       (disk) => {
         if (names(disk) === "") return;
         const content = contentOf(disk, "/f");
-        expect(content.length % 3000).toBe(0);
+        expect(content.length % 3000 === 0 || content.length % PAGE === 0).toBe(true);
         expect(content.every((byte) => byte === 0x64)).toBe(true);
       },
     );
+  });
+
+  it.each(["strict", "ordered"] as const)("%s: a file's size may end at a page inside a write", async (crashModel) => {
+    const sizesAfter = async (bytes: number): Promise<number[]> => {
+      const write = async (fs: FileSystem): Promise<void> => {
+        const handle = await fs.open("/f", CREATE);
+        await handle.write(text("old"), 0, 3, 0);
+        await handle.sync();
+        await fs.syncDirectory("/");
+        await handle.write(text("d".repeat(bytes)), 0, bytes, 3);
+      };
+      const sizes = await overSeeds(40, { crashModel }, write, (disk) => contentOf(disk, "/f").length);
+      return [...new Set(sizes)].sort((a, b) => a - b);
+    };
+    expect(await sizesAfter(10_000)).toEqual([3, PAGE, 2 * PAGE, 10_003]);
+    const inside = (await sizesAfter(40 * PAGE)).filter((size) => size % PAGE === 0);
+    expect(inside.some((size) => size > 20 * PAGE)).toBe(true);
   });
 
   it("ordered: if the block already existed, the size may survive without the new data (ext4_da_write_end)", async () => {
