@@ -7,7 +7,10 @@ export interface ConnectionOptions {
    * KiB.
    */
   readonly sendBuffer: number;
-  /** The receive window: bytes in flight to the receiving node or not read by it yet. Default: 1 MiB. */
+  /**
+   * The limit to which the receive window grows: bytes in flight to the receiving node or not read by it yet. Default: 3
+   * MiB, the half of tcp_rmem's maximum of 6 MiB that is left for data (ip-sysctl).
+   */
   readonly receiveWindow: number;
   /**
    * The minimum retransmission timeout. Default: 200 ms, Linux's TCP_RTO_MIN. On slow links, the timeout is twice the
@@ -17,8 +20,8 @@ export interface ConnectionOptions {
   /** The initial retransmission timeout of a SYN. Default: 1 s (RFC 6298, 2.1). */
   readonly initialRetransmission: Duration;
   /**
-   * The number of SYN retransmissions. Default: 6, Linux's tcp_syn_retries (tcp(7)). They are sent after 1, 3, 7, 15,
-   * 31 and 63 s; the attempt fails after 127 s.
+   * The number of SYN retransmissions after the {@link LINEAR_SYN_TIMEOUTS}. Default: 6, Linux's tcp_syn_retries
+   * (ip-sysctl). All ten are sent after 1, 2, 3, 4, 5, 7, 11, 19, 35 and 67 s; the attempt fails after 131 s.
    */
   readonly attempts: number;
   /**
@@ -30,6 +33,12 @@ export interface ConnectionOptions {
   /** The maximum number of connections waiting for accept(). Further SYNs are ignored. Default: 128. */
   readonly backlog: number;
 }
+
+/** The number of SYN retransmissions that do not double the timeout: tcp_syn_linear_timeouts, since Linux 6.5. */
+export const LINEAR_SYN_TIMEOUTS = 4;
+
+/** The receive window of a new connection: the half of tcp_rmem's default of 128 KiB that is left for data. */
+export const INITIAL_WINDOW = 64 * 1024;
 
 /** The maximum retransmission timeout: Linux's TCP_RTO_MAX. */
 const LONGEST_RETRANSMISSION: Duration = 120 * SECOND;
@@ -43,7 +52,7 @@ export function retransmissionWait(first: Duration, retransmissions: number): Du
 
 export const defaultConnectionOptions: ConnectionOptions = Object.freeze({
   sendBuffer: 256 * 1024,
-  receiveWindow: 1024 * 1024,
+  receiveWindow: 3 * 1024 * 1024,
   minimumRetransmission: 200 * MILLISECOND,
   initialRetransmission: 1 * SECOND,
   attempts: 6,

@@ -6,7 +6,7 @@ import type { Incarnation } from "../incarnation.ts";
 import type { EventToken } from "../kernel.ts";
 import type { Task } from "../task.ts";
 import { ResetPacket, SimulatedConnection } from "./connection.ts";
-import { retransmissionWait } from "./connection-options.ts";
+import { LINEAR_SYN_TIMEOUTS, retransmissionWait } from "./connection-options.ts";
 import type { HostStack } from "./host-stack.ts";
 import type { Link } from "./link.ts";
 import { Packet, SEGMENT_HEADER } from "./packet.ts";
@@ -68,7 +68,7 @@ export class Handshake {
     const { kernel, options } = this.host;
     const roundTrip = this.forward.typicalDelay + this.reverse.typicalDelay;
     const first = Math.max(options.initialRetransmission, 2 * roundTrip);
-    const due = this.sentAt + retransmissionWait(first, this.sends - 1);
+    const due = this.sentAt + retransmissionWait(first, Math.max(0, this.sends - 1 - LINEAR_SYN_TIMEOUTS));
     const fire = (): void => {
       this.timer = undefined;
       this.retry();
@@ -145,7 +145,7 @@ export class Handshake {
 
   private retry(): void {
     if (this.over) return;
-    if (this.sends > this.host.options.attempts) this.fail("ETIMEDOUT");
+    if (this.sends > LINEAR_SYN_TIMEOUTS + this.host.options.attempts) this.fail("ETIMEDOUT");
     else this.begin();
   }
 

@@ -10,6 +10,8 @@ import type { PacketFacts, Verdict } from "./rule.ts";
 
 const SECOND = 1_000_000_000;
 const MILLION = 1_000_000;
+/** The size of an Ethernet frame with the usual MTU of 1,500 bytes. */
+const FRAME_BYTES = 1_514;
 
 /**
  * A packet that is delayed by at least this many nanoseconds is reported to its sender, whose connection may time out.
@@ -163,14 +165,15 @@ export class Link {
       return;
     }
     const departure = this.departure(packet.size);
-    if (profile.loss > 0 && this.random("loss").chance(profile.loss, MILLION)) {
+    const repair = profile.loss > 0 ? this.repairTime(packet) : 0;
+    if (repair === undefined) {
       this.lose(packet, "loss");
       return;
     }
     // Add the scheduler's delay before enforcing the order of packets. Added later, it could reorder packets on a link
     // that keeps their order.
     const jitter = drawLongTailed(this.latency, profile.jitter) + kernel.scheduler.delay(packet.eventKind, this.to);
-    let arrival = departure + profile.latency + jitter;
+    let arrival = departure + profile.latency + jitter + repair;
     if (profile.reordering > 0 && this.random("reordering").chance(profile.reordering, MILLION)) {
       arrival += 1 + this.random("reordering").below(4 * this.typicalDelay + 1);
       this.counters.reordered++;
@@ -188,6 +191,26 @@ export class Link {
       this.counters.duplicated++;
       this.arriveAfter(copy, departure - now + profile.latency + again, Fate.REPEATED);
     }
+  }
+
+  /**
+   * Draws the loss of each Ethernet frame of a packet. Returns how long it takes to make up for them, or undefined if
+   * the packet is lost. A datagram needs all its fragments. TCP learns of a gap from the frames after it and fills it
+   * in a round trip (RFC 8985), so only the loss of the last frame is left to the sender's timer.
+   */
+  private repairTime({ kind, size }: Packet): Duration | undefined {
+    const random = this.random("loss");
+    const lostOf = (frames: number): number => {
+      let lost = 0;
+      for (let frame = 0; frame < frames; frame++) if (random.chance(this.profile.loss, MILLION)) lost++;
+      return lost;
+    };
+    if (lostOf(1) > 0) return undefined;
+    let missing = lostOf(Math.ceil(size / FRAME_BYTES) - 1);
+    if (kind === "datagram" && missing > 0) return undefined;
+    let time = 0;
+    for (; missing > 0; missing = lostOf(missing)) time += 2 * this.typicalDelay;
+    return time;
   }
 
   /** Returns when the last byte of the packet has left, after all earlier packets of the link and the host. */

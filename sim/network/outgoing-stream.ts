@@ -2,7 +2,7 @@ import type { Duration } from "../../host/time.ts";
 import { EventKind } from "../event-kind.ts";
 import type { EventToken, Kernel } from "../kernel.ts";
 import type { SimulatedConnection } from "./connection.ts";
-import { retransmissionWait, type ConnectionOptions } from "./connection-options.ts";
+import { INITIAL_WINDOW, retransmissionWait, type ConnectionOptions } from "./connection-options.ts";
 import type { Link } from "./link.ts";
 import { messageCost, Segment } from "./segment.ts";
 import { Waiters } from "./waiters.ts";
@@ -28,6 +28,8 @@ export class OutgoingStream {
   private unsentBytes = 0;
   /** Bytes in flight to the peer's node or not read by it yet. */
   private outstanding = 0;
+  /** The limit of {@link outstanding}. */
+  private window: number;
   /** Bytes that the peer's node has read, but whose window update has not arrived yet. */
   private credit = 0;
   private creditPending = false;
@@ -52,6 +54,7 @@ export class OutgoingStream {
     this.connection = connection;
     this.kernel = connection.host.kernel;
     this.options = connection.host.options;
+    this.window = Math.min(INITIAL_WINDOW, this.options.receiveWindow);
     this.link = link;
     this.reverse = reverse;
     this.senders = new Waiters(this.kernel, connection.incarnation);
@@ -174,7 +177,7 @@ export class OutgoingStream {
    * is in flight.
    */
   private mayTransmit(): boolean {
-    return this.outstanding < this.options.receiveWindow && this.doublings === 0;
+    return this.outstanding < this.window && this.doublings === 0;
   }
 
   private transmit(segment: Segment): void {
@@ -296,6 +299,8 @@ export class OutgoingStream {
     }
     this.creditPending = false;
     this.outstanding -= this.credit;
+    // Like Linux's autotuning: a window that holds the sender back doubles with each round trip in which it is read.
+    this.window = Math.min(this.window + this.credit, this.options.receiveWindow);
     this.credit = 0;
     if (this.probing && this.missing.length === 0) {
       this.silentSince = -1;

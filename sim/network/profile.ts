@@ -14,7 +14,7 @@ export interface LinkProfile {
    * The size of the queue in bytes. When it is full, datagrams are dropped, while connections slow down, as with TCP.
    */
   readonly queue: number;
-  /** The number of lost packets per million. */
+  /** The number of lost Ethernet frames per million. A large packet has many. */
   readonly loss: number;
   /** The number of duplicated packets per million. */
   readonly duplication: number;

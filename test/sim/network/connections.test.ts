@@ -255,6 +255,57 @@ describe("connections", () => {
     expect(await rateOf(1_000_000_000, 1 << 20)).toBeGreaterThan(100_000_000);
   });
 
+  it("begin with a small window, which grows to 3 MiB while the peer reads", async () => {
+    const world = new World({ net: { profile: "cross-region" } });
+    const arrivals: number[] = [];
+    world.host(
+      "server",
+      serving(async (connection) => {
+        while ((await connection.receive()) !== undefined) arrivals.push(world.now);
+      }),
+    );
+    world.host("client", async (host) => {
+      const connection = await host.net.connect(SERVER);
+      for (let n = 0; n < 1_000; n++) await connection.send(numberToBytes(n, 32_000));
+      connection.close();
+    });
+    await world.run();
+    const rateBetween = (from: number, to: number): number =>
+      ((to - from) * 32_000 * SECOND) / ((arrivals[to] as number) - (arrivals[from] as number));
+    expect(rateBetween(0, 20)).toBeLessThan(5_000_000);
+    // 3 MiB in each round trip of 74 ms are 42 MB/s.
+    expect(rateBetween(400, 999)).toBeGreaterThan(35_000_000);
+    expect(rateBetween(400, 999)).toBeLessThan(50_000_000);
+  });
+
+  it("need more round trips for a large message than for a small one if frames are lost", async () => {
+    const medianDelay = async (bytes: number): Promise<number> => {
+      const world = new World({ net: { profile: "cross-region" } });
+      world.network.override({}, { loss: 100_000 });
+      const delays: number[] = [];
+      let sentAt = 0;
+      world.host(
+        "server",
+        serving(async (connection) => {
+          while ((await connection.receive()) !== undefined) delays.push(world.now - sentAt);
+        }),
+      );
+      world.host("client", async (host) => {
+        const connection = await host.net.connect(SERVER);
+        for (let n = 0; n < 21; n++) {
+          await host.clock.sleep(10 * SECOND);
+          sentAt = world.now;
+          await connection.send(numberToBytes(n, bytes));
+        }
+        connection.close();
+      });
+      await world.run();
+      return delays.sort((a, b) => a - b)[10] as number;
+    };
+    expect(await medianDelay(1_000)).toBeLessThan(50 * MILLISECOND);
+    expect(await medianDelay(60_000)).toBeGreaterThan(100 * MILLISECOND);
+  });
+
   it("still deliver data of a closed end while the other end keeps sending", async () => {
     const world = new World();
     let read: number[] = [];
@@ -302,12 +353,12 @@ describe("connections", () => {
       });
     }
     await world.run();
-    // tcp(7), tcp_syn_retries: an attempt is given up after about 127 seconds.
+    // ip-sysctl, tcp_syn_retries: an attempt is given up after 131 seconds.
     const expected: [string, string, number, number][] = [
       ["idle", "ECONNREFUSED", 0.0001, 0.02],
-      ["dead", "ETIMEDOUT", 127, 127.1],
-      ["cut", "ETIMEDOUT", 127, 127.1],
-      ["deaf", "ETIMEDOUT", 127, 127.1],
+      ["dead", "ETIMEDOUT", 131, 131.1],
+      ["cut", "ETIMEDOUT", 131, 131.1],
+      ["deaf", "ETIMEDOUT", 131, 131.1],
       ["nowhere", "EHOSTUNREACH", 0.0001, 0.02],
     ];
     for (const [target, code, min, max] of expected) {
@@ -316,6 +367,19 @@ describe("connections", () => {
       expect(after).toBeGreaterThanOrEqual(min);
       expect(after).toBeLessThan(max);
     }
+  });
+
+  it("repeat a SYN five times after a second, and then double the time (tcp_syn_linear_timeouts)", async () => {
+    const world = new World();
+    const seconds: number[] = [];
+    world.host("server");
+    world.network.addRule(() => {
+      seconds.push(Math.round(world.now / SECOND));
+      return { fate: "drop" };
+    });
+    world.host("client", async (host) => void (await codeOf(host.net.connect(SERVER))));
+    await world.run();
+    expect(seconds).toEqual([0, 1, 2, 3, 4, 5, 7, 11, 19, 35, 67]);
   });
 
   it("survive lost handshake packets", async () => {
@@ -365,7 +429,7 @@ describe("connections", () => {
   it("leave the backlog if the client gives up", async () => {
     const ends: ((world: World, client: Machine) => void)[] = [
       // The answer arrives after the client has given up.
-      (world) => world.network.addRule((packet) => (packet.to === "a" ? deliverAfter(3 * SECOND) : PASS)),
+      (world) => world.network.addRule((packet) => (packet.to === "a" ? deliverAfter(7 * SECOND) : PASS)),
       // The answer arrives when the client's machine is off, or has restarted without a memory of the connection.
       (world, client) => {
         world.network.addRule((packet) => (packet.to === "a" ? deliverAfter(SECOND) : PASS));
@@ -392,7 +456,7 @@ describe("connections", () => {
       });
       let code = "";
       world.host("b", async (host) => {
-        await host.clock.sleep(10 * SECOND);
+        await host.clock.sleep(15 * SECOND);
         code = await codeOf(host.net.connect(SERVER));
       });
       end(world, client);

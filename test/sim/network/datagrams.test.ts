@@ -109,6 +109,22 @@ describe("datagrams", () => {
     expect(counters.underWay).toBe(0);
   });
 
+  it("are lost if any of their fragments is", async () => {
+    const world = new World();
+    world.network.override({}, { loss: 100_000 });
+    const received: { bytes: Uint8Array; at: number }[] = [];
+    world.host("b", collector(world, received));
+    world.host("a", async (host) => {
+      const socket = host.net.bind(7000);
+      await host.clock.sleep(MILLISECOND);
+      for (let n = 0; n < 200; n++) socket.send({ host: "b", port: 7000 }, numberToBytes(n, 10_000));
+    });
+    await world.run();
+    // All of seven fragments arrive in 48 % of the cases.
+    expect(received.length).toBeGreaterThan(70);
+    expect(received.length).toBeLessThan(120);
+  });
+
   it("are delayed by a slow link, and dropped when its queue is full", async () => {
     const world = new World();
     world.network.override({}, { bandwidth: 1_000_000, queue: 100_000 });
