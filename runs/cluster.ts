@@ -33,7 +33,7 @@ export interface ClusterMachines {
     /** Bytes of memory in which a shared disk's server keeps pages. Default 1 GiB; a network block device has none. */
     readonly serverMemory?: number;
   };
-  /** How the clients of a shared disk cache the attributes of its files. */
+  /** How the clients of a shared disk cache the attributes of its files, and how long they keep locks. */
   readonly mount: MountPlan;
   /** The processors of each node. Default: two cores of nominal speed. */
   readonly processors?: ProcessorOptions;
@@ -47,6 +47,11 @@ export interface ClusterMachines {
 export interface MountPlan {
   readonly attributeCacheMin: Duration;
   readonly attributeCacheMax: Duration;
+  /**
+   * How long a machine may be silent before another can take its file locks, as in NFS 4; Linux has 90 s. Default: for
+   * ever, as in NFS 3.
+   */
+  readonly leaseTime?: Duration;
 }
 
 /** A node's program, and the incarnation of its machine that runs it. */
@@ -85,6 +90,7 @@ export class Cluster {
     const { kernel } = simulation;
     const { nodes, sharedDisk: server, mount = {} } = topology.place(config);
     const { serverMemory } = likeness.disks;
+    const { leaseTime } = likeness.mount;
     const shared =
       server === undefined
         ? undefined
@@ -92,6 +98,7 @@ export class Cluster {
             serverHost: server,
             profile: knownProfile(likeness.disks.shared),
             ...(serverMemory === undefined ? {} : { cacheBytes: serverMemory }),
+            ...(leaseTime === undefined ? {} : { leaseTime }),
             ...(mount.export === undefined ? {} : { export: mount.export }),
             mount: {
               noAttributeCache:

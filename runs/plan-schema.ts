@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { MILLISECOND } from "../host/time.ts";
 import { InvalidOptionError } from "../engine/index.ts";
 import { resolveOptions, type EngineOptions } from "../engine/base/options.ts";
 import { inEnglish, msg, type Translatable } from "../checkers/translatable.ts";
@@ -144,7 +145,12 @@ export const planSchema = v.strictObject({
   }),
   disks: v.strictObject({ local: diskSchema, shared: diskSchema, serverMemory: v.exactOptional(natural) }),
   processors: v.exactOptional(processorsSchema),
-  mount: v.strictObject({ attributeCacheMin: duration, attributeCacheMax: duration }),
+  mount: v.strictObject({
+    attributeCacheMin: duration,
+    attributeCacheMax: duration,
+    // Clients renew a lease three times within it, so a much shorter one would fill a run with renewals.
+    leaseTime: v.exactOptional(v.pipe(duration, v.minValue(100 * MILLISECOND))),
+  }),
   network: networkSchema,
   clients: v.pipe(v.array(client), v.maxLength(MAX_CLIENTS)),
   load: v.exactOptional(loadSchema),

@@ -1,13 +1,24 @@
 import type { RandomStream } from "../host/random.ts";
 import { MILLISECOND } from "../host/time.ts";
+import type { MountPlan } from "../runs/cluster.ts";
 import type { Plan } from "../runs/plan.ts";
+
+const UNCACHED: MountPlan = { attributeCacheMin: 0, attributeCacheMax: 0 };
+
+/** Half of them are NFS 4, whose locks expire. The lease is far below Linux's 90 s, or no drawn fault would outlast it. */
+const MOUNTS: readonly MountPlan[] = [
+  UNCACHED,
+  { ...UNCACHED, leaseTime: 200 * MILLISECOND },
+  { ...UNCACHED, leaseTime: 200 * MILLISECOND },
+  { attributeCacheMin: 100 * MILLISECOND, attributeCacheMax: 100 * MILLISECOND },
+];
 
 /**
  * Draws a cluster. Most seeds have limits so small that flushes and compactions are frequent, and files are created and
  * deleted while others read them.
  */
 export function drawCluster(limits: RandomStream): Pick<Plan, "cluster" | "disks" | "network" | "mount"> {
-  const attributes = limits.pick([0, 0, 0, 100 * MILLISECOND]);
+  const mount = limits.pick(MOUNTS);
   return {
     cluster: {
       replicas: 2,
@@ -25,6 +36,6 @@ export function drawCluster(limits: RandomStream): Pick<Plan, "cluster" | "disks
     },
     disks: { local: limits.pick(["nvme", "ssd"]), shared: "network" },
     network: limits.pick(["rack", "rack", "region"]),
-    mount: { attributeCacheMin: attributes, attributeCacheMax: attributes },
+    mount,
   };
 }

@@ -23,7 +23,11 @@ export function* coarseSimplifications(plan: Plan): Generator<Plan> {
   }
   const { healing, ...unhealed } = plan;
   if (healing !== undefined) yield unhealed;
-  if (plan.mount.attributeCacheMax > 0) yield { ...plan, mount: { attributeCacheMin: 0, attributeCacheMax: 0 } };
+  const { leaseTime, ...unleased } = plan.mount;
+  if (leaseTime !== undefined) yield { ...plan, mount: unleased };
+  if (plan.mount.attributeCacheMax > 0) {
+    yield { ...plan, mount: { ...plan.mount, attributeCacheMin: 0, attributeCacheMax: 0 } };
+  }
   if (plan.network !== "rack") yield { ...plan, network: "rack" };
   if (waits(plan)) yield withSteps(plan, (step) => ({ ...step, wait: 0 }));
   yield* sizes(plan);

@@ -1,4 +1,4 @@
-import { SECOND, type Duration } from "../../../host/time.ts";
+import { SECOND } from "../../../host/time.ts";
 import { EventKind } from "../../event-kind.ts";
 import { never } from "../../incarnation.ts";
 import { systemCaller, type Caller } from "./remote-calls.ts";
@@ -60,20 +60,21 @@ export class ClientLocks {
     const { leaseTime } = this.client.options;
     if (leaseTime === undefined || this.renewPending) return;
     this.renewPending = true;
-    const heardAt = this.client.parts.kernel.now;
     const fire = (): void => {
       this.renewPending = false;
       if (this.client.dead || this.held.size === 0) return;
-      void this.renew(heardAt, leaseTime);
+      void this.renew();
     };
     this.client.parts.kernel.complete(Math.floor(leaseTime / 3), EventKind.DISK_LOCK, undefined, { fire });
   }
 
-  private async renew(heardAt: Duration, leaseTime: Duration): Promise<void> {
-    await this.client.parts.calls.ask({ kind: "renew" }, systemCaller("flock"));
-    // After a lease time without contact, the server may have given the locks to other clients.
-    if (this.client.parts.kernel.now - heardAt > leaseTime)
-      for (const lock of [...this.held]) await this.claim(lock, false);
+  /** Linux does not take an expired lock again, since others may have changed the file: see "Lost locks" in fcntl(2). */
+  private async renew(): Promise<void> {
+    const { calls, boot } = this.client.parts;
+    const { expired = [] } = await calls.ask({ kind: "renew" }, systemCaller("flock"));
+    for (const lock of [...this.held]) {
+      if (expired.some((owner) => owner.boot === boot && owner.id === lock.owner.id)) this.lose(lock);
+    }
     this.armRenewal();
   }
 
@@ -84,7 +85,7 @@ export class ClientLocks {
 
   /** Reclaims all locks from a restarted server, which has forgotten them. */
   reclaimAll(): void {
-    for (const lock of [...this.held]) void this.claim(lock, true);
+    for (const lock of [...this.held]) void this.reclaim(lock);
   }
 
   /** Ends the mount's locks when the machine loses power. */
@@ -92,14 +93,18 @@ export class ClientLocks {
     for (const lock of this.held) lock.held = false;
   }
 
-  private async claim(lock: ClientLock, reclaims: boolean): Promise<void> {
+  private async reclaim(lock: ClientLock): Promise<void> {
     const { inode, owner, path } = lock;
     const { code, grace = false } = await this.client.parts.calls.ask(
-      { kind: "lock", inode, owner, reclaims },
+      { kind: "lock", inode, owner, reclaims: true },
       { ...systemCaller("flock"), path },
     );
-    if ((code === undefined && !grace) || !this.held.delete(lock)) return;
+    if (code !== undefined || grace) this.lose(lock);
+  }
+
+  private lose(lock: ClientLock): void {
+    if (!this.held.delete(lock)) return;
     lock.held = false;
-    this.client.trace({ kind: "lock-lost", path });
+    this.client.trace({ kind: "lock-lost", path: lock.path });
   }
 }

@@ -99,6 +99,8 @@ export interface Reply {
   readonly count?: number;
   /** The lock was refused regardless of its holder: a new lock during the grace period, or a reclaim after it. */
   readonly grace?: boolean;
+  /** For a renewal: the owners on this client whose locks went to others while it was silent. */
+  readonly expired?: readonly LockOwner[];
   readonly statfs?: FileSystemStat;
   readonly reservation?: Reservation;
 }

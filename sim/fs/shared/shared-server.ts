@@ -83,6 +83,8 @@ export class SharedServer {
   private readonly executed = new Set<string>();
   private readonly boots = new Map<string, number>();
   private readonly heard = new Map<string, Duration>();
+  /** The owners whose locks have expired. It outlives a crash, like the records of clients that a real server stores. */
+  private readonly expired: LockOwner[] = [];
   private processorFree: Duration = 0;
   private up = true;
   private graceEnds: Duration = 0;
@@ -306,7 +308,7 @@ export class SharedServer {
         this.locks.releaseWhere((owner) => sameOwner(owner, operation.owner));
         return {};
       case "renew":
-        return {};
+        return { expired: this.expired.filter(({ host }) => host === client) };
       case "reserve":
         return this.reserve(client, operation.generation);
       case "reservation":
@@ -321,12 +323,17 @@ export class SharedServer {
     // Like nlmsvc_lock in Linux: refuse new locks during the grace period, since a previous owner may still reclaim
     // them. Refuse reclaims afterwards, since another client may have held the lock in the meantime.
     if (reclaims !== this.parts.kernel.now < this.graceEnds) return { grace: true };
+    if (this.expired.some((other) => sameOwner(other, owner))) throw new Errno("EAGAIN");
     const holder = this.locks.ownerOf(inode);
     if (holder !== undefined && !sameOwner(holder, owner)) {
       const { leaseTime } = this.options;
       const silence = this.parts.kernel.now - (this.heard.get(holder.host) ?? 0);
       if (leaseTime === undefined || silence <= leaseTime) throw new Errno("EAGAIN");
+      // Like the "courteous server" of Linux 5.19, which keeps a silent client's locks until another wants them.
       this.locks.release(inode, holder);
+      this.expired.push(holder);
+      const { kernel } = this.parts;
+      if (kernel.tracing) traceDisk(kernel, this.host, { kind: "lock-lost", path: `inode ${inode}` });
     }
     this.locks.take(inode, owner);
     return { attributes: attributesOf(file) };

@@ -5,6 +5,7 @@ import { NodeCaller } from "../../../topologies/cluster-client.ts";
 import { epochOf } from "../../../topologies/position.ts";
 import { sharedDiskMode } from "../../../topologies/shared-disk/shared-disk.ts";
 import type { ClusterConfig, Topology } from "../../../topologies/topology.ts";
+import { codeOf } from "../../sim/network/support/world.ts";
 import { TestCluster } from "../support/cluster.ts";
 
 const CONFIG: ClusterConfig = {
@@ -89,6 +90,52 @@ test("without fencing, a deposed primary still answers as the primary, with old 
     expect(value).toBe("primary");
     expect(rolesOf(world)).toMatchObject({ primary: "primary", "replica-1": "primary" });
   });
+});
+
+describe("a primary is cut off from the disk for longer than the lease of NFS 4", () => {
+  /** Promotes a replica before and after the lease has ended, and lets the old primary return. */
+  async function promotedAround(switches: string, lease: { leaseTime?: number }) {
+    const mount = { attributeCacheMin: 0, attributeCacheMax: 0, ...lease };
+    const world = new TestCluster(mode(switches), CONFIG, "1", { disks: { local: "ssd", shared: "network" }, mount });
+    const outcomes: string[] = [];
+    await world.run(async (client, host) => {
+      await client.write("k", "kept");
+      let isCut = true;
+      world.simulation.network.addRule(({ from }) => ({ fate: isCut && from === "primary" ? "drop" : "pass" }));
+      for (const wait of [SECOND, 15 * SECOND]) {
+        await host.clock.sleep(wait);
+        outcomes.push(await codeOf(promote(world, host, "replica-1")));
+      }
+      isCut = false;
+      await host.clock.sleep(60 * SECOND);
+      expect((await insist(() => client.read("k", PRIMARY))).value).toBe("kept");
+    });
+    const serving = [...world.cluster.inspect()].filter(([, { role, ready }]) => role === "primary" && ready);
+    return { outcomes, primaries: serving.map(([name]) => name), lostLock: world.count("lock-lost") > 0 };
+  }
+
+  test("a mode that relies on the lock can promote only then, and with NFS 3 never", async () => {
+    expect(await promotedAround("as-written+promotion", { leaseTime: 10 * SECOND })).toMatchObject({
+      outcomes: ["locked", "fulfilled"],
+      lostLock: true,
+    });
+    expect(await promotedAround("as-written+promotion", {})).toEqual({
+      outcomes: ["locked", "locked"],
+      primaries: ["primary"],
+      lostLock: false,
+    });
+  });
+
+  test.each(["careful", "careful+lock"])(
+    "%s does not wait for it, because each epoch has its own files",
+    async (id) => {
+      expect(await promotedAround(id, { leaseTime: 10 * SECOND })).toEqual({
+        outcomes: ["fulfilled", "already-primary"],
+        primaries: ["replica-1"],
+        lostLock: false,
+      });
+    },
+  );
 });
 
 describe("with epochs", () => {

@@ -676,6 +676,24 @@ describe("locks on a shared disk", () => {
     expect(seen).toEqual(["kept true", "EAGAIN", "lost true", "other true"]);
   });
 
+  it("stay lost after their lease has expired, even if nobody holds them when the holder returns", async () => {
+    const both = new Shared({ leaseTime: 10 * SECOND });
+    let isHeld = true;
+    both.node("holder", async (fs, host) => {
+      const lock = await fs.lock("/LOCK");
+      both.carrier.rule = (from, to) => (from === "holder" || to === "holder" ? 0 : 1);
+      await until(host, 100);
+      isHeld = lock.held;
+    });
+    both.node("other", async (fs, host) => {
+      await until(host, 20);
+      await (await fs.lock("/LOCK")).release();
+      both.carrier.rule = () => 1;
+    });
+    await both.run();
+    expect(isHeld).toBe(false);
+  });
+
   it("can be lost without notice", async () => {
     const both = new Shared();
     const seen: string[] = [];
