@@ -25,6 +25,7 @@ import { EffectWatch } from "./effect-watch.ts";
 import { InvariantWatch } from "./invariant-watch.ts";
 import { withNamedClients } from "./judge/client-names.ts";
 import { judge, OBSERVED_KINDS } from "./judge/judge.ts";
+import { loneOutage } from "./judge/lone-outage.ts";
 import type { CheckBudget } from "./judge/order.ts";
 import { completionsOf, undisturbedSteps } from "./judge/refused-steps.ts";
 import { fullLoad } from "./load/load.ts";
@@ -250,6 +251,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
     ),
     patience: plan.clients.map(({ patience }) => patience),
     calmUntil: firstStrike(faults),
+    outage: loneOutage(topology, plan, faults),
     isSlowed: plan.priorities === true,
     steps: undisturbedSteps(faults),
     completions,

@@ -26,6 +26,7 @@ export class RoutedClient implements ClusterClient {
   private readonly nodes: readonly string[];
   private readonly caller: NodeCaller;
   private readonly timeout: Duration;
+  private readonly ownDisks: boolean;
   private primary: number;
   /** The highest position seen in each epoch. */
   private readonly seen = new Map<number, number>();
@@ -33,12 +34,15 @@ export class RoutedClient implements ClusterClient {
   /**
    * @param nodes every node that can be the primary, the most likely one first
    * @param timeout how long to try to carry out an operation
+   * @param ownDisks whether each node has its own disk. One whose disk is full may then have been replaced, and cannot
+   *   learn that before it has room again
    */
-  constructor(host: Host, nodes: readonly string[], timeout: Duration = REQUEST_TIMEOUT) {
+  constructor(host: Host, nodes: readonly string[], timeout: Duration = REQUEST_TIMEOUT, ownDisks = true) {
     this.host = host;
     this.nodes = nodes;
     this.caller = new NodeCaller(host, timeout);
     this.timeout = timeout;
+    this.ownDisks = ownDisks;
     this.primary = 0;
   }
 
@@ -97,7 +101,8 @@ export class RoutedClient implements ClusterClient {
 
   /** Chooses the node to ask next after a failed attempt. */
   private reconsider({ code, outcome, primary }: OperationError): void {
-    if (code !== NOT_PRIMARY && code !== "unreachable" && outcome !== "unknown") return;
+    const mayBeReplaced = code === NOT_PRIMARY || code === "unreachable" || (code === "disk-full" && this.ownDisks);
+    if (!mayBeReplaced && outcome !== "unknown") return;
     const hinted = primary === undefined ? -1 : this.nodes.indexOf(primary);
     this.primary = hinted >= 0 ? hinted : (this.primary + 1) % this.nodes.length;
   }

@@ -305,6 +305,12 @@ export interface Topology {
    */
   electorates?(nodes: ReadonlyMap<string, NodeState>): readonly (readonly string[])[];
 
+  /**
+   * Returns the time after which changes succeed again without an operator, if one of at least three nodes stops or
+   * cannot write, and nothing else has happened. It is part of the promise "progress". Undefined if that is not promised.
+   */
+  takeover?(config: ClusterConfig): Duration | undefined;
+
   /** Creates the program of the node on `host`. It does nothing until it is run. */
   startNode(host: Host, config: ClusterConfig): TopologyNode;
 

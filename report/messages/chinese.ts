@@ -84,6 +84,8 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "unknown-unread": "运行结束时，对 {keys} 的读取已有 {time:duration} 没有成功，未满 {within:duration}",
   "finding-unread":
     "核心节点已恢复且可以写入，但 {within:duration} 内对 {keys} 的读取都没有成功；最后的错误码为 {code}",
+  "finding-no-takeover":
+    "仅 {other} 发生故障，{age:duration} 之后 {f}({key}) 却再次失败（{code}）；其他节点应在 {within:duration} 内接管",
   "finding-unserved-when-calm": "尚未注入任何故障，{f}({key}) 却没有在规定时间内成功：{waited:duration}，{code}",
   "finding-step-refused-when-calm": "{subject}：尚未发生任何故障，运维操作 {action} 却被拒绝或未完成：{code}，{reason}",
   "finding-answer-overdue": "{f}({key}) 的客户端等待了 {waited:duration} 仍没有结果；最多允许 {within:duration}",

@@ -91,6 +91,8 @@ const messages = {
     "no read of {keys} succeeded within {within:duration}, although a working core of nodes was healed and could be written to; the last error was {code}",
   "finding-no-progress": "clients had not finished after {limit:duration}; {open} operations were still open",
 
+  "finding-no-takeover":
+    "{f}({key}) failed again ({code}) {age:duration} after {other} alone had failed; the others must take over within {within:duration}",
   "finding-unserved-when-calm":
     "{f}({key}) did not succeed within the promised time, although no fault had struck yet: {waited:duration}, {code}",
 

@@ -5,6 +5,7 @@ import type { Topology } from "../../topologies/topology.ts";
 import type { BrokenInvariant } from "../invariant-watch.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { Verification } from "../verifier.ts";
+import type { LoneOutage } from "./lone-outage.ts";
 import type { CheckBudget } from "./order.ts";
 import type { UndisturbedStep } from "./refused-steps.ts";
 
@@ -22,6 +23,8 @@ export interface Evidence {
   readonly calmUntil: number;
   /** The operator's steps during which nothing else happened to the cluster. Default none. */
   readonly steps?: readonly UndisturbedStep[];
+  /** The first fault, if the other nodes must take over from the one that it struck. */
+  readonly outage?: LoneOutage | undefined;
   /** For the actions that must be complete soon, the kinds of events that show it. Default none. */
   readonly completions?: ReadonlyMap<string, string>;
   /** True time of the first fault that damages or erases data; Infinity if there was none. */

@@ -20,6 +20,7 @@ import { divergence, lostChanges, missingRecovery, undoneReads } from "./healed-
 import { disorderKind, orderOf } from "./order.ts";
 import { givenUpData, GIVING_UP } from "./given-up-data.ts";
 import { neverCleanedUp } from "./leftovers.ts";
+import { missingTakeover } from "./lone-outage.ts";
 import { messageOf } from "./message-of.ts";
 import { isBinding, promiseStatuses } from "./promise-status.ts";
 import { refusedReads } from "./refused-reads.ts";
@@ -156,7 +157,7 @@ function brokenPromise(
     case "converges":
       return divergence(promise.within, evidence, undecided);
     case "progress":
-      return missingRecovery(promise.within, evidence, undecided);
+      return [...missingRecovery(promise.within, evidence, undecided), ...missingTakeover(evidence)];
     case "serves-when-calm":
       return unservedWhenCalm(promise.within, evidence);
     case "answers-in-time":

@@ -2,6 +2,7 @@ import type { ModePromise } from "../../topologies/promises.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { PromiseCount, PromiseStatus } from "../tested.ts";
 import type { Evidence } from "./evidence.ts";
+import { attemptsAfterTakeover } from "./lone-outage.ts";
 
 /** Whether a promise binds a design in a run. Beyond its fault model, only foreign values count against it. */
 export function isBinding({ property }: ModePromise, { unbounded }: Pick<Evidence, "unbounded">): boolean {
@@ -63,7 +64,7 @@ function statusOf(promise: ModePromise, evidence: Evidence): PromiseStatus {
     case "reads-whole":
       return judgedIf(succeeded(({ op }) => op === "scan"));
     case "progress":
-      return judgedIf(healing !== undefined);
+      return judgedIf(healing !== undefined || attemptsAfterTakeover(evidence).length > 0);
     case "converges":
       return healing !== undefined && healing.recovered === undefined
         ? "no-final-reads"

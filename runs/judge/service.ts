@@ -5,7 +5,7 @@ import type { Evidence } from "./evidence.ts";
 import { findingOf } from "./findings.ts";
 
 /** Refusals that follow from the data or the request. They say nothing about the cluster. */
-const IMPOSSIBLE: ReadonlySet<string | undefined> = new Set([
+export const IMPOSSIBLE: ReadonlySet<string | undefined> = new Set([
   "mismatch",
   "overdrawn",
   "out-of-range",

@@ -5,6 +5,8 @@ import type { NodeStatus } from "../../topologies/wal-stream/control-protocol.ts
 import { defaultWalStreamParts, type WalStreamParts } from "../../topologies/wal-stream/parts.ts";
 import type { ModeSettings } from "../../topologies/wal-stream/settings.ts";
 import type { LogHolder } from "../../topologies/wal-stream/retention.ts";
+import { defaultSupervisorParts } from "../../topologies/wal-stream/supervised/parts.ts";
+import { supervised } from "../../topologies/wal-stream/supervised/supervised.ts";
 import { walStream, walStreamAsync, walStreamSemi } from "../../topologies/wal-stream/wal-stream.ts";
 import type { SyncMode, Topology } from "../../topologies/topology.ts";
 import type { PlantedDesignBug } from "./planted-bug.ts";
@@ -340,5 +342,19 @@ export const walStreamBugs: readonly PlantedDesignBug[] = [
       },
     }),
     hunt: { scenario: "failover", seeds: 20 },
+  },
+  {
+    id: "PB-16",
+    title: "a primary whose disk does not answer goes on renewing its lease",
+    source: "by construction",
+    topology: supervised("wal-stream:semi:supervised+PB-16", {
+      ...defaultSupervisorParts,
+      Supervisor: class extends defaultSupervisorParts.Supervisor {
+        protected override get blockedSince(): number {
+          return Infinity;
+        }
+      },
+    }),
+    hunt: { scenario: "late-renewals", seeds: 40 },
   },
 ];

@@ -7,10 +7,12 @@ import { registerClients } from "../workloads/register.ts";
 
 const FAILURES = 4;
 const STEPS = 30;
+/** Long enough for the other nodes to take over, and for clients to notice if they do not. */
+const OUTAGE = 25 * SECOND;
 
 /**
  * Again and again, the primary reaches the store of its lease late or not at all, for less or for longer than the lease lasts. It must
- * go on, or stop before another node takes the lease.
+ * go on, or stop before another node takes the lease. In some runs it fails only once, for long, and perhaps only its disk does.
  */
 export const lateRenewals: Scenario = {
   name: "late-renewals",
@@ -20,8 +22,10 @@ export const lateRenewals: Scenario = {
 
   plan(random) {
     const moments = random("moments");
+    const outages = random("outages");
+    const isLong = outages.chance(1, 4);
     let at = SECOND;
-    const faults = Array.from({ length: FAILURES }, (): PlannedFault => {
+    const failures = Array.from({ length: FAILURES }, (): PlannedFault => {
       at += moments.between(1_000, 4_000) * MILLISECOND;
       return {
         at,
@@ -37,6 +41,9 @@ export const lateRenewals: Scenario = {
         ]),
       };
     });
+    const fault: Fault = { kind: outages.pick(["disk-stall", "disk-stall", "disk-full", "pause"] as const) };
+    const faults = isLong ? failures.slice(0, 1).map((first) => ({ ...first, lasts: OUTAGE, fault })) : failures;
+    const span = isLong ? OUTAGE : at;
     return {
       cluster: {
         // With more machines, a sharded cluster has groups that are not on all of them.
@@ -50,13 +57,14 @@ export const lateRenewals: Scenario = {
         clients: 3,
         keys: 4,
         steps: STEPS,
-        pause: [0, Math.floor((2 * at) / STEPS)],
-        bytes: [20, 100],
+        pause: [0, Math.floor((2 * span) / STEPS)],
+        // Small values fit into the last page of the log even on a full disk.
+        bytes: [20, isLong ? 2_000 : 100],
         weights: { read: 2, write: 3, delete: 0 },
         readFrom: "primary",
       }),
       faults,
-      healing: { after: at + 10 * SECOND, core: 0 },
+      healing: { after: span + 10 * SECOND, core: 0 },
       limit: 300 * SECOND,
     };
   },

@@ -157,7 +157,7 @@ export function sharedDisk(
     connect: (host, config, timeout) =>
       groupedClient(
         groups(config).map((group) =>
-          dynamic ? new RoutedClient(host, group.nodes, timeout) : fixedClient(host, group, switches, timeout),
+          dynamic ? new RoutedClient(host, group.nodes, timeout, false) : fixedClient(host, group, switches, timeout),
         ),
       ),
     leftovers: (config, nodes, namesIn) =>

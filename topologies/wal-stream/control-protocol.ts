@@ -24,7 +24,7 @@ export interface NodeStatus {
   readonly lastEpoch: number;
   /** The last entry of its log, which is durable completely. */
   readonly lastLsn: number;
-  /** Whether its data is consistent and usable. */
+  /** Whether its data is consistent, and it could lead with it. */
   readonly whole: boolean;
   /** Whether it is receiving a full copy of the data. */
   readonly copying: boolean;

@@ -24,6 +24,10 @@ export class GroupWriter {
     this.role = role;
   }
 
+  get isWriting(): boolean {
+    return this.writing;
+  }
+
   add(entries: readonly LogEntry[]): void {
     for (const entry of entries) this.queue.push(entry);
     if (!this.writing && this.queue.length > 0) void this.write();

@@ -145,7 +145,8 @@ export class WalStreamNode implements TopologyNode {
       promised: metadata?.promised ?? 0,
       lastEpoch: roles.history.epochReachedAt(lastLsn),
       lastLsn,
-      whole: copy?.consistent === true && (phase === "replica" || phase === "primary"),
+      // A failover must not wait for a node whose disk is full, or keeps its term from ending.
+      whole: copy?.consistent === true && role !== "none" && copy.store.fullDisk === undefined,
       copying: roles.replica?.receiver?.copying === true,
       serving: role === "primary" ? roles.leads : roles.readable !== undefined,
       ...(metadata?.renewing === true ? { renewing: true } : {}),

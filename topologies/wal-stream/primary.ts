@@ -46,6 +46,7 @@ export class Primary {
   private flushed_: number;
   private over = false;
   private lagReported: MonotonicTime = 0;
+  private blocked: { readonly since: MonotonicTime; readonly progress: number } | undefined;
   private steppedDown: ((epoch: number) => void) | undefined;
 
   /** @param failed called when the log or database fails; the primary cannot continue then */
@@ -109,6 +110,11 @@ export class Primary {
 
   get ended(): boolean {
     return this.over;
+  }
+
+  /** Since when its disk has been full, or has completed none of its writes. Undefined while the disk works. */
+  get blockedSince(): MonotonicTime | undefined {
+    return this.blocked?.since;
   }
 
   /** The senders of the connected replicas, by name. */
@@ -182,6 +188,7 @@ export class Primary {
   tick(now: MonotonicTime): void {
     for (const sender of [...this.senders.values()]) sender.tick(now);
     this.publication.tick(now);
+    this.watchDisk(now);
     if (now - this.lagReported >= LAG_REPORT && this.senders.size > 0) {
       this.lagReported = now;
       for (const [replica, sender] of this.senders) sender.reportLag(replica);
@@ -202,6 +209,13 @@ export class Primary {
       this.work.notify();
     }
     return this.writer.settled();
+  }
+
+  private watchDisk(now: MonotonicTime): void {
+    const waits = this.writer.isWriting || this.publication.isApplying || this.copy.store.fullDisk !== undefined;
+    const progress = this.flushed_ + this.published;
+    if (!waits) this.blocked = undefined;
+    else if (progress !== this.blocked?.progress) this.blocked = { since: now, progress };
   }
 
   private written(entries: readonly LogEntry[]): void {

@@ -80,6 +80,11 @@ export class Publication {
     return this.unpublished.length > 0;
   }
 
+  /** Whether entries are being written to the database. */
+  get isApplying(): boolean {
+    return this.publishing;
+  }
+
   /** The number of changes whose clients have to wait. */
   get waiting(): number {
     return this.unpublished.length + this.unacknowledged.length;

@@ -87,7 +87,7 @@ describe("published bugs of databases whose files several machines read", () => 
 
 describe("published bugs of designs with a primary and replicas", () => {
   it("all are planted", () => {
-    expect(walStreamBugs.map(({ id }) => id)).toEqual(Array.from({ length: 15 }, (_, index) => `PB-${index + 1}`));
+    expect(walStreamBugs.map(({ id }) => id)).toEqual(Array.from({ length: 16 }, (_, index) => `PB-${index + 1}`));
   });
 
   it.each(quick(walStreamBugs))("$id is found: $title", (bug) => expectCaught(bug));

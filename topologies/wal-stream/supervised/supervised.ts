@@ -1,9 +1,10 @@
-import { SECOND } from "../../../host/time.ts";
+import { SECOND, type Duration } from "../../../host/time.ts";
 import { complexityOf as complexityOfRaft } from "../../raft/checks/complexity.ts";
 import type { ModePromise } from "../../promises.ts";
 import { nameRaftMessage } from "../../raft/message-names.ts";
-import type { Complexity, Topology } from "../../topology.ts";
+import type { ClusterConfig, Complexity, Topology } from "../../topology.ts";
 import { complexityOf } from "../checks/complexity.ts";
+import { settingsOf } from "../settings.ts";
 import { walStream, walStreamSemi } from "../wal-stream.ts";
 import { AutomaticFailover } from "./automatic-failover.ts";
 import {
@@ -14,6 +15,7 @@ import {
 } from "../checks/supervisor-invariants.ts";
 import { SupervisedNode } from "./node.ts";
 import type { SupervisorParts } from "./parts.ts";
+import { supervisorSettingsOf } from "./settings.ts";
 
 /**
  * How long it may take until a change succeeds after a core is healed: the lease has to expire, a replica has to notice
@@ -38,6 +40,16 @@ export function supervisedComplexity(): Complexity {
 
 const SETTINGS = { sync: "semi" } as const;
 
+/** Long enough for the lease store to elect a leader, and for a failover that waits in vain for one node. */
+const FAILOVER = 6 * SECOND;
+
+function takeover(config: ClusterConfig): Duration | undefined {
+  // A change that waits for all replicas cannot do without any node.
+  if (settingsOf(config, SETTINGS).sync === "full") return undefined;
+  const { leaseTerm, leaseInterval } = supervisorSettingsOf(config);
+  return leaseTerm + leaseInterval + FAILOVER;
+}
+
 /** Creates semi-synchronous WAL streaming in which the nodes replace a lost primary by themselves. */
 export function supervised(id: string, parts?: SupervisorParts): Topology {
   const design = walStream({
@@ -51,6 +63,7 @@ export function supervised(id: string, parts?: SupervisorParts): Topology {
   return {
     ...design,
     invariants: [...design.invariants, leaseExcludesOthers, leaseCountsFromRequest, leaseEndsPrimary, leaseIsRenewed],
+    takeover,
     complexity: supervisedComplexity(),
     // The lease is read and renewed all the time.
     idlePackets: () => undefined,

@@ -31,8 +31,8 @@ export interface LeaseState {
 
 /**
  * Ensures that a cluster has a primary without a person's help, as Patroni does for PostgreSQL. Each node has one. The
- * primary renews a lease; if it cannot, it steps down. Once the lease has expired, the most advanced replica takes it
- * and performs a failover.
+ * primary renews a lease; if it cannot, or cannot write to its disk, it steps down. Once the lease is free or has
+ * expired, the most advanced replica takes it and performs a failover.
  */
 export class Supervisor {
   private readonly host: Host;
@@ -85,6 +85,11 @@ export class Supervisor {
     return this.settings.leaseTerm - this.settings.leaseInterval;
   }
 
+  /** Since when the primary could not write. Its lease needs no local disk, so it could renew that for ever. */
+  protected get blockedSince(): MonotonicTime {
+    return this.node.primary?.blockedSince ?? Infinity;
+  }
+
   /** Reports whether this node is the primary, and notes when it has become one. */
   private isPrimary(): boolean {
     const { primary } = this.node;
@@ -104,12 +109,12 @@ export class Supervisor {
     return (this.lease.age ?? Infinity) >= this.settings.leaseInterval;
   }
 
-  /** Stops a primary that could not renew its lease in time, even while its supervisor waits for the store. */
+  /** Stops a primary that could not renew its lease or write in time, even while its supervisor waits for the store. */
   private async guard(): Promise<void> {
     const { host, node, lease, settings } = this;
     while (!host.stop.requested) {
       const leads = this.isPrimary();
-      const since = Math.max(this.confirmed, lease.renewed ?? 0);
+      const since = Math.min(Math.max(this.confirmed, lease.renewed ?? 0), this.blockedSince);
       if (leads && host.clock.monotonic() - since > this.usable) {
         // If it is promoted again at once, the new term must not end with the old lease.
         lease.forget();

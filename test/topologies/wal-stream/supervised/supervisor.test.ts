@@ -66,6 +66,39 @@ test("a primary that is cut off steps down before a replica takes over, and foll
   `);
 });
 
+test("a primary whose disk does not answer gives the lease back, and a replica takes over", async () => {
+  const outcome = await run(async (story) => {
+    story.disk("node-1").stall();
+    await story.write("k", "a");
+    await story.sleep(30_000);
+    await story.write("k", "b");
+  });
+  expect(outcome).toMatchInlineSnapshot(`
+    "write k=a: unknown: replication-timeout
+      node-1 stops being the primary of epoch 1
+      node-3 becomes the primary of epoch 6 at 0
+    write k=b: ok at 6/1"
+  `);
+});
+
+test("a client leaves a primary whose disk is full for the one that has replaced it", async () => {
+  const outcome = await run(async (story) => {
+    await story.write("k", "a");
+    story.disk("node-1").setCapacity(0);
+    // The first ends the term. The second is refused by the same node, because nobody has taken over yet.
+    await story.quietly(async () => {
+      for (const key of ["k", "l"]) await story.write(key, "v".repeat(10_000));
+    });
+    await story.sleep(10_000);
+    await story.write("k", "b");
+  });
+  expect(outcome).toMatchInlineSnapshot(`
+    "write k=a: ok at 1/1
+      node-3 becomes the primary of epoch 6 at 1
+    write k=b: ok at 6/2"
+  `);
+});
+
 test("a replica that lacks acknowledged writes leaves the lease to one that has them", async () => {
   const outcome = await run(async (story) => {
     story.cut(["node-1"], ["node-2"]);
