@@ -111,7 +111,7 @@ const fault = v.variant(
   ),
 ) as v.GenericSchema<Fault>;
 
-const subjectRole = v.picklist([...roles, "node", "client"]);
+const subjectRole = v.picklist([...roles, "node", "client", "operator"]);
 
 const plannedFault = v.strictObject({
   at: duration,

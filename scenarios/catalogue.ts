@@ -43,6 +43,7 @@ import { steadyLoad } from "./steady-load.ts";
 import { staleManifest } from "./stale-manifest.ts";
 import { walStreamScenarios } from "./wal-stream/all.ts";
 import { upgradeChaos } from "./wal-stream/upgrade-chaos.ts";
+import { varied } from "./variations.ts";
 import { ycsb } from "./ycsb.ts";
 
 /** Every scenario, by name, in the order in which they are listed. */
@@ -71,7 +72,7 @@ export const scenarios: ReadonlyMap<string, Scenario> = new Map(
     ...raftScenarios,
     ...shardedScenarios,
     ...rankedScenarios,
-  ].map((scenario) => [scenario.name, scenario]),
+  ].map((scenario) => [scenario.name, varied(scenario)]),
 );
 
 /** Every topology in every mode, by id, starting with the baseline. */

@@ -30,6 +30,7 @@ function hasTarget(kind: FaultKind, role: PlannedFault["on"]["role"], plan: Plan
   const { nodes, sharedDisk } = topology.place(plan.cluster);
   const { strikes, crash, ...definition } = definitionOf(kind);
   if (strikes === "disk-server") return sharedDisk !== undefined;
+  if (role === "operator") return strikes === "network";
   if (role === "client")
     return strikes === "network" || strikes === "clock" || (strikes === "process" && crash !== true);
   if (role === "disk" && sharedDisk !== undefined) {

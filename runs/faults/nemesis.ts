@@ -57,6 +57,7 @@ export class Nemesis {
   private readonly vain = new Set<PlannedFault>();
   private readonly conditions = new Conditions();
   private operators = 0;
+  private readonly atWork = new Set<string>();
   private foreignHosts = 0;
   private awaitingWrite: PlannedFault[] = [];
   private awaitingChange: PlannedFault[] = [];
@@ -66,7 +67,7 @@ export class Nemesis {
 
   /** @param unbounded lets faults strike that the fault model does not allow */
   constructor(world: StruckWorld, model: FaultModel, faults: readonly PlannedFault[], unbounded: boolean) {
-    this.world = world;
+    this.world = { ...world, population: { ...world.population, operators: this.atWork } };
     this.faults = faults;
     this.unbounded = unbounded;
     this.guard = new FaultGuard(world, model);
@@ -216,7 +217,7 @@ export class Nemesis {
     }
     const beyond = !this.guard.allows(
       fault,
-      hosts.filter((host) => !population.clients.includes(host)),
+      hosts.filter((host) => !population.clients.includes(host) && !this.atWork.has(host)),
     );
     if (beyond && !this.unbounded) {
       this.withheld.add(planned);
@@ -285,7 +286,12 @@ export class Nemesis {
       newForeignHost: () => `stranger-${++this.foreignHosts}`,
       operate: (action, nodes) => {
         const { run } = actions.get(action) as StruckAction;
-        return operate(simulation, `operator-${++this.operators}`, nodes, run, whenDone);
+        const name = `operator-${++this.operators}`;
+        this.atWork.add(name);
+        return operate(simulation, name, nodes, run, () => {
+          this.atWork.delete(name);
+          whenDone();
+        });
       },
     };
     const definition = definitionOf(fault.kind);

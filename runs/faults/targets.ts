@@ -35,6 +35,8 @@ export interface Population {
   /** Every node's host, in the order of their placement. */
   readonly nodes: readonly string[];
   readonly clients: readonly string[];
+  /** The machines of the operators who are carrying out a step of the plan, the earliest first. Default none. */
+  readonly operators?: ReadonlySet<string>;
   readonly roles: readonly RoleRule[];
   /** The state of the nodes that are up. */
   readonly states: () => ReadonlyMap<string, NodeState>;
@@ -45,6 +47,7 @@ export function applies({ on, fault }: PlannedFault, world: StruckWorld): boolea
   const definition = definitionOf(fault.kind);
   if (definition.strikes === "disk-server") return world.sharedDisk !== undefined;
   if (fault.kind === "operator" && !world.actions.has(fault.action)) return false;
+  if (on.role === "operator") return definition.strikes === "network";
   if (on.role === "client" && !strikesClients(definition)) return false;
   return possibleHosts(on, world.population).some((host) => canBeStruck(host, definition, world));
 }
@@ -123,6 +126,7 @@ export function hostsOf(subject: FaultSubject, population: Population): string[]
 function holders(role: FaultSubject["role"], population: Population): readonly string[] {
   if (role === "node") return population.nodes;
   if (role === "client") return population.clients;
+  if (role === "operator") return [...(population.operators ?? [])];
   const rule = population.roles.find((each) => each.role === role);
   if (rule === undefined) return [];
   const found = rule.holders(population.states());

@@ -3,6 +3,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
+import { lateRenewals } from "../../scenarios/wal-stream/late-renewals.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 
 function run(scenario: string, topology: string, seed: number) {
@@ -46,7 +47,8 @@ test("a copy that has rotted on its sender's disk is no message that its receive
 });
 
 test("a short lease outlasts a split vote in the group that stores it", async () => {
-  expect((await run("late-renewals", "wal-stream:semi:supervised", 20_261_225_124)).findings).toEqual([]);
+  const plan = drawPlan(lateRenewals, "wal-stream:semi:supervised", 20_261_225_124);
+  expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
 });
 
 test("a node that waits for a slow disk before it trims its log does not count as one that never trims", async () => {

@@ -1,0 +1,83 @@
+import type { RandomStream } from "../../host/random.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import type { PlannedFault } from "../../runs/faults/fault.ts";
+import type { ClientPlan, ClientStep, PlannedOperation, WorkloadKind } from "../../runs/plan.ts";
+import { begin, PRIMARY, SPREAD_KEYS, strike, type Schedule, type Stage } from "./schedule.ts";
+
+const CHANGE: Duration = 400 * MILLISECOND;
+/** The time between the news and the moment at which idle clients act on it. */
+const TELLING: Duration = 400 * MILLISECOND;
+const PAIRS = 4;
+
+/** What one client changes, and what an idle one does after hearing of it. */
+interface News {
+  readonly workload: WorkloadKind;
+  readonly read: PlannedOperation;
+  readonly first: PlannedOperation;
+  readonly second: PlannedOperation;
+  readonly late: PlannedOperation;
+}
+
+/**
+ * Clients use the cluster once, and are idle while the primary is replaced or ranges move. Then they act on what another
+ * client has written since, but ask the nodes that they remember. These may not answer from old data, not even by refusing.
+ */
+export const idleClients: Schedule = (random, stage) => {
+  const told = CHANGE + stage.takeover;
+  const acts = told + TELLING;
+  return {
+    span: acts + SECOND,
+    clients: Array.from({ length: PAIRS }, (_, place) => pairOf(random, place + 1, told)).flat(),
+    faults: random.chance(1, stage.driver === "coordinator" ? 3 : 1)
+      ? replacement(random, acts)
+      : procedures(random, stage),
+  };
+};
+
+/** The primary is out of everybody's reach. When idle clients reach it again, no node has told it of its successor. */
+function replacement(random: RandomStream, acts: Duration): PlannedFault[] {
+  const lasts = acts - CHANGE;
+  const apart = strike(CHANGE, lasts + SECOND, PRIMARY, { kind: "partition", shape: "from-nodes" });
+  // A paused node finds the requests waiting when it resumes, before any of its timers.
+  const paused = strike(CHANGE, lasts + 100 * MILLISECOND, PRIMARY, { kind: "pause" });
+  const isolated = strike(CHANGE, lasts, PRIMARY, { kind: "partition", shape: "isolate" });
+  return random.pick([[paused], [apart, paused], [apart, isolated]]);
+}
+
+/** There are so many that a range may move on, or return to its first owner. */
+function procedures(random: RandomStream, { procedures: all, takeover }: Stage): PlannedFault[] {
+  return Array.from({ length: 8 }, () => begin(random, CHANGE + random.below(takeover), random.pick(all))).flat();
+}
+
+function pairOf(random: RandomStream, number: number, told: Duration): ClientPlan[] {
+  const { workload, read, first, second, late } = drawNews(random, `news-${number}`);
+  const step = (at: Duration, operation: PlannedOperation): ClientStep => ({ wait: 0, at, operation });
+  const acts = told + TELLING + random.below(50 * MILLISECOND);
+  return [
+    {
+      name: `teller-${number}`,
+      workload,
+      patience: SECOND,
+      // It finds the new primary by reading: a write with an unknown result would excuse any refusal.
+      steps: [step(0, first), step(CHANGE, read), step(Math.floor((CHANGE + told) / 2), read), step(told, second)],
+    },
+    { name: `idle-${number}`, workload, steps: [step(CHANGE / 2, read), step(acts, late), step(acts, read)] },
+  ];
+}
+
+function drawNews(random: RandomStream, name: string): News {
+  const [key, other] = random.shuffle(SPREAD_KEYS).map((start) => `${start}-${name}`) as [string, string];
+  if (random.chance(1, 4)) {
+    const append = (element: number): PlannedOperation => ({
+      op: "txn",
+      steps: [key, other].map((list) => ["append", list, element]),
+    });
+    const read: PlannedOperation = { op: "txn", steps: [key, other].map((list) => ["r", list]) };
+    return { workload: "list-append", read, first: append(1), second: append(2), late: random.pick([read, append(3)]) };
+  }
+  const write = (version: number): PlannedOperation => ({ op: "write", key, value: `${name}-${version}`, bytes: 0 });
+  const replace = (version: number): PlannedOperation => ({ op: "cas", key, from: `${name}-${version}`, to: name });
+  const read: PlannedOperation = { op: "read", key };
+  const late = random.pick([replace(2), replace(2), replace(1), read, { op: "scan", from: "", limit: 100 } as const]);
+  return { workload: "register", read, first: write(1), second: write(2), late };
+}

@@ -1,0 +1,41 @@
+import type { RandomStream } from "../../host/random.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import type { PlannedFault } from "../../runs/faults/fault.ts";
+import { anyOf, begin, drawOutage, PRIMARY, strike, type Schedule } from "./schedule.ts";
+import { stretch } from "./stretched-procedure.ts";
+
+const BEGINS: Duration = 400 * MILLISECOND;
+
+/**
+ * Between two steps of a slow procedure, such as an upgrade, the primary is replaced, and entries arrive that were sent
+ * before it began. Later an operator begins it again.
+ */
+export const interruptedProcedure: Schedule = (random, stage) => {
+  const { actions, lasts, faults } = stretch(random, stage, BEGINS);
+  const failovers = Array.from({ length: random.between(1, 2) }, () =>
+    failover(random, BEGINS + random.below(lasts), lasts),
+  );
+  const again = BEGINS + lasts + random.below(SECOND);
+  return {
+    span: again + SECOND,
+    faults: [...faults, lateEntries(random, lasts), ...failovers.flat(), ...begin(random, again, actions)],
+  };
+};
+
+/** Holds back what a replica gets or stores, from shortly before the procedure until some step of it. */
+function lateEntries(random: RandomStream, within: Duration): PlannedFault {
+  const before = random.between(10, 150) * MILLISECOND;
+  const lasts = before + random.below(within);
+  const replica = { ...anyOf(random, "replica"), count: random.between(1, 2) };
+  return random.pick([
+    strike(BEGINS - before, before, PRIMARY, { kind: "late-packets", delay: lasts }),
+    strike(BEGINS - before, lasts, replica, { kind: "partition", shape: "from-nodes" }),
+    strike(BEGINS - before, lasts, replica, { kind: "disk-stall" }),
+  ]);
+}
+
+function failover(random: RandomStream, at: Duration, within: Duration): PlannedFault[] {
+  const outage = strike(at, random.between(MILLISECOND, 2 * within), PRIMARY, drawOutage(random));
+  const promotion = begin(random, at, [random.pick(["promote", "failover"]), "transfer-leader"]);
+  return random.pick([[outage], promotion, [outage, ...promotion]]);
+}

@@ -1,0 +1,60 @@
+import type { RandomStream } from "../../host/random.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import { FOR_GOOD } from "../../runs/faults/fault.ts";
+import type { MomentKind } from "../../runs/faults/moment.ts";
+import type { ClientPlan } from "../../runs/plan.ts";
+import { anyOf, begin, drawOutage, SPREAD_KEYS, strike, type Schedule } from "./schedule.ts";
+
+/** Procedures, copies and locks are given up after 10 s, and unused replicas after 20 s. */
+const OUTAGES: readonly Duration[] = [13 * SECOND, 13 * SECOND, 23 * SECOND];
+/** Moments at which a node that has returned is not repaired yet. */
+const REPAIRS: readonly MomentKind[] = ["recovery", "copy-ends", "log-cut", "rename-begins", "membership-change"];
+const LEAVERS = 3;
+
+/**
+ * Two of five nodes are away for longer than every timeout, so some groups have no majority while others work. A procedure
+ * has just begun, and clients vanish in the middle of transactions. When the nodes return, their repair fails halfway.
+ */
+export const partialOutage: Schedule = (random, { procedures }) => {
+  const at = random.between(400, 700) * MILLISECOND;
+  const lasts = random.pick(OUTAGES) + random.below(SECOND);
+  const back = at + lasts;
+  const away = { ...anyOf(random, "node"), count: 2 };
+  const leaves = Array.from({ length: LEAVERS }, () => at - random.below(random.pick([5, 100]) * MILLISECOND));
+  const brief = (): Duration => random.between(10, 700) * MILLISECOND;
+  return {
+    span: back + 1_500 * MILLISECOND,
+    replicas: 4,
+    rest: true,
+    clients: leaves.map((time, place) => leaver(random, place, time)),
+    faults: [
+      ...begin(random, at - random.below(random.pick([20, 100]) * MILLISECOND), random.pick(procedures)),
+      ...leaves.map((time, choice) =>
+        strike(time + random.below(8 * MILLISECOND), FOR_GOOD, { role: "client", choice }, ISOLATED),
+      ),
+      strike(at, lasts, away, drawOutage(random)),
+      { ...strike(back, brief(), away, drawOutage(random)), moment: { kind: random.pick(REPAIRS), nth: 1 } },
+      // This may be the node that sends a copy, or that has waited for the others to clean up.
+      strike(back + brief(), brief(), anyOf(random, "node"), drawOutage(random)),
+    ],
+  };
+};
+
+const ISOLATED = { kind: "partition", shape: "isolate" } as const;
+
+/** A client whose last transaction begins at a time. Nobody else uses its lists, so only the cluster can finish that. */
+function leaver(random: RandomStream, place: number, at: Duration): ClientPlan {
+  const name = `leaver-${place + 1}`;
+  const lists = random.shuffle(SPREAD_KEYS).slice(0, random.between(2, 4));
+  return {
+    name,
+    workload: "list-append",
+    patience: SECOND,
+    // The first one opens connections and sessions, so that the second gets far within a few milliseconds.
+    steps: [0, at].map((time, element) => ({
+      wait: 0,
+      at: time,
+      operation: { op: "txn", steps: lists.map((list) => ["append", `${list}-${name}`, element + 1]) },
+    })),
+  };
+}

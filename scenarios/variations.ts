@@ -1,0 +1,93 @@
+/** Which scenarios draw other workloads or general schedules in a share of their seeds. All other seeds keep their plans. */
+
+import { SECOND } from "../host/time.ts";
+import type { Scenario } from "../runs/scenario.ts";
+import { clocksAtTheirLimit } from "./schedules/clocks-at-their-limit.ts";
+import { idleClients } from "./schedules/idle-clients.ts";
+import { interruptedProcedure } from "./schedules/interrupted-procedure.ts";
+import { partialOutage } from "./schedules/partial-outage.ts";
+import type { Schedule, Stage } from "./schedules/schedule.ts";
+import { slowDiskCall } from "./schedules/slow-disk-call.ts";
+import { stretchedProcedure } from "./schedules/stretched-procedure.ts";
+import { withSchedule } from "./schedules/with-schedule.ts";
+import { crossed } from "./workloads/crossed.ts";
+
+/**
+ * Directed scenarios whose schedule does not depend on what clients write. Those that back a claim or a figure are not here,
+ * nor are those that fill logs or disks with values of a certain size.
+ */
+const CROSSED: ReadonlySet<string> = new Set([
+  ...["blackouts", "longer-log", "unread-entries", "unconfirmed-primary", "lone-nodes", "late-renewals"],
+  ...["double-failover", "returning-primary", "restarted-primary", "interrupted-copies", "renewed-replicas"],
+  ...["rival-promotions", "power-losses", "returning-leader", "expiring-leases", "removed-leader", "bridged-leader"],
+  ...["changing-leaders", "cut-handover", "rival-logs", "late-messages", "undone-change", "passed-on"],
+  ...["slow-replicas", "failing-coordinator", "stuck-moves", "divided-members", "settled-replicas", "cut-transfers"],
+]);
+const CROSSED_ONE_IN = 3;
+
+interface Scheduling extends Stage {
+  /** One plan in this many has a schedule. */
+  readonly oneIn: number;
+  readonly schedules: readonly Schedule[];
+}
+
+const BRIEF = [idleClients, stretchedProcedure, interruptedProcedure, clocksAtTheirLimit, slowDiskCall];
+/** A long outage costs several times as much as the others, so it is drawn half as often. */
+const EVERY = [...BRIEF, ...BRIEF, partialOutage];
+
+const ANY_DESIGN: Stage = {
+  procedures: [
+    ["promote", "transfer-leader"],
+    ["failover", "replace-node", "move-replica"],
+    ["resync", "remove-node", "move-shard"],
+  ],
+  driver: "operator",
+  takeover: 5 * SECOND,
+};
+const RAFT: Scheduling = {
+  procedures: [["transfer-leader"], ["replace-node"], ["remove-node"]],
+  driver: "operator",
+  takeover: 2 * SECOND,
+  oneIn: 3,
+  schedules: EVERY,
+};
+
+function upgradeBy(action: string, oneIn: number): Scheduling {
+  const schedules = [interruptedProcedure, interruptedProcedure, stretchedProcedure];
+  return { ...ANY_DESIGN, procedures: [[action]], oneIn, schedules };
+}
+
+/** Scenario `failover` is not here: the comparison of designs takes its figures from those plans. */
+const SCHEDULED: ReadonlyMap<string, Scheduling> = new Map([
+  ["ranked-failover", { ...ANY_DESIGN, oneIn: 3, schedules: BRIEF }],
+  ["long-outages", { ...ANY_DESIGN, oneIn: 2, schedules: [...BRIEF, idleClients, partialOutage, partialOutage] }],
+  ["raft-chaos", RAFT],
+  ["ranked-raft-chaos", RAFT],
+  [
+    "shard-chaos",
+    {
+      ...RAFT,
+      procedures: [["move-shard"], ["move-shard"], ["merge-shards"], ["split-shard"], ["move-replica"]],
+      driver: "coordinator",
+    },
+  ],
+  ["upgrade-chaos", upgradeBy("upgrade-to-raft", 3)],
+  ["upgrade-to-shards-struck", upgradeBy("upgrade-to-shards", 2)],
+  ["add-replicas-struck", upgradeBy("start-replication", 2)],
+]);
+
+/** Returns a scenario with the variations that are listed for it. */
+export function varied(scenario: Scenario): Scenario {
+  const scheduling = SCHEDULED.get(scenario.name);
+  if (scheduling === undefined && !CROSSED.has(scenario.name)) return scenario;
+  return {
+    ...scenario,
+    plan(random) {
+      const plan = scenario.plan(random);
+      const draws = random("variation");
+      if (!draws.chance(1, scheduling?.oneIn ?? CROSSED_ONE_IN)) return plan;
+      if (scheduling === undefined) return { ...plan, clients: crossed(draws, plan.clients) };
+      return withSchedule(plan, draws.pick(scheduling.schedules)(draws, scheduling), draws);
+    },
+  };
+}

@@ -1,0 +1,55 @@
+import { expect, test } from "vitest";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { planProblems } from "../../runs/plan-schema.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { powerLosses } from "../../scenarios/raft/power-losses.ts";
+import { returningLeader } from "../../scenarios/raft/returning-leader.ts";
+import { runPlan } from "../../scenarios/run-plan.ts";
+import { varied } from "../../scenarios/variations.ts";
+
+const SEEDS = Array.from({ length: 60 }, (_, index) => index + 1);
+const usesOperation = ({ clients }: Plan, op: string) =>
+  clients.some(({ steps }) => steps.some(({ operation }) => operation.op === op));
+const timesOf = ({ clients }: Plan) => clients.map(({ steps }) => steps.map(({ wait, at }) => [wait, at]));
+
+test("a crossed scenario keeps its faults and times in all seeds, and its whole plan in most", () => {
+  const pairs = SEEDS.map((seed) =>
+    [powerLosses, varied(powerLosses)].map((each) => drawPlan(each, "raft:lease", seed)),
+  );
+  for (const [plain, crossed] of pairs) {
+    expect(crossed.faults).toEqual(plain.faults);
+    expect(timesOf(crossed)).toEqual(timesOf(plain));
+    expect(planProblems(crossed)).toEqual([]);
+  }
+  const same = pairs.filter(([plain, crossed]) => JSON.stringify(plain) === JSON.stringify(crossed));
+  expect(same.length).toBeGreaterThan(SEEDS.length / 2);
+  expect(same.length).toBeLessThan(SEEDS.length);
+});
+
+test.each(["txn", "read-accounts", "scan"])(
+  "with %s, a crossed scenario tells stale reads from fresh ones",
+  async (op) => {
+    const verdicts = async (topology: string) => {
+      const plans = SEEDS.map((seed) => drawPlan(varied(returningLeader), topology, seed));
+      const [plan] = plans.filter((each) => usesOperation(each, op));
+      const { findings, operations } = await runPlan(plan, { drain: new NodeDrain(), unmeasured: true });
+      return {
+        findings,
+        blamed: findings
+          .flatMap(({ operation = -1, related = [] }) => [operation, ...related])
+          .map((index) => operations[index]?.op),
+      };
+    };
+    expect((await verdicts("raft:read-index")).findings).toEqual([]);
+    expect((await verdicts("raft:read-index+RF-17")).blamed).toContain(op);
+  },
+);
+
+test("the plans of scenarios with schedules can be saved and read again", () => {
+  for (const name of ["long-outages", "raft-chaos", "shard-chaos", "upgrade-chaos"]) {
+    for (const seed of SEEDS.slice(0, 20))
+      expect(planProblems(drawPlan(scenarios.get(name), "single", seed))).toEqual([]);
+  }
+});
