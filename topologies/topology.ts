@@ -265,6 +265,11 @@ export interface Topology {
    * "read". Default: all.
    */
   readonly operations?: readonly ClientOperation["op"][];
+  /**
+   * Whether the positions of answers are those of one order of all writes in each epoch, whatever their keys. If the mode
+   * promises exact positions, every read is then compared with all earlier answers. Default false.
+   */
+  readonly ordersAllWrites?: boolean;
   readonly faultModel: FaultModel;
   readonly roles: readonly RoleRule[];
   readonly invariants: readonly StepInvariant[];

@@ -131,6 +131,8 @@ export const anomaliesEnglish = {
     "contradicted position: process {process} at {time:duration} read {value:value} from {key} as of position {position}, although process {writer} had written {written} at position {writtenPosition}",
   "anomaly-contradicted-position-ahead":
     "contradicted position: process {process} at {time:duration} read {value:value} from {key} as of position {position}, although process {writer} wrote {written} only at position {writtenPosition}",
+  "anomaly-position-lags":
+    "old position: process {process} at {time:duration} got an answer from {node} as of entry {place}, although an answer {age:duration} earlier included entry {seen}",
   "anomaly-position-before-epoch":
     "contradicted position: process {process} at {time:duration} got an answer from {node} as of entry {place} of epoch {epoch}, which begins only after {start}",
   "anomaly-ThinAirRead":
@@ -314,6 +316,8 @@ export const anomaliesChinese: Readonly<Record<keyof typeof anomaliesEnglish, st
     "位置矛盾：进程 {process} 于 {time:duration} 从 {key} 读到截至位置 {position} 的 {value:value}，而进程 {writer} 已在位置 {writtenPosition} 写入 {written}",
   "anomaly-contradicted-position-ahead":
     "位置矛盾：进程 {process} 于 {time:duration} 从 {key} 读到截至位置 {position} 的 {value:value}，而进程 {writer} 直到位置 {writtenPosition} 才写入 {written}",
+  "anomaly-position-lags":
+    "位置过旧：进程 {process} 于 {time:duration} 从 {node} 得到截至第 {place} 条的结果，而 {age:duration} 之前的一个结果已包含第 {seen} 条",
   "anomaly-position-before-epoch":
     "位置矛盾：进程 {process} 于 {time:duration} 从 {node} 得到截至 epoch {epoch} 第 {place} 条的结果，而该 epoch 从第 {start} 条之后才开始",
   "anomaly-ThinAirRead": "凭空读：进程 {process} 于 {time:duration} 从 {key} 读到从未有人写入的 {value:value}",

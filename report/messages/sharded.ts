@@ -37,6 +37,9 @@ export const shardedEnglish = {
   "invariant-epoch-fell": "group {group} went back from epoch {before} to {now} at token {token}",
   "invariant-generation-fell": "the shard map went back from generation {before} to {now}",
   "invariant-map-differs": "group {group} owns {own}, but the shard map gives it {mapped}",
+  "invariant-move-changed-data":
+    "group {group} gets a range in which {key} is not as its former owner left it (procedure {procedure})",
+  "invariant-sharding-changed-data": "clients are sent to the shards, where {key} is not as the Raft group left it",
   "invariant-lock-left-behind": "group {group} gets a range without the lock on {key}",
   "invariant-command-forgotten": "group {group} gets a range, and would carry out command {command} a second time",
   "invariant-decision-dropped": "the decision about change {change} is gone, although the change still locks {keys}",
@@ -99,6 +102,8 @@ export const shardedChinese: Readonly<Record<keyof typeof shardedEnglish, string
   "invariant-epoch-fell": "分组 {group} 在令牌 {token} 处从 epoch {before} 退回到 {now}",
   "invariant-generation-fell": "分片表从第 {before} 代退回到第 {now} 代",
   "invariant-map-differs": "分组 {group} 拥有 {own}，而分片表分配给它的是 {mapped}",
+  "invariant-move-changed-data": "分组 {group} 接收的范围中，{key} 与原所有者停止服务时不一致（流程 {procedure}）",
+  "invariant-sharding-changed-data": "客户端已转向各分片，而其中的 {key} 与 Raft 组留下的不一致",
   "invariant-lock-left-behind": "分组 {group} 接收范围时缺少键 {key} 上的锁",
   "invariant-command-forgotten": "分组 {group} 接收范围后会再次执行命令 {command}",
   "invariant-decision-dropped": "更改 {change} 的决定已被删除，而它仍锁定着 {keys}",

@@ -19,6 +19,7 @@ import { answersOfFormerPrimaries, CHANGES_OF_PRIMARY } from "./former-primaries
 import { divergence, lostChanges, missingRecovery, undoneReads } from "./healed-cluster.ts";
 import { disorderKind, orderOf } from "./order.ts";
 import { givenUpData, GIVING_UP } from "./given-up-data.ts";
+import { laggingAnswers } from "./lagging-answers.ts";
 import { neverCleanedUp } from "./leftovers.ts";
 import { missingTakeover } from "./lone-outage.ts";
 import { messageOf } from "./message-of.ts";
@@ -66,6 +67,8 @@ export function judge(evidence: Evidence): Judgement {
   const registers = registerHistory(evidence.operations);
   const findings = promises.flatMap((promise) => brokenPromise(promise, evidence, registers, undecided));
   if (!unbounded) {
+    // A wrong value says more than the position that goes with it.
+    if (findings.length === 0) findings.push(...laggingAnswers(evidence));
     for (const { host, time, task, error } of evidence.crashes) {
       findings.push(findingAt("node-crashed", host, time, { host, task, error: describeError(error) }));
     }

@@ -29,7 +29,7 @@ import { DATA, type Storage } from "./group/storage.ts";
 export interface RaftNodeState extends NodeState {
   readonly core: CoreInspection | undefined;
   /** What the node still owes its clients and others. */
-  readonly driver?: Pick<RaftDriver, "context" | "inspect" | "replacing" | "snapshots">;
+  readonly driver?: Pick<RaftDriver, "context" | "inspect" | "reads" | "replacing" | "snapshots">;
   /** What the core's disk holds. */
   readonly storage?: Pick<Storage, "inspect" | "kept" | "log" | "machine" | "store">;
 }

@@ -81,6 +81,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
       { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "nobody" },
       { role: "disk", holders: () => [], whenVacant: "leader" },
     ],
+    ordersAllWrites: true,
     tracesChanges: true,
     nameMessage: nameRaftMessage,
     invariants: [...raftInvariants, contentsAgree],

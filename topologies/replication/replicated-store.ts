@@ -34,6 +34,12 @@ interface WrittenState {
   readonly state: StoreState;
 }
 
+/** The changes of one write, and the entry that they follow. */
+export interface StoreWrite {
+  readonly after: number;
+  readonly changes: readonly StoredChange[];
+}
+
 const EMPTY: StoreState = { applied: ORIGIN, digestLow: 0, digestHigh: 0, marker: undefined };
 
 /**
@@ -62,6 +68,7 @@ export class ReplicatedStore {
   private history: WrittenState[] = [];
   private checkpoints = 0;
   private keepsDigest = true;
+  private lastWrite_: StoreWrite | undefined;
 
   protected constructor(database: Database, state: StoreState) {
     this.database = database;
@@ -127,6 +134,11 @@ export class ReplicatedStore {
   get digest(): string {
     this.digestText ??= this.digest_.text;
     return this.digestText;
+  }
+
+  /** For invariants only: the write that led to {@link applied}; undefined if it was before the store was opened. */
+  get lastWrite(): StoreWrite | undefined {
+    return this.lastWrite_;
   }
 
   /** Data that the owner stores next to the content; see {@link overwrite}. */
@@ -310,6 +322,7 @@ export class ReplicatedStore {
     const sequence = await this.put(batch, state, sync);
     this.digest_.copy(next);
     this.digestText = undefined;
+    if (applied !== this.applied) this.lastWrite_ = { after: this.applied.lsn, changes };
     this.written = { sequence, state };
     if (this.checkpoints > 0) this.history.push(this.written);
     if (sync) this.durable = applied;

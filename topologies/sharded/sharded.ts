@@ -15,7 +15,9 @@ import { SERVICE, type ModePromise } from "../promises.ts";
 import type { NodeState, Topology } from "../topology.ts";
 import { balancerHelps } from "./checks/balance-invariant.ts";
 import { shardedComplexity } from "./checks/complexity.ts";
-import { inEachGroup, moveInvariants, shardInvariants } from "./checks/invariants.ts";
+import { inEachGroup } from "./checks/group-views.ts";
+import { mapInvariants } from "./checks/map-invariants.ts";
+import { moveInvariants } from "./checks/move-invariants.ts";
 import { shardedLeftovers } from "./checks/leftovers.ts";
 import { cores, electorates } from "./checks/majorities.ts";
 import { COORDINATOR, copiesOf } from "./layout.ts";
@@ -101,7 +103,7 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     nameMessage: nameShardedMessage,
     invariants: [
       ...[...raftInvariants, contentsAgree].map(inEachGroup),
-      ...shardInvariants,
+      ...mapInvariants,
       balancerHelps,
       ...(mode.hashOverRanges === true ? [] : moveInvariants),
     ],

@@ -20,10 +20,10 @@ import {
   type OperatorAction,
   type ReadTarget,
   type ReplicaReport,
-  type StepInvariant,
   type Topology,
 } from "../topology.ts";
 import { alsoRefused } from "./also-refused.ts";
+import { shardingInvariants } from "./checks/sharding-invariants.ts";
 import { MOVED } from "./closing-group.ts";
 import { Sharding } from "./sharding.ts";
 import { GROUP_NUMBER, RAFT_MODE, SHARDED_MODE, SHARDS, ShardingNode } from "./sharding-node.ts";
@@ -93,27 +93,6 @@ function shardsIn(nodes: ReadonlyMap<string, NodeState>): ReadonlyMap<string, No
   );
 }
 
-/** When the group moves its clients to the shards, these have all data. */
-const shardsHaveData: StepInvariant = {
-  name: "shards-have-the-data",
-  watch() {
-    const filled = new Set<number>();
-    return {
-      check(nodes) {
-        const states = [...nodes.values()] as ShardedNodeState[];
-        for (const { ownerships } of states) {
-          for (const [group, { over, table }] of ownerships) {
-            if (over > 0 || table.of(group).length === 0) filled.add(group);
-          }
-        }
-        if (!states.some(({ fields }) => fields["stage"] === "moved")) return undefined;
-        const group = states.flatMap(({ ownerships }) => [...ownerships.keys()]).find((each) => !filled.has(each));
-        return group === undefined ? undefined : { kind: "invariant-shard-without-data", group };
-      },
-    };
-  },
-};
-
 /** An action on the shards, which is refused until they have the data. */
 function later(action: OperatorAction): OperatorAction {
   const { effect } = action;
@@ -155,7 +134,7 @@ export const raftToSharded: Topology = {
   roles: shardedReadIndex.roles,
   tracesChanges: true,
   nameMessage: nameShardedMessage,
-  invariants: [...shardedReadIndex.invariants, shardsHaveData],
+  invariants: [...shardedReadIndex.invariants, ...shardingInvariants],
   actions: [
     {
       name: "upgrade-to-shards",

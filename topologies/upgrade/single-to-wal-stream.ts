@@ -17,6 +17,7 @@ import { StreamCaller } from "../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { alsoRefused } from "./also-refused.ts";
+import { adoptionKeepsWrites } from "./checks/adoption-invariant.ts";
 import { ALONE, GROWTH_PORT, GrowingNode, REPLICATE, nameGrowthRequest } from "./growing-node.ts";
 
 /** How long the first node may take to convert its data, and the others to copy it. */
@@ -86,6 +87,7 @@ export const singleToWalStream: Topology = {
   promises: walStreamSemi.promises.filter(({ property }) => property !== "serves-when-calm"),
   // Before there are replicas, a lost disk takes all data with it.
   faultModel: tolerates(...COMMON_AND_FOREIGN),
+  invariants: [...walStreamSemi.invariants, adoptionKeepsWrites],
   nameMessage: (message) => nameGrowthRequest(message) ?? walStreamSemi.nameMessage?.(message),
   actions: [
     ...walStreamSemi.actions.map((action) => alsoRefused(action, ...(REFUSALS_BEFORE.get(action.name) ?? []))),

@@ -87,6 +87,7 @@ export function walStreamToRaft({ id, summary, sync, begins, parts = defaultUpgr
     id,
     summary,
     promises: begins.promises,
+    ordersAllWrites: true,
     faultModel: FAULT_MODEL,
     roles: [
       { role: "primary", holders: leading, whenVacant: "nobody" },

@@ -121,6 +121,7 @@ export function walStream({
       { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "nobody" },
       { role: "disk", holders: () => [], whenVacant: "primary" },
     ],
+    ordersAllWrites: true,
     tracesChanges: true,
     nameMessage: nameStreamMessage,
     invariants: [

@@ -7,6 +7,7 @@ import type { LogPosition } from "../core/entry.ts";
 import type { CoreInspection } from "../core/inspection.ts";
 import { coreInvariants } from "./core-invariants.ts";
 import { membershipInvariants } from "./membership-invariants.ts";
+import { readsCoverCommits } from "./read-invariant.ts";
 import type { RaftNodeState } from "../node.ts";
 import type { StateMachine } from "../group/state-machine.ts";
 
@@ -127,6 +128,8 @@ const snapshotsCanBeContinued: StepInvariant = {
         const { logKeptAfter } = driver.snapshots;
         const { copies: sent, copiesKeptFor } = driver.snapshots.inspect();
         const copies = [...sent];
+        const isAwaited = core.peers.some(({ state: how }) => how === "snapshot");
+        if (copies.length + copiesKeptFor === 0 && logKeptAfter === Infinity && !isAwaited) continue;
         const { lsn } = storage.log.base;
         // Nobody continues from the copy of a former leader, whose own data another copy may have replaced meanwhile.
         const indices = copies.flatMap(({ need, index }) => (need.term === core.term ? (index ?? []) : []));
@@ -322,6 +325,7 @@ export const raftInvariants: readonly StepInvariant[] = [
   formerLeadersAnswer,
   answersAreNotDelayed,
   refusalsAreFinal,
+  readsCoverCommits,
   snapshotsCanBeContinued,
   copiesAreFollowedUp,
   logsBeginTogether,

@@ -21,6 +21,7 @@ import type { Message, SnapshotMessage } from "../core/messages.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 import type { ProposalRefusal, Ready, SnapshotInstall, Transition } from "../core/ready.ts";
 import type { DiskQueue, DiskQueueOwner } from "./disk-queue.ts";
+import { ReadCounts } from "./inspection.ts";
 import { LogCompaction, type LogCompactionOwner } from "./log-compaction.ts";
 import { clusterOf, hostOf } from "./members.ts";
 import type { RaftParts } from "./parts.ts";
@@ -78,6 +79,7 @@ export class RaftDriver implements DiskQueueOwner, LogCompactionOwner, MessageHa
   readonly disk: DiskQueue;
   readonly transport: MessageTransport;
   readonly snapshots: SnapshotTransfers;
+  readonly reads = new ReadCounts();
   private readonly onFailure: (error: unknown) => void;
   private readonly ticks: TickCounter;
   /** The configuration when it was last checked for changes. */

@@ -16,9 +16,11 @@ export class Reads {
   /** @throws any error of the engine's reads */
   async answer(operation: ClientOperation): Promise<ClientReply> {
     const { driver } = this;
+    const read = driver.reads.begin();
     const refused = await this.admit();
     if (refused !== undefined) return refused;
     if (driver.ended) return failed("stopping", "the node is stopping");
+    driver.reads.serve(read, driver.storage.store.visible.lsn);
     // Take the position and start the read without an await in between, so that both refer to the same state.
     const position = driver.visiblePosition;
     return { ok: true, value: await readOperation(driver.storage.store.database, operation), position };

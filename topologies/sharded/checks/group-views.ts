@@ -1,4 +1,4 @@
-import type { NodeState } from "../../topology.ts";
+import type { NodeState, StepInvariant, StepWatch } from "../../topology.ts";
 import type { GroupedNodeState, ReplicaState } from "../inspection.ts";
 
 /** The replicas of a group that are up. */
@@ -35,6 +35,30 @@ export function groupsIn(nodes: Nodes): Groups {
 /** The groups in which a replica has traced an event, appeared or vanished since the nodes had other states. */
 export function tracedGroups(nodes: Nodes, before: Nodes = NOBODY): Groups {
   return nodes === before ? NOTHING.groups : find(nodes, before).traced;
+}
+
+/**
+ * Checks an invariant in each group separately, as if the group were a cluster of its own. Groups in which nobody has
+ * traced anything since the last check are skipped.
+ */
+export function inEachGroup(invariant: StepInvariant): StepInvariant {
+  return {
+    name: invariant.name,
+    watch() {
+      const watches = new Map<number, StepWatch>();
+      return {
+        check(nodes, before) {
+          for (const [group, { states }] of tracedGroups(nodes, before)) {
+            let watch = watches.get(group);
+            if (watch === undefined) watches.set(group, (watch = invariant.watch()));
+            const event = watch.check(states);
+            if (event !== undefined) return { ...event, group };
+          }
+          return undefined;
+        },
+      };
+    },
+  };
 }
 
 function find(nodes: Nodes, before: Nodes): Found {

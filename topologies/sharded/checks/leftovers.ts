@@ -7,7 +7,7 @@ import type { ClusterConfig, NamesIn, NodeState } from "../../topology.ts";
 import { groupScope } from "../group-scope.ts";
 import { newerMap, type ShardedNodeState } from "../inspection.ts";
 import { groupsIn } from "./group-views.ts";
-import { latestMachines } from "./invariants.ts";
+import { latestMachines } from "./latest-knowledge.ts";
 import { foundersOf, groupsOf } from "../layout.ts";
 import type { ShardedSettings } from "../settings.ts";
 import type { ShardMap } from "../coordinator/shard-map.ts";

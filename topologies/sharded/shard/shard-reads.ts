@@ -78,9 +78,12 @@ export class ShardReads extends Reads {
 
   /** @throws the errors of the engine's reads */
   async find(request: ShardRead): Promise<ShardOutcome> {
+    const { driver } = this;
+    const read = driver.reads.begin();
     const refusal = (await this.admit()) as Extract<ClientReply, { ok: false }> | undefined;
     if (refusal !== undefined) return refused(refusal.code, refusal.message);
-    if (this.driver.ended) return refused("stopping", "the node is stopping");
+    if (driver.ended) return refused("stopping", "the node is stopping");
+    driver.reads.serve(read, driver.storage.store.visible.lsn);
     if ("read" in request) return this.read(request.read, request.epochs);
     if ("load" in request) return { ok: true, value: this.meter.take(), position: 0 };
     if ("scan" in request) return this.scan(request.scan, request.routes);

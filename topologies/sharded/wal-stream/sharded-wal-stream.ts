@@ -8,8 +8,7 @@ import { SECOND } from "../../../host/time.ts";
 import { holding } from "../../roles.ts";
 import { ScopedHost } from "../../scoped-host.ts";
 import { nameStreamMessage } from "../../wal-stream/message-names.ts";
-import { groupsIn } from "../checks/group-views.ts";
-import { inEachGroup } from "../checks/invariants.ts";
+import { groupsIn, inEachGroup } from "../checks/group-views.ts";
 import { reportsOf, type ReplicaSurvey } from "../survey.ts";
 import { supervisedComplexity, walStreamSupervised } from "../../wal-stream/supervised/supervised.ts";
 import type { ClusterConfig, Complexity, ReplicaReport, Topology } from "../../topology.ts";
@@ -80,6 +79,7 @@ export const shardedWalStream: Topology = {
     { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "primary" },
     { role: "disk", holders: () => [], whenVacant: "primary" },
   ],
+  ordersAllWrites: false,
   tracesChanges: true,
   nameMessage: nameStreamMessage,
   invariants: walStreamSupervised.invariants.map(inEachGroup),

@@ -69,6 +69,26 @@ function timesOf(nodes: ReadonlyMap<string, NodeState>, age: number): ReadonlyMa
 }
 
 /**
+ * At no true moment do two nodes rely on the lease, each by its own clock. So the margin between the end of its use and
+ * its expiry covers the drift of their clocks.
+ */
+export const leaseHasOneUser: StepInvariant = {
+  name: "lease-has-one-user",
+  watch: () => ({
+    check(nodes: ReadonlyMap<string, NodeState>) {
+      let other: string | undefined;
+      for (const [host, state] of nodes) {
+        const lease = leaseOf(state);
+        if (lease?.renewed === undefined || lease.now - lease.renewed > lease.usable) continue;
+        if (other !== undefined) return { kind: "invariant-lease-shared", host, other };
+        other = host;
+      }
+      return undefined;
+    },
+  }),
+};
+
+/**
  * A lease counts from when its holder asked for it. If it counted from the answer, it would last longer here than for
  * the others.
  */

@@ -11,6 +11,7 @@ import {
   leaseCountsFromRequest,
   leaseEndsPrimary,
   leaseExcludesOthers,
+  leaseHasOneUser,
   leaseIsRenewed,
 } from "../checks/supervisor-invariants.ts";
 import { SupervisedNode } from "./node.ts";
@@ -62,7 +63,14 @@ export function supervised(id: string, parts?: SupervisorParts): Topology {
   });
   return {
     ...design,
-    invariants: [...design.invariants, leaseExcludesOthers, leaseCountsFromRequest, leaseEndsPrimary, leaseIsRenewed],
+    invariants: [
+      ...design.invariants,
+      leaseExcludesOthers,
+      leaseHasOneUser,
+      leaseCountsFromRequest,
+      leaseEndsPrimary,
+      leaseIsRenewed,
+    ],
     takeover,
     complexity: supervisedComplexity(),
     // The lease is read and renewed all the time.

@@ -21,6 +21,8 @@ export interface LeaseState {
   /** Whether it has given the lease back, so that others need not wait for its end. */
   readonly released: boolean;
   readonly term: Duration;
+  /** For how long after a renewal the node relies on it. */
+  readonly usable: Duration;
   /** When the primary last began to renew it. */
   readonly asked: MonotonicTime;
   /** The longest time after a renewal until it must begin the next, unless the process was stopped. */
@@ -72,12 +74,12 @@ export class Supervisor {
   }
 
   inspect(): LeaseState {
-    const { host, lease, settings, asked, acts } = this;
+    const { host, lease, settings, usable, asked, acts } = this;
     const { renewed, requested, released } = lease;
     const { leaseTerm: term, leaseInterval } = settings;
     const due = leaseInterval + 1.5 * Math.min(WATCH, leaseInterval);
     const { incarnation, clock } = host;
-    return { renewed, requested, released, now: clock.monotonic(), incarnation, term, asked, due, acts };
+    return { renewed, requested, released, now: clock.monotonic(), incarnation, term, usable, asked, due, acts };
   }
 
   /** How long the primary may go on without a renewal. It must stop before its lease expires. */

@@ -7,6 +7,7 @@ import type { NodeState } from "../../../../topologies/topology.ts";
 import {
   leaseCountsFromRequest,
   leaseExcludesOthers,
+  leaseHasOneUser,
   leaseIsRenewed,
 } from "../../../../topologies/wal-stream/checks/supervisor-invariants.ts";
 import { primary, violationOf } from "../support/states.ts";
@@ -193,6 +194,7 @@ describe("a mistake in the supervisor breaks an invariant:", () => {
       },
     });
     expect(broken).toMatch(/lease-(ends-primary|excludes-others)/);
+    expect(broken).toMatch("lease-has-one-user");
   });
 });
 
@@ -237,4 +239,11 @@ test("a primary that has not begun to renew its lease in time is found, unless i
   expect(after(...late.slice(1))).toBeUndefined();
   expect(after(holding(23, 1), holding(24, 2), holding(25, 3, 24))).toBeUndefined();
   expect(after(holding(20, 1), holding(21, 2), holding(22, 3))).toBeUndefined();
+});
+
+test("a node with a slow clock must not rely on a lease that another one has taken", () => {
+  const aged = (age: number): NodeState =>
+    ({ ...primary({}), lease: { renewed: 10, now: 10 + age, usable: 28 } }) as NodeState;
+  expect(violationOf(leaseHasOneUser, { a: aged(29), b: aged(0) })).toBeUndefined();
+  expect(violationOf(leaseHasOneUser, { a: aged(27), b: aged(0) })).toMatchObject({ host: "b", other: "a" });
 });

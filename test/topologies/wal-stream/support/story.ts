@@ -130,8 +130,8 @@ export class Story {
     if (result.failure !== undefined) throw result.failure;
     for (const crash of result.crashes) throw crash.error;
     if (result.end !== "done") throw new Error("the story did not end");
-    const [broken] = this.invariants.broken;
-    if (broken !== undefined) throw new Error(`${broken.name}: ${JSON.stringify(broken.event)}`);
+    const broken = this.invariants.broken.map(({ name, event }) => `${name}: ${JSON.stringify(event)}`);
+    if (broken.length > 0) throw new Error(broken.join("\n"));
     return this.notebook.text;
   }
 

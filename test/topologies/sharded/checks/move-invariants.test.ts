@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { Codec } from "../../../../host/codec.ts";
 import type { ShardedNodeState } from "../../../../topologies/sharded/inspection.ts";
-import { moveInvariants } from "../../../../topologies/sharded/checks/invariants.ts";
+import { moveInvariants } from "../../../../topologies/sharded/checks/move-invariants.ts";
 import { LockTable } from "../../../../topologies/sharded/shard/lock-table.ts";
 import { initialRoutes } from "../../../../topologies/sharded/placement.ts";
 import { encodeRoutes, RouteTable } from "../../../../topologies/sharded/route-table.ts";
@@ -15,6 +15,7 @@ import {
   replicaHasLeft,
 } from "../../../../topologies/sharded/checks/step-effects.ts";
 import type { NodeState, StepWatch } from "../../../../topologies/topology.ts";
+import { lastVerdict, withGroups, wrote } from "../../support/stored-groups.ts";
 
 const CHANGE: Omit<LeftOver, "decided"> = {
   change: { session: 7, sequence: 3, home: "a" },
@@ -183,6 +184,23 @@ describe("a range that moves from group 1 to group 2", () => {
     expect([learned(2, { table: MOVED }), learned(1, {})]).toEqual([undefined, undefined]);
     expect(learned(1, { table: MOVED })).toMatchObject({ kind: "invariant-server-told-late", group: 1, other: 2 });
     expect(learned(2, {})).toMatchObject({ kind: "invariant-server-told-late", group: 2, other: 1 });
+  });
+
+  test("arrives with the data that it had when it was frozen", () => {
+    const arrived = (values: Record<string, string | null>, after = 0): unknown =>
+      lastVerdict(
+        moveInvariants,
+        "moves-keep-data",
+        withGroups({ 1: wrote(0, 1, { a: "old", b: "old", x: "stays" }) }),
+        withGroups({ 1: wrote(1, 2, { a: "new", b: null }, { leaving }) }),
+        withGroups({ 2: wrote(after, 5, values, { arriving }) }),
+      );
+    expect(arrived({ a: "new", z: "its own" })).toBeUndefined();
+    expect(arrived({ a: "old" })).toMatchObject({ kind: "invariant-move-changed-data", key: "register a" });
+    expect(arrived({ a: "new", b: "old" })).toMatchObject({ key: "register b" });
+    expect(arrived({})).toMatchObject({ key: "register a" });
+    // Nobody has seen what the group wrote before entry 3.
+    expect(arrived({}, 3)).toBeUndefined();
   });
 
   test("keeps its locks while it is frozen", () => {

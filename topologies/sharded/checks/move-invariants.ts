@@ -1,144 +1,45 @@
 import type { CommandId } from "../../raft/group/command.ts";
 import type { RaftNodeState } from "../../raft/node.ts";
 import type { Position } from "../../replication/position.ts";
-import type { NodeState, StepInvariant, StepWatch } from "../../topology.ts";
-import { type Ownership, type IncomingRange, type OutgoingRange, serves } from "../shard/ownership.ts";
+import type { NodeState, StepInvariant } from "../../topology.ts";
+import type { ShardedNodeState } from "../inspection.ts";
+import { contains, type TokenRange } from "../route-table.ts";
 import type { GroupInspection } from "../shard/group-state.ts";
-import { leftBehind, locksIn, outlived } from "./group-memory.ts";
-import { tracedGroups } from "./group-views.ts";
-import { newerMap, type ShardedNodeState } from "../inspection.ts";
-import { type Route, FIRST_TOKEN, overlaps } from "../route-table.ts";
+import type { Ownership, IncomingRange, OutgoingRange } from "../shard/ownership.ts";
 import { ShardMachine } from "../shard/shard-machine.ts";
-import { type ShardMap, tableOf } from "../coordinator/shard-map.ts";
+import { differingRow, GroupData, type Rows } from "./group-data.ts";
+import { leftBehind, locksIn, outlived } from "./group-memory.ts";
+import { inEachGroup } from "./group-views.ts";
+import { LatestOwnerships, latestMachines } from "./latest-knowledge.ts";
 
 /**
- * Checks an invariant in each group separately, as if the group were a cluster of its own. Groups in which nobody has
- * traced anything since the last check are skipped.
+ * The next owner of a range begins with exactly the data that the former one had when it stopped serving. Clients find a
+ * difference only if they read the key before somebody writes it again.
  */
-export function inEachGroup(invariant: StepInvariant): StepInvariant {
-  return {
-    name: invariant.name,
-    watch() {
-      const watches = new Map<number, StepWatch>();
-      return {
-        check(nodes, before) {
-          for (const [group, { states }] of tracedGroups(nodes, before)) {
-            let watch = watches.get(group);
-            if (watch === undefined) watches.set(group, (watch = invariant.watch()));
-            const event = watch.check(states);
-            if (event !== undefined) return { ...event, group };
-          }
-          return undefined;
-        },
-      };
-    },
-  };
-}
-
-/** Tracks the latest knowledge of each group, and ignores replicas that lag behind. */
-class LatestOwnerships {
-  readonly latest = new Map<number, Ownership>();
-  private readonly seen = new Map<string, ReadonlyMap<number, Ownership>>();
-
-  /** @returns the groups whose knowledge changed, with what they knew before */
-  sample(nodes: ReadonlyMap<string, NodeState>): Map<number, Ownership | undefined> {
-    const before = new Map<number, Ownership | undefined>();
-    for (const [host, state] of nodes) {
-      const { ownerships } = state as ShardedNodeState;
-      if (this.seen.get(host) === ownerships) continue;
-      this.seen.set(host, ownerships);
-      for (const [group, ownership] of ownerships) {
-        const known = this.latest.get(group);
-        if (known !== undefined && ownership.index <= known.index) continue;
-        this.latest.set(group, ownership);
-        before.set(group, known);
-      }
-    }
-    return before;
-  }
-}
-
-/** No two groups serve the same key. A key may have no owner for a while: nobody serves a range while it moves. */
-const oneOwner: StepInvariant = {
-  name: "one-owner",
+const movesKeepData: StepInvariant = {
+  name: "moves-keep-data",
   watch() {
-    const ownerships = new LatestOwnerships();
+    const data = new GroupData();
+    /** The rows of each frozen range, by procedure. */
+    const frozen = new Map<number, Rows>();
+    const compared = new Set<number>();
     return {
-      check(nodes) {
-        if (ownerships.sample(nodes).size === 0) return undefined;
-        const served = [...ownerships.latest].flatMap(([group, ownership]) =>
-          ownership.table.of(group).filter(({ from }) => serves(ownership, group, from)),
-        );
-        for (const [at, route] of served.entries()) {
-          const other = served.slice(at + 1).find((each) => each.group !== route.group && overlaps(each, route));
-          if (other !== undefined) {
-            return { kind: "invariant-two-owners", token: route.from, group: route.group, other: other.group };
-          }
-        }
-        return undefined;
-      },
-    };
-  },
-};
-
-/** Each group's routes cover every token exactly once, and no token's epoch ever falls. */
-const epochsRise: StepInvariant = {
-  name: "epochs-rise",
-  watch() {
-    const ownerships = new LatestOwnerships();
-    return {
-      check(nodes) {
-        for (const [group, before] of ownerships.sample(nodes)) {
-          const { table } = ownerships.latest.get(group) as Ownership;
-          const { routes } = table;
-          const gap = routes.find(({ to }, at) => to !== routes[at + 1]?.from);
-          if (gap !== undefined || routes[0]?.from !== FIRST_TOKEN) {
-            return { kind: "invariant-routes-part", group, token: gap?.to ?? FIRST_TOKEN };
-          }
-          for (const { from: token, epoch } of [...routes, ...(before?.table.routes ?? [])]) {
-            const was = before?.table.at(token).epoch ?? 0;
-            const now = table.at(token).epoch;
-            if (now < was) return { kind: "invariant-epoch-fell", group, token, before: was, now, epoch };
-          }
-        }
-        return undefined;
-      },
-    };
-  },
-};
-
-/**
- * The generation of the shard map never falls. While no procedure is open, every group owns exactly the ranges that the
- * map gives it, and expects no further step. Otherwise the next procedure would start from a wrong map, or a group
- * would wait for ever.
- */
-const mapAgrees: StepInvariant = {
-  name: "map-agrees",
-  watch() {
-    const ownerships = new LatestOwnerships();
-    let known = 0;
-    let map: ShardMap | undefined;
-    return {
-      check(nodes) {
-        const haveChanged = ownerships.sample(nodes).size > 0;
-        const stored = newerMap(nodes, known);
-        if (stored !== undefined) {
-          known = stored.index;
-          const next = JSON.parse(stored.text) as ShardMap;
-          if (map !== undefined && next.generation < map.generation) {
-            return { kind: "invariant-generation-fell", before: map.generation, now: next.generation };
-          }
-          map = next;
-        }
-        if (!haveChanged && stored === undefined) return undefined;
-        if (map === undefined || map.procedures.length > 0) return undefined;
-        const table = tableOf(map);
-        for (const [group, ownership] of ownerships.latest) {
-          const [own = [], mapped = []] = [ownership.table, table].map((each) => each.of(group).map(describeRoute));
-          if (own.join() !== mapped.join())
-            return { kind: "invariant-map-differs", group, own: without(own, mapped), mapped: without(mapped, own) };
-          const moving = ownership.leaving ?? ownership.arriving;
-          if (moving !== undefined) return { kind: "invariant-move-left-open", group, procedure: moving.procedure };
+      check(nodes, before) {
+        for (const [group, machine] of data.follow(nodes, before)) {
+          if (!(machine instanceof ShardMachine)) continue;
+          const { leaving, arriving } = machine.ownership;
+          const rowsIn = (range: TokenRange): Rows => {
+            const { tokenOf } = machine.inspect().seat.placement;
+            return data.rowsOf([group], (key) => contains(range, tokenOf(key)));
+          };
+          if (leaving?.frozen === true && !frozen.has(leaving.procedure))
+            frozen.set(leaving.procedure, rowsIn(leaving));
+          if (arriving?.complete !== true || compared.has(arriving.procedure)) continue;
+          const { procedure } = arriving;
+          compared.add(procedure);
+          const former = frozen.get(procedure);
+          const key = former === undefined ? undefined : differingRow(former, rowsIn(arriving));
+          if (key !== undefined) return { kind: "invariant-move-changed-data", group, procedure, key };
         }
         return undefined;
       },
@@ -395,25 +296,9 @@ function haveDecided(nodes: ReadonlyMap<string, NodeState>): boolean {
   return false;
 }
 
-/** The data of the most advanced replica of each group that is up; if possible, of one that applies nothing now. */
-export function latestMachines(nodes: ReadonlyMap<string, NodeState>): Map<number, ShardMachine> {
-  const latest = new Map<number, ShardMachine>();
-  for (const { groups } of nodes.values() as Iterable<ShardedNodeState>) {
-    for (const [group, { storage }] of groups) {
-      const machine = storage?.machine;
-      if (!(machine instanceof ShardMachine)) continue;
-      const other = latest.get(group);
-      const ahead = other === undefined ? 1 : machine.store.applied.lsn - other.store.applied.lsn;
-      if (ahead > 0 || (ahead === 0 && other?.applying === true)) latest.set(group, machine);
-    }
-  }
-  return latest;
-}
-
-export const shardInvariants: readonly StepInvariant[] = [oneOwner, epochsRise, mapAgrees];
-
 /** For groups that serve only their own ranges. Others change a range while it moves. */
 export const moveInvariants: readonly StepInvariant[] = [
+  movesKeepData,
   movesAreComplete,
   serversKnowFirst,
   decisionsOutliveLocks,
@@ -421,12 +306,3 @@ export const moveInvariants: readonly StepInvariant[] = [
   inEachGroup(memoryIsInOrder),
   inEachGroup(sessionsExpireForGood),
 ];
-
-function describeRoute({ from, to, epoch }: Route): string {
-  return `[${from}, ${to ?? "∞"}) epoch ${epoch}`;
-}
-
-/** Leaves out the routes that both sides agree on, since a group may have many. */
-function without(routes: readonly string[], others: readonly string[]): string {
-  return routes.filter((route) => !others.includes(route)).join(" + ") || "–";
-}

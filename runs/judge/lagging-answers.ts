@@ -1,0 +1,96 @@
+import { epochOf, placeOf } from "../../topologies/position.ts";
+import type { RecordedOperation } from "../operation-log.ts";
+import type { Finding } from "../scenario.ts";
+import type { Evidence } from "./evidence.ts";
+import { findingFrom } from "./findings.ts";
+import { boundsAsked, epochsBegun, keptPromises } from "./views.ts";
+
+/** A successful operation with its position. */
+type Answered = RecordedOperation & { readonly position: number };
+
+/** An answer whose data ends before that of an earlier one. */
+interface Lag {
+  readonly answer: Answered;
+  readonly earlier: Answered;
+}
+
+/**
+ * Finds the first answer whose position lacks what it promises to cover: all earlier answers if it is linearizable, its
+ * client's if it belongs to a session, and the changes before its limit on staleness. Unlike the checkers of values, this
+ * judges every kind of operation, also if the missing writes are those of other keys. Only answers of the same epoch are
+ * compared.
+ */
+export function laggingAnswers({ topology, operations, observed }: Evidence): Finding[] {
+  const { promises, ordersAllWrites = false } = topology;
+  const isExact = promises.some((each) => each.property === "session-reads" && each.positions === "exact");
+  if (!ordersAllWrites || !isExact) return [];
+  const reused = reusedEpochs(observed);
+  const answersIn = (some: readonly RecordedOperation[]): Answered[] =>
+    some.filter(
+      (each): each is Answered =>
+        each.outcome === "ok" && each.position !== undefined && !reused.has(epochOf(each.position)),
+    );
+  const answers = answersIn(operations);
+  const lags: (Lag | undefined)[] = [];
+  for (const promise of promises) {
+    if (promise.property === "linearizable") {
+      const covered = answers.filter(
+        ({ readOnly, role }) => promise.of !== "primary" || !readOnly || role === "primary",
+      );
+      lags.push(firstLag(covered, covered, 0));
+    } else if (promise.property === "session-reads") {
+      const reads = answers.filter(({ readOnly, fresh }) => readOnly && fresh === "session");
+      lags.push(firstLag(reads, answers, 0, ({ process }) => process));
+    } else if (promise.property === "fresh-as-asked") {
+      for (const bound of boundsAsked(operations)) {
+        const kept = answersIn(keptPromises(operations, epochsBegun(observed), { except: "unreplicated-tail" }));
+        const reads = answers.filter(({ readOnly, fresh }) => readOnly && fresh === bound);
+        const changes = kept.filter(({ readOnly }) => !readOnly);
+        lags.push(firstLag(reads, changes, bound));
+      }
+    }
+  }
+  const lag = lags.find((each) => each !== undefined);
+  return lag === undefined ? [] : [findingAbout(lag, operations)];
+}
+
+/**
+ * @param answers in order of invocation
+ * @param bound by how much more than this a witness must have ended before an answer's operation began
+ * @param circleOf only operations for which this is the same are compared
+ */
+function firstLag(
+  answers: readonly Answered[],
+  witnesses: readonly Answered[],
+  bound: number,
+  circleOf: (operation: Answered) => number = () => 0,
+): Lag | undefined {
+  if (answers.length === 0) return undefined;
+  const waiting = [...witnesses].sort((a, b) => b.completed - a.completed);
+  const highest = new Map<string, Answered>();
+  const nameOf = (operation: Answered): string => `${circleOf(operation)} ${epochOf(operation.position)}`;
+  for (const answer of answers) {
+    while ((waiting.at(-1)?.completed ?? Infinity) + bound < answer.invoked) {
+      const witness = waiting.pop() as Answered;
+      const name = nameOf(witness);
+      if (witness.position > (highest.get(name)?.position ?? -1)) highest.set(name, witness);
+    }
+    const earlier = highest.get(nameOf(answer));
+    if (earlier !== undefined && answer.position < earlier.position) return { answer, earlier };
+  }
+  return undefined;
+}
+
+/** An epoch that was lost with its primary's disk can begin again, with other writes at the same positions. */
+function reusedEpochs(observed: Evidence["observed"]): ReadonlySet<unknown> {
+  const epochs = observed.flatMap(({ data }) => (data.kind === "epoch-began" ? [data["epoch"]] : []));
+  return new Set(epochs.filter((epoch, at) => epochs.indexOf(epoch) < at));
+}
+
+function findingAbout({ answer, earlier }: Lag, operations: readonly RecordedOperation[]): Finding {
+  const { process, invoked: time, node = "", position } = answer;
+  const params = { process, time, node, place: placeOf(position), seen: placeOf(earlier.position) };
+  const message = { id: "anomaly-position-lags", params: { ...params, age: time - earlier.completed } };
+  const kind = "contradicted-position";
+  return findingFrom("stale-read", { kind, operations: [answer.index, earlier.index], message }, operations);
+}

@@ -1,0 +1,20 @@
+import type { StepInvariant } from "../../topology.ts";
+
+/** The first epoch of WAL streaming begins with every write that the single node has shown. */
+export const adoptionKeepsWrites: StepInvariant = {
+  name: "adoption-keeps-writes",
+  watch() {
+    let place = 0;
+    return {
+      check(nodes) {
+        for (const [host, { fields }] of nodes) {
+          const { sequence, start: kept, epoch: later } = fields;
+          if (typeof sequence === "number") place = Math.max(place, sequence);
+          if (typeof kept === "number" && kept < place)
+            return { kind: "invariant-acknowledged-dropped", host, epoch: 0, place, later, kept };
+        }
+        return undefined;
+      },
+    };
+  },
+};
