@@ -82,3 +82,19 @@ describe.each(["strict", "ordered", "lossy"] as const)("crash states under the %
     }
   });
 });
+
+it.each(["strict", "ordered"] as const)("%s: the states include a log that ends inside a write", async (model) => {
+  const { points } = await pointsOf("large-values", model);
+  // The first value has 6,000 bytes, so its write passes the end of the first page.
+  const volume = points
+    .map((point) => point.volume)
+    .find(({ dirtyFiles }) => [...dirtyFiles].some(({ size }) => size > 6_000)) as Volume;
+  const random = new NamedStream("inside");
+  const sizes = new Set<number>();
+  for (const { outcome } of new CrashStates(volume, new VariantCache(random), random).states(200, random)) {
+    const copy = copyVolume(volume, kernel);
+    applyCrash(copy, crashChoices(copy), outcome);
+    for (const inode of copy.inodes.values()) if (inode.type === "file") sizes.add(inode.size);
+  }
+  expect(sizes).toContain(4_096);
+});
