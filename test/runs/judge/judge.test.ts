@@ -206,7 +206,7 @@ test("a sound cluster carries out an operator's step, or refuses it for a forese
     const refusal = record(2, 40, "operator-1", { kind: "operator-refused", subject: "node-2", code, reason: "" });
     return judged([], [...others, refusal], raftReadIndex, rest).map(({ kind }) => kind);
   };
-  const step = { action: "add-node", from: 30, until: 50 };
+  const step = { action: "add-node", subject: "node-2", from: 30, until: 50, next: Infinity };
   expect(kinds("no-leader", { steps: [step] })).toEqual(["step-refused-when-calm"]);
   expect(kinds("already-member", { steps: [step] })).toEqual([]);
   expect(kinds("no-leader", { steps: [{ ...step, until: 35 }] })).toEqual([]);

@@ -229,8 +229,8 @@ describe("a mistake in the design breaks an invariant:", () => {
     const broken = await brokenBy(
       {
         Founding: class extends Founding {
-          override async laterEpoch(...[metadata]: Parameters<InstanceType<typeof Founding>["laterEpoch"]>) {
-            await super.laterEpoch(metadata);
+          override async laterEpoch(...args: Parameters<InstanceType<typeof Founding>["laterEpoch"]>) {
+            await super.laterEpoch(...args);
             return undefined;
           }
         },
