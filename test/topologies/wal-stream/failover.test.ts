@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
+import { NodeCaller } from "../../../topologies/cluster-client.ts";
 import { walStreamAsync, walStreamFull, walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
 import { StreamCaller } from "../../../topologies/wal-stream/control-protocol.ts";
 import { Failover } from "../../../topologies/wal-stream/failover.ts";
@@ -443,6 +444,40 @@ test("a node is promoted only after it has finished a rewind", async () => {
     expect(await story.operate("promote-anyway", "node-1")).toBe("done");
     expect(story.events("rewound")).toHaveLength(1);
     expect(await story.write("k", "b")).toBe("ok at 7/2");
+  });
+});
+
+test("async: after promote-anyway two primaries take writes, and the old one gives its own up when it rejoins", async () => {
+  const story = new Story(walStreamAsync);
+  await story.run(async () => {
+    await story.write("k", "common");
+    await story.level();
+    const apart = story.cut(["node-1", "node-2"], ["node-3", "operator-1"]);
+    expect(await story.operate("promote-anyway", "node-3")).toBe("done");
+    const caller = new NodeCaller(story.host);
+    for (const node of ["node-3", "node-1"]) {
+      for (const key of ["k", `only ${node}`]) await caller.execute(node, { op: "write", key, value: node });
+    }
+    apart.remove();
+    await story.until(() => story.state("node-1")?.role === "replica");
+    await story.ready();
+    await story.agree();
+    const valueOf = async (key: string) => (await caller.execute("node-1", { op: "read", key })).value;
+    expect([await valueOf("k"), await valueOf("only node-3"), await valueOf("only node-1")]).toEqual([
+      "node-3",
+      "node-3",
+      null,
+    ]);
+  });
+});
+
+test("semi: promote-anyway makes no second primary while the old one still has a replica", async () => {
+  const story = new Story(walStreamSemi);
+  await story.run(async () => {
+    await story.level();
+    story.cut(["node-1", "node-2"], ["node-3", "operator-1"]);
+    expect(await story.operate("promote-anyway", "node-3")).toBe("failed: too-few-nodes");
+    expect(await story.write("k", "kept")).toBe("ok at 1/1");
   });
 });
 
