@@ -37,6 +37,7 @@ const DISK = [
   "bit-rot",
   "device-lost",
   "wipe",
+  "restore",
 ] as const;
 
 const SHARED_DISK = ["disk-server-crash", "lost-locks"] as const;

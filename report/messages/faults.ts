@@ -10,6 +10,7 @@ export const faultsChinese: Readonly<Record<keyof typeof faultsEnglish, string>>
   "fault-kill": "进程被杀",
   "fault-power-loss": "断电",
   "fault-wipe": "磁盘清空",
+  "fault-restore": "磁盘恢复为旧快照",
   "fault-pause": "暂停",
   "fault-partition": "网络分区",
   "fault-clog": "网络阻塞",

@@ -20,7 +20,9 @@ export class FileHistory {
   take({ index, data }: TraceRecord): boolean {
     const { path, to } = data;
     if (data.kind === "disk-wiped" || data.kind === "host-wiped") return this.wipe(index);
-    if (data.kind === "disk-crashed") return this.crash(index, namesIn(data["namesLost"]), namesIn(data["namesBack"]));
+    if (data.kind === "disk-crashed" || data.kind === "disk-restored") {
+      return this.crash(index, namesIn(data["namesLost"]), namesIn(data["namesBack"]));
+    }
     if (typeof path !== "string") return false;
     switch (data.kind) {
       case "file-created":

@@ -14,7 +14,7 @@ interface LevelAt {
 }
 
 /** Events after which a machine's disk is empty. */
-const WIPES: ReadonlySet<string> = new Set(["disk-wiped", "host-wiped"]);
+const WIPES: ReadonlySet<string> = new Set(["disk-wiped", "host-wiped", "disk-restored"]);
 
 /** The tables on each level of a machine's databases: one for each of its groups, or a single one in most designs. */
 export class LevelHistory {

@@ -1,4 +1,4 @@
-import type { DiskFault } from "../../sim/fs/disk-fault.ts";
+import type { DiskCall, DiskFault } from "../../sim/fs/disk-fault.ts";
 import type { SharedDisk } from "../../sim/fs/shared/shared-disk.ts";
 import type { AnyDisk, Conditions } from "./conditions.ts";
 import { countedEffect, type Effect } from "./effect.ts";
@@ -13,9 +13,15 @@ export interface StruckDisk {
  * Makes some of a disk's calls fail until the fault ends.
  *
  * @param perMillion of a million calls that the fault can strike, the number that it does strike
+ * @param calls spares all other calls
  */
-export function failCalls({ host, disk }: StruckDisk, fault: DiskFault, perMillion: number): Effect {
-  const rule = disk.faults.add({ fault, perMillion });
+export function failCalls(
+  { host, disk }: StruckDisk,
+  fault: DiskFault,
+  perMillion: number,
+  calls?: readonly DiskCall[],
+): Effect {
+  const rule = disk.faults.add({ fault, perMillion, ...(calls === undefined ? {} : { calls }) });
   return { hosts: [host], fired: () => rule.fired > 0, end: () => disk.faults.remove(rule) };
 }
 

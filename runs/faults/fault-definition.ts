@@ -37,7 +37,11 @@ export type Settings = Readonly<Record<string, Setting>>;
 /** The values of settings, by name. A kind without settings has the type of any settings, and no values. */
 export type ValuesOf<Of extends Settings> = string extends keyof Of
   ? unknown
-  : { readonly [Name in keyof Of]: Of[Name] extends Setting<infer Value> ? Value : never };
+  : { readonly [Name in keyof Of as undefined extends ValueOf<Of[Name]> ? never : Name]: ValueOf<Of[Name]> } & {
+      readonly [Name in keyof Of as undefined extends ValueOf<Of[Name]> ? Name : never]?: ValueOf<Of[Name]>;
+    };
+
+type ValueOf<Of> = Of extends Setting<infer Value> ? Value : never;
 
 /** What `strike` functions can use in addition to their target. */
 export interface StrikeContext {
@@ -51,6 +55,8 @@ export interface StrikeContext {
   readonly healed: (from: string, to: string) => boolean;
   /** Returns a new name for the machine of a program that does not belong to the cluster. */
   readonly newForeignHost: () => string;
+  /** Replaces the content of a host's own disk by the snapshot that was taken for this fault; see `snapshotAge`. */
+  readonly restoreDisk: (host: string) => void;
   /** Has an operator carry out one of the topology's actions on some nodes. */
   readonly operate: (action: string, nodes: readonly string[]) => Effect;
 }
@@ -78,7 +84,7 @@ interface FaultTraits<Target extends keyof Targets, Of extends Settings> {
    *
    * - `possible`: while the fault lasts, calls can damage data.
    * - `hidden`: some data is damaged at once, and nobody notices before it is read.
-   * - `erased`: all data of the host is gone at once.
+   * - `erased`: data of the host is gone at once, so that its last known state no longer counts.
    */
   readonly damage?: "possible" | "hidden" | "erased";
   /**
@@ -86,6 +92,8 @@ interface FaultTraits<Target extends keyof Targets, Of extends Settings> {
    * reconnected.
    */
   readonly separates?: true;
+  /** For a fault that needs snapshots of the nodes' disks: how long before it is due they are taken. */
+  snapshotAge?(values: ValuesOf<Of>): Duration;
 }
 
 /** Strikes each host by itself. */
@@ -113,7 +121,7 @@ export function fault<Target extends keyof Targets, Of extends Settings = Settin
 /**
  * One setting of a kind of fault.
  *
- * @param schema the values that a plan may have
+ * @param schema the values that a plan may have; a setting that is added to a kind must be optional, or old plans are refused
  * @param drawn the values that are drawn, all equally likely; if there is only one, nothing is drawn from the random stream
  * @param simplest the value that shrinking tries, the easiest to follow; left out, shrinking never changes the setting
  */

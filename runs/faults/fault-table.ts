@@ -4,7 +4,7 @@ import type { FaultKind } from "../../topologies/fault-model.ts";
 import { name, natural, perMillion, whole } from "../basic-schemas.ts";
 import { crashServer, failCalls, fill, loseLocks, rot, slow, stall, wipeServer } from "./disk-faults.ts";
 import { fault, setting, type FaultDefinition } from "./fault-definition.ts";
-import { bringDown, drift, pause, stepClock } from "./machine-faults.ts";
+import { bringDown, drift, pause, restore, stepClock } from "./machine-faults.ts";
 import { clog, cut, delay, PARTITION_SHAPES, reset, swizzle, worsen } from "./network-faults.ts";
 import { sendForeignMessages } from "./foreign-messages.ts";
 
@@ -47,6 +47,15 @@ export const FAULTS = {
     damage: "erased",
     strike: (machine) => bringDown(machine, "wipe"),
     strikeDiskServer: wipeServer,
+  }),
+  restore: fault({
+    strikes: "own-disk",
+    crash: true,
+    causesOutage: true,
+    damage: "erased",
+    settings: { age: setting(natural, [10 * MILLISECOND, 100 * MILLISECOND, SECOND], SECOND) },
+    snapshotAge: ({ age }) => age,
+    strike: (machine, _values, { restoreDisk }) => restore(machine, restoreDisk),
   }),
   pause: fault({
     strikes: "process",
@@ -136,8 +145,10 @@ export const FAULTS = {
       code: setting(v.literal("EIO"), ["EIO"], "EIO"),
       when: setting(v.picklist(["before", "after"]), ["before", "after"], "before"),
       perMillion: someCalls,
+      calls: setting(v.optional(v.picklist(["all", "reads"])), ["all", "reads"]),
     },
-    strike: (disk, { code, when, perMillion }) => failCalls(disk, { kind: "error", code, when }, perMillion),
+    strike: (disk, { code, when, perMillion, calls }) =>
+      failCalls(disk, { kind: "error", code, when }, perMillion, calls === "reads" ? ["pread"] : undefined),
   }),
   "sync-failure": fault({
     strikes: "disk",

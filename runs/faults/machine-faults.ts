@@ -17,6 +17,13 @@ export function bringDown(machine: Machine, how: "kill" | "power-loss" | "wipe")
   };
 }
 
+/** Cuts a machine's power, and starts it with an older content of its disk when the fault ends. */
+export function restore(machine: Machine, restoreDisk: (host: string) => void): Effect {
+  const effect = bringDown(machine, "power-loss");
+  if (effect.fired()) restoreDisk(machine.name);
+  return effect;
+}
+
 /** Pauses a process, and resumes it when the fault ends. Does nothing if the process is already paused or down. */
 export function pause(machine: Machine): Effect {
   if (!machine.running || machine.paused) return NOTHING;

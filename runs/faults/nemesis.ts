@@ -1,4 +1,5 @@
 import { MILLISECOND, type Duration } from "../../host/time.ts";
+import type { Volume } from "../../sim/fs/volume.ts";
 import type { FaultModel } from "../../topologies/fault-model.ts";
 import type { NodeState } from "../../topologies/topology.ts";
 import type { ShardChange } from "../shard-changes.ts";
@@ -55,6 +56,8 @@ export class Nemesis {
   private readonly strikes = new Map<PlannedFault, Strike>();
   private readonly withheld = new Set<PlannedFault>();
   private readonly vain = new Set<PlannedFault>();
+  /** For each fault that restores disks, their older contents by host. */
+  private readonly snapshots = new Map<PlannedFault, ReadonlyMap<string, Volume>>();
   private readonly conditions = new Conditions();
   private operators = 0;
   private readonly atWork = new Set<string>();
@@ -91,6 +94,7 @@ export class Nemesis {
         this.withheld.add(planned);
         continue;
       }
+      this.scheduleSnapshots(planned);
       this.world.simulation.at(planned.at, () => {
         if (this.core !== undefined) return;
         const { moment } = planned;
@@ -190,6 +194,16 @@ export class Nemesis {
     });
   }
 
+  /** Takes them of all disks, because nobody knows yet which hosts will have the role that the fault strikes. */
+  private scheduleSnapshots(planned: PlannedFault): void {
+    const age = definitionOf(planned.fault.kind).snapshotAge?.(planned.fault);
+    if (age === undefined) return;
+    const { simulation, localDisks } = this.world;
+    simulation.at(Math.max(0, planned.at - age), () => {
+      this.snapshots.set(planned, new Map([...localDisks].map(([host, disk]) => [host, disk.snapshot()])));
+    });
+  }
+
   private fateOf(planned: PlannedFault, strike: Strike | undefined): FaultFate {
     if (strike !== undefined) return strike.effects.some((effect) => effect.fired()) ? "fired" : "vain";
     if (this.vain.has(planned)) return "vain";
@@ -270,8 +284,9 @@ export class Nemesis {
   }
 
   /** @param whenDone called when an operator has nothing left to do */
-  private carryOut({ fault, lasts }: PlannedFault, hosts: readonly string[], whenDone: () => void): readonly Effect[] {
-    const { simulation, population, sharedDisk, actions } = this.world;
+  private carryOut(planned: PlannedFault, hosts: readonly string[], whenDone: () => void): readonly Effect[] {
+    const { fault, lasts } = planned;
+    const { simulation, population, localDisks, sharedDisk, actions } = this.world;
     const diskServer = sharedDisk?.server.host;
     const context: StrikeContext = {
       simulation,
@@ -284,6 +299,7 @@ export class Nemesis {
       frozen: () => this.core !== undefined,
       healed: (from, to) => this.core?.has(from) === true && this.core.has(to),
       newForeignHost: () => `stranger-${++this.foreignHosts}`,
+      restoreDisk: (host) => localDisks.get(host)?.restore(this.snapshots.get(planned)?.get(host) as Volume),
       operate: (action, nodes) => {
         const { run } = actions.get(action) as StruckAction;
         const name = `operator-${++this.operators}`;

@@ -71,6 +71,8 @@ export type DiskEvent =
       readonly namesBack: string;
     }
   | { readonly kind: "disk-wiped"; readonly disk: string }
+  /** An older snapshot has replaced the content. The names are those of "disk-crashed". */
+  | { readonly kind: "disk-restored"; readonly disk: string; readonly namesLost: string; readonly namesBack: string }
   | { readonly kind: "disk-stalled"; readonly disk: string }
   | { readonly kind: "disk-released"; readonly disk: string }
   | { readonly kind: "disk-slowed"; readonly disk: string; readonly factor: number }

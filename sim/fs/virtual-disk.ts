@@ -11,6 +11,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { MountableDisk, Wait } from "../device.ts";
 import type { IncarnationEnded, Incarnation } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
+import { copyVolume } from "./copy-volume.ts";
 import type { CrashReport } from "./crash.ts";
 import { crashChoices, type CrashChoice } from "./crash-choice.ts";
 import { cutPower } from "./cut-power.ts";
@@ -26,6 +27,7 @@ import { LockTable } from "./lock-table.ts";
 import type { FileLock } from "../../host/file-system.ts";
 import { Media } from "./media.ts";
 import { PAGE_BYTES, pagesOf } from "./page.ts";
+import { changedNames, pathsOfFiles } from "./path-of.ts";
 import type { SlabPool } from "./slab.ts";
 import { StallGate } from "./stall-gate.ts";
 import { Volume, type CrashModel, type VolumeOptions } from "./volume.ts";
@@ -159,6 +161,22 @@ export class VirtualDisk implements MountableDisk {
     return report;
   }
 
+  /** Takes a snapshot of the device for {@link restore}, without disturbing anything. */
+  snapshot(): Volume {
+    return copyVolume(this.volume, this.kernel);
+  }
+
+  /**
+   * Replaces the content by a snapshot, which is used up. Of what was not synced when it was taken, it has what a power
+   * loss would have left. No incarnation may have the disk mounted.
+   */
+  restore(snapshot: Volume): void {
+    snapshot.capacity = this.volume.capacity;
+    this.report({ kind: "disk-restored", disk: this.name, ...changedNames(pathsOfFiles(this.volume), snapshot) });
+    this.volume = this.attach(snapshot);
+    this.crash();
+  }
+
   /** Delays all calls until {@link release}. */
   stall(): void {
     this.gate.stall();
@@ -212,7 +230,10 @@ export class VirtualDisk implements MountableDisk {
   }
 
   private format(): Volume {
-    const volume = new Volume(this.kernel, volumeOptions(this.options), this.options.slabs);
+    return this.attach(new Volume(this.kernel, volumeOptions(this.options), this.options.slabs));
+  }
+
+  private attach(volume: Volume): Volume {
     volume.onChange = (directory, name, type) => {
       this.watchers.announce(directory, { type, name });
     };

@@ -26,6 +26,7 @@ const ON_SINGLE: Readonly<Record<Exclude<FaultKind, "operator">, Expected>> = {
   kill: { fault: { kind: "kill" }, busy: "fired", idle: "fired" },
   "power-loss": { fault: { kind: "power-loss" }, busy: "fired", idle: "fired" },
   wipe: { fault: { kind: "wipe" }, busy: "fired", idle: "fired" },
+  restore: { fault: { kind: "restore", age: MILLISECOND }, busy: "fired", idle: "fired" },
   pause: { fault: { kind: "pause" }, busy: "fired", idle: "fired" },
   partition: { fault: { kind: "partition", shape: "isolate" }, busy: "fired", idle: "vain" },
   clog: { fault: { kind: "clog" }, busy: "fired", idle: "vain" },
@@ -61,6 +62,7 @@ const ON_SINGLE: Readonly<Record<Exclude<FaultKind, "operator">, Expected>> = {
 const ON_SHARED_DISK: Partial<Record<FaultKind, Pick<Expected, "busy" | "idle">>> = {
   // A paused server stops answering, which only shows when a client asks it something.
   pause: { busy: "fired", idle: "vain" },
+  restore: { busy: "inapplicable", idle: "inapplicable" },
   "foreign-messages": { busy: "vain", idle: "vain" },
   "connection-reset": { busy: "vain", idle: "vain" },
   "clock-skew": { busy: "inapplicable", idle: "inapplicable" },
@@ -113,6 +115,20 @@ describe("a fault is reported as fired only if it made a difference", () => {
     const { busy, idle } = ON_SHARED_DISK[kind as FaultKind] ?? expected;
     expect(await fateOf(sharedDiskAsWritten, "disk", expected.fault, true)).toBe(busy);
     expect(await fateOf(sharedDiskAsWritten, "disk", expected.fault, false)).toBe(idle);
+  });
+
+  test("a disk-error on reads only lets writes succeed, and fails reads of tables", async () => {
+    const fault: Fault = { kind: "disk-error", code: "EIO", when: "before", calls: "reads", ...calls };
+    const world = new StruckCluster(single, [planned(fault, { at: 500 })]);
+    await world.run(async () => {
+      await world.succeeds({ op: "write", key: "flushed", value: "v".repeat(3_000) });
+      await world.succeeds({ op: "write", key: "other", value: "v" });
+      await world.until(501);
+      expect(await world.succeeds({ op: "write", key: "other", value: "w" })).toBe(true);
+      expect(world.fates).toEqual(["vain"]);
+      expect(await world.succeeds({ op: "read", key: "flushed" })).toBe(false);
+    });
+    expect(world.fates).toEqual(["fired"]);
   });
 
   test("effects after the end of a fault do not count", async () => {
