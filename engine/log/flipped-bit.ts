@@ -40,6 +40,27 @@ export function hasFlippedBit(bytes: Uint8Array, offset: number, logNumber: numb
 }
 
 /**
+ * Sets the last bit of a fragment that lacks nothing else. A short write before a crash leaves such a fragment, and so does
+ * a bit that has rotted. To drop it might lose an acknowledged record, and to report it would give up sound data. But in both
+ * cases, the fragment with that bit is what was written.
+ *
+ * @param bytes exactly the fragment, whose checksum does not match
+ * @returns whether it is valid now; otherwise it is unchanged
+ */
+export function restoreLastBit(bytes: Uint8Array, offset: number, logNumber: number): boolean {
+  const used = bytes.findLastIndex((byte) => byte !== 0) + 1;
+  if (used === 0 || used === bytes.length) return false;
+  return suspects(bytes, offset).some((bit) => {
+    if (bit >>> 3 < used) return false;
+    flip(bytes, bit);
+    // A whole sector that is missing counts as a crash, as in `hasFlippedBit`.
+    if (isFragment(bytes, offset, logNumber) && !isAloneInSector(bytes, bit, offset, false)) return true;
+    flip(bytes, bit);
+    return false;
+  });
+}
+
+/**
  * Lists the bits that may be the flipped one. If the length is right, the checksum leads to the bit. If the flipped bit
  * is in the length, the checksum covers other bytes, so every bit of the length is a candidate.
  */

@@ -2,7 +2,7 @@ import type { FileHandle } from "../../host/file-system.ts";
 import { copyRange, NO_BYTES, withCapacity } from "../base/bytes.ts";
 import { getFixed32 } from "../base/coding.ts";
 import { CorruptionError } from "../base/errors.ts";
-import { hasFlippedBit } from "./flipped-bit.ts";
+import { hasFlippedBit, restoreLastBit } from "./flipped-bit.ts";
 import {
   fragmentChecksum,
   fragmentLength,
@@ -21,7 +21,7 @@ import {
  * - `torn`: the newest log of a writer that is gone, and the one before if the newest did not have its final name yet.
  *   A crash may have torn what was not synced.
  * - `begun`: the same, for a record that may be lost as long as nothing follows it. If both a flipped bit and a write
- *   that was cut short explain it, it counts as torn, whereas `torn` takes it for corruption.
+ *   that was cut short explain it, it counts as torn, whereas the others restore the bit.
  * - `complete`: a log that was synced to its end before the next got its name. Any damage is corruption.
  * - `growing`: a log that another instance is writing. A torn or missing end means "not yet": read again later.
  */
@@ -204,8 +204,16 @@ export class LogReader {
         return { kind: "bad", offset, detail: "the file ends in a record" };
       }
     }
-    if (this.isGoodFragment(offset)) return offset;
+    if (this.isGoodFragment(offset) || this.restore(offset, length)) return offset;
     return { kind: "bad", offset, detail: this.describeBad(offset) };
+  }
+
+  /** Completes a bad fragment in the window if it lacks only its last bit. */
+  private restore(offset: number, length: number): boolean {
+    const at = offset - this.base;
+    const end = at + LOG_HEADER_BYTES + length;
+    if (this.tail === "begun" || end > this.used) return false;
+    return restoreLastBit(this.window.subarray(at, end), offset, this.number);
   }
 
   /** Whether a read met the end of the file. One that returned less than was wanted may just have been short. */

@@ -147,6 +147,18 @@ describe("log", () => {
     );
   });
 
+  it.each(["torn", "complete"] as const)(
+    "restores a record in a %s log that lacks only its last bit, as after a short write",
+    async (tail) => {
+      const disk = new MemoryDisk();
+      const log = await writer(disk);
+      const written = Uint8Array.of(7, 7, 7, 4, 0);
+      await log.append(written);
+      disk.damage(PATH, (content) => content.fill(0, -2));
+      expect(await readAll(await reader(disk, tail))).toEqual([written]);
+    },
+  );
+
   it("reports a torn end as corruption if the log has a successor", async () => {
     const disk = new MemoryDisk();
     const log = await writer(disk);
