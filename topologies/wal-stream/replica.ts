@@ -50,10 +50,11 @@ export class Replica {
   }
 
   /**
-   * The number of the search for the primary that is under way, or was the last; undefined while the node follows one.
+   * The number of the search for the primary that is under way, or was the last; undefined while the node follows one,
+   * and once the role has ended: the next one may have to wait for the disk.
    */
   get search(): number | undefined {
-    return this.following ? undefined : this.searches;
+    return this.following || this.over ? undefined : this.searches;
   }
 
   tick(now: MonotonicTime): void {
