@@ -5,10 +5,12 @@ import type { Scenario } from "../runs/scenario.ts";
 import { clocksAtTheirLimit } from "./schedules/clocks-at-their-limit.ts";
 import { idleClients } from "./schedules/idle-clients.ts";
 import { interruptedProcedure } from "./schedules/interrupted-procedure.ts";
+import { outgrownLog } from "./schedules/outgrown-log.ts";
 import { partialOutage } from "./schedules/partial-outage.ts";
 import type { Schedule, Stage } from "./schedules/schedule.ts";
 import { slowDiskCall } from "./schedules/slow-disk-call.ts";
 import { stretchedProcedure } from "./schedules/stretched-procedure.ts";
+import { tornWrites } from "./schedules/torn-writes.ts";
 import { withSchedule } from "./schedules/with-schedule.ts";
 import { crossed } from "./workloads/crossed.ts";
 
@@ -60,7 +62,9 @@ function upgradeBy(action: string, oneIn: number): Scheduling {
 /** Scenario `failover` is not here: the comparison of designs takes its figures from those plans. */
 const SCHEDULED: ReadonlyMap<string, Scheduling> = new Map([
   ["ranked-failover", { ...ANY_DESIGN, oneIn: 3, schedules: BRIEF }],
-  ["long-outages", { ...ANY_DESIGN, oneIn: 2, schedules: [...BRIEF, idleClients, partialOutage, partialOutage] }],
+  ["long-outages", { ...ANY_DESIGN, oneIn: 2, schedules: [...BRIEF, partialOutage, tornWrites, outgrownLog] }],
+  ["blackouts", { ...ANY_DESIGN, oneIn: 4, schedules: [tornWrites] }],
+  ["left-behind", { ...RAFT, schedules: [outgrownLog] }],
   ["raft-chaos", RAFT],
   ["ranked-raft-chaos", RAFT],
   [
@@ -79,14 +83,15 @@ const SCHEDULED: ReadonlyMap<string, Scheduling> = new Map([
 /** Returns a scenario with the variations that are listed for it. */
 export function varied(scenario: Scenario): Scenario {
   const scheduling = SCHEDULED.get(scenario.name);
-  if (scheduling === undefined && !CROSSED.has(scenario.name)) return scenario;
+  const isCrossed = CROSSED.has(scenario.name);
+  if (scheduling === undefined && !isCrossed) return scenario;
   return {
     ...scenario,
     plan(random) {
-      const plan = scenario.plan(random);
-      const draws = random("variation");
-      if (!draws.chance(1, scheduling?.oneIn ?? CROSSED_ONE_IN)) return plan;
-      if (scheduling === undefined) return { ...plan, clients: crossed(draws, plan.clients) };
+      const [crossing, draws] = [random("crossing"), random("variation")];
+      let plan = scenario.plan(random);
+      if (isCrossed && crossing.chance(1, CROSSED_ONE_IN)) plan = { ...plan, clients: crossed(crossing, plan.clients) };
+      if (scheduling === undefined || !draws.chance(1, scheduling.oneIn)) return plan;
       return withSchedule(plan, draws.pick(scheduling.schedules)(draws, scheduling), draws);
     },
   };

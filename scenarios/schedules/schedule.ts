@@ -2,6 +2,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import type { ClientPlan } from "../../runs/plan.ts";
+import type { ClusterConfig, ClusterSettings } from "../../topologies/topology.ts";
 
 /** What a schedule must know about the designs on which a scenario runs. */
 export interface Stage {
@@ -22,6 +23,9 @@ export interface Scheduled {
   readonly clients?: readonly ClientPlan[];
   /** The least number of replicas. */
   readonly replicas?: number;
+  /** They replace those of the scenario. */
+  readonly engine?: ClusterConfig["engine"];
+  readonly settings?: ClusterSettings;
   /** Whether the cluster must clean up at the end, even if the scenario does not ask for it. */
   readonly rest?: boolean;
 }

@@ -25,9 +25,9 @@ export function withSchedule(plan: DrawnPlan, scheduled: Scheduled, random: Rand
   return {
     ...plan,
     cluster: {
-      ...cluster,
       replicas: Math.max(cluster.replicas, replicas),
-      settings: { ...SHORT_LEASES, ...cluster.settings },
+      engine: { ...cluster.engine, ...scheduled.engine },
+      settings: { ...SHORT_LEASES, ...cluster.settings, ...scheduled.settings },
     },
     clients: [...clients, ...plan.clients.map((client) => spread(client, span, events, random))],
     faults: [...faults, ...shifted].sort((a, b) => a.at - b.at),

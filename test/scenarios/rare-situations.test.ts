@@ -4,21 +4,28 @@ import { drawPlan } from "../../runs/draw-plan.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { lateRenewals } from "../../scenarios/wal-stream/late-renewals.ts";
+import { restartedPrimary } from "../../scenarios/wal-stream/restarted-primary.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 
 function run(scenario: string, topology: string, seed: number) {
   return runPlan(drawPlan(scenarios.get(scenario), topology, seed), { drain: new NodeDrain() });
 }
 
+// Each begins with a seed that reached the mark when it was added, which saves time. Any 50 seeds should do.
 test.each([
-  ["interrupted-rewind", "wal-stream:async", "replica-with-unfinished-rewind"],
-  ["restarted-primary", "wal-stream:async", "primary-restarts-cut-off"],
-  ["rival-promotions", "shared-disk:careful", "epoch-claimed-by-another"],
-  ["undone-change", "raft:lease", "configuration-rolled-back"],
-  ["skewed-load", "sharded:lease", "hot-key-reported"],
-])("%s on %s soon reaches the mark %s, and holds", async (scenario, topology, mark) => {
+  ["interrupted-rewind", "wal-stream:async", "replica-with-unfinished-rewind", 1],
+  ["restarted-primary", "wal-stream:async", "primary-restarts-cut-off", 1],
+  ["rival-promotions", "shared-disk:careful", "epoch-claimed-by-another", 1],
+  ["undone-change", "raft:lease", "configuration-rolled-back", 1],
+  ["skewed-load", "sharded:lease", "hot-key-reported", 1],
+  ["left-behind", "raft:read-index", "outdated-snapshot", 60],
+  ["left-behind", "raft:read-index", "snapshot-at-longer-log", 89],
+  ["blackouts", "wal-stream:async", "torn-manifest-recovered", 12],
+  ["torn-manifest", "shared-disk:as-written", "incomplete-manifest-read", 1],
+  ["interrupted-copies", "wal-stream:semi", "slow-replica-loses-its-log", 1],
+])("%s on %s soon reaches the mark %s, and holds", async (scenario, topology, mark, first) => {
   let marks: readonly string[] = [];
-  for (let seed = 1; seed <= 15 && !marks.includes(mark); seed++) {
+  for (let seed = first; seed < first + 50 && !marks.includes(mark); seed++) {
     const report = await run(scenario, topology, seed);
     expect(report.findings).toEqual([]);
     ({ marks } = report);
@@ -26,8 +33,28 @@ test.each([
   expect(marks).toContain(mark);
 });
 
+test("a replica whose disk takes seconds to store a promise does not count as one that no longer looks for a primary", async () => {
+  const plan = drawPlan(restartedPrimary, "wal-stream:async", 1);
+  const common = { at: 5e8, duringWrite: false, on: { role: "replica", choice: 0 } };
+  const faults = [
+    { ...common, lasts: 15e9, fault: { kind: "disk-stall" } },
+    { ...common, lasts: 0, fault: { kind: "operator", action: "promote" } },
+  ];
+  // Invariants are checked when something changes, so a client must go on writing.
+  const steps = Array.from({ length: 150 }, () => ({
+    wait: 1e8,
+    operation: { op: "increment", key: "k00", delta: 1 },
+  }));
+  const clients = [{ name: "writer", workload: "counter", steps }];
+  const report = await runPlan(
+    { ...plan, clients, faults, healing: { after: 20e9, core: 0 } },
+    { drain: new NodeDrain() },
+  );
+  expect(report).toMatchObject({ findings: [], faults: [{ fate: "fired" }, {}] });
+});
+
 test("a primary that is cut off does not count as restarted", async () => {
-  const plan = drawPlan(scenarios.get("restarted-primary"), "wal-stream:async", 1);
+  const plan = drawPlan(restartedPrimary, "wal-stream:async", 1);
   const cut = { at: 0, lasts: 4e9, duringWrite: false, on: { role: "primary", choice: 0 } };
   const faults = [{ ...cut, fault: { kind: "partition", shape: "isolate" } }];
   const healing = { after: 5e9, core: 0 };

@@ -1,0 +1,66 @@
+import type { RandomStream } from "../../host/random.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import type { ClientPlan } from "../../runs/plan.ts";
+import { anyOf, PRIMARY, strike, type Schedule, type Scheduled } from "./schedule.ts";
+
+const BEGINS: Duration = 400 * MILLISECOND;
+const KEY = "k01";
+/** The entries of a former primary that nobody else has: more than its successor adds. */
+const TAIL = 60;
+
+/**
+ * A node gets a copy of all data, because the primary no longer keeps the log that it seems to need. But its own log is ahead
+ * of that copy: it is a former primary with a long tail, or a replica whose acknowledgements are late.
+ */
+export const outgrownLog: Schedule = (random, { takeover }) => ({
+  ...(random.chance(1, 2) ? longTail(takeover) : lateAcknowledgements(random)),
+  settings: { keptBytes: 512, mostKeptBytes: 2_048, segmentBytes: 256 },
+});
+
+function longTail(takeover: Duration): Scheduled {
+  const back = BEGINS + takeover + SECOND / 2;
+  const tail = Array.from({ length: TAIL }, (_, place) => ({
+    // On one machine they write at once. They give up before they would ask the successor.
+    ...writer(`tail-${place + 1}`, place === 0 ? [0, BEGINS] : [BEGINS], 0),
+    machine: "tail-1",
+    patience: 300 * MILLISECOND,
+  }));
+  const large = Array.from({ length: 6 }, (_, step) => BEGINS + takeover + step * 20 * MILLISECOND);
+  return {
+    span: back + SECOND,
+    clients: [...tail, writer("large", large, 1_000)],
+    faults: [
+      strike(BEGINS - MILLISECOND, back - BEGINS, PRIMARY, { kind: "partition", shape: "from-nodes" }),
+      strike(BEGINS + 50 * MILLISECOND, back - BEGINS, PRIMARY, { kind: "partition", shape: "isolate" }),
+    ],
+  };
+}
+
+function lateAcknowledgements(random: RandomStream): Scheduled {
+  const replica = anyOf(random, "replica");
+  const lasts = random.between(300, 900) * MILLISECOND;
+  const span = BEGINS + lasts + SECOND;
+  const times = Array.from({ length: 30 }, (_, step) => BEGINS + Math.floor((step * lasts) / 20));
+  return {
+    span,
+    clients: [writer("large", [0, ...times], 500)],
+    faults: [
+      strike(BEGINS, lasts, replica, { kind: "disk-stall" }),
+      // The primary then forgets what it has sent.
+      strike(BEGINS + random.between(Math.floor(lasts / 2), lasts), 0, replica, { kind: "connection-reset" }),
+      strike(BEGINS + lasts, SECOND / 2, replica, { kind: "disk-slow", factor: random.pick([10, 100]) }),
+    ],
+  };
+}
+
+function writer(name: string, times: readonly Duration[], bytes: number): ClientPlan {
+  return {
+    name,
+    workload: "register",
+    steps: times.map((at, step) => ({
+      wait: 0,
+      at,
+      operation: { op: "write", key: `${KEY}-${name}`, value: `${name}-${step}`, bytes },
+    })),
+  };
+}
