@@ -4,6 +4,7 @@ import { join, relative, sep } from "node:path";
 import { build } from "vite";
 import type { Instrumented } from "./instrument.ts";
 import type { Mutant } from "./mutant.ts";
+import { withProbes } from "./probes.ts";
 
 /** What StrykerJS puts before the code of each file: its own switches, which use a global. */
 const HEADER = /function stryNS_9fa48\(\) \{[\s\S]*?\n\}\n[\s\S]*?\nfunction stryMutAct_9fa48\(id\) \{[\s\S]*?\n\}\n/;
@@ -74,14 +75,17 @@ export function withSwitches(instrumented: string, chosen: ReadonlyMap<string, n
   const body = instrumented.replace(HEADER, "");
   if (body === instrumented)
     throw new Error("StrykerJS writes its switches in a new way: adapt HEADER in build-judge.ts");
-  const code = body
+  const { code: probing, probed } = withProbes(body, chosen);
+  const noting = (place: number): string => `${probed.includes(place) ? "reach" : "affect"}_9fa48(${place})`;
+  const code = probing
     .replaceAll(TEST, (_, id: string) => {
       const place = chosen.get(id);
       return place === undefined ? "false" : `isActive_9fa48(${place})`;
     })
     .replaceAll(COVER, (_, ids: string) => {
       const places = [...ids.matchAll(/\d+/g)].flatMap(([id]) => chosen.get(id) ?? []);
-      return places.length === 0 ? "0" : `(${places.map((place) => `reach_9fa48(${place})`).join(", ")})`;
+      return places.length === 0 ? "0" : `(${places.map(noting).join(", ")})`;
     });
-  return `import { isActive as isActive_9fa48, reach as reach_9fa48 } from ${JSON.stringify(module)};\n${code}`;
+  const names = ["isActive", "reach", "affect", "foresee", "compare"].map((name) => `${name} as ${name}_9fa48`);
+  return `import { ${names.join(", ")} } from ${JSON.stringify(module)};\n${code}`;
 }

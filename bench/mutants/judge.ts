@@ -16,8 +16,8 @@ const MANY_FAULTS = 8;
 /** The most seeds of a command, if few commands come to a mutant and its budget is not spent. */
 const MAX_SEEDS = 40;
 /**
- * A mutant is given up when commands that take this many times its budget did not come to it. Those whose baseline is known
- * already take nothing.
+ * No further baselines are made for a mutant when commands that take this many times its budget did not come to it, or when
+ * those that came to it in vain take its budget once. Those whose baseline is known already take nothing.
  */
 const SEARCH = 4;
 /** A run that needs so many times the events of the same run without the mutant makes no progress. */
@@ -63,8 +63,8 @@ async function baselineOf(command: OrdinaryCommand, seed: number): Promise<Basel
   const begun = cpuUsage();
   const { alarm, events, faults, course } = await command.run(seed, Infinity, () => false);
   if (alarm !== undefined) console.error(`${name} judges no mutant, because it raises an alarm without any: ${alarm}`);
-  const reached = alarm === undefined ? list() : [];
-  const baseline = { name, seconds: processorTime(begun), events, faults, course, reached };
+  const mutants = alarm === undefined ? list() : { reached: [], affected: [] };
+  const baseline = { name, seconds: processorTime(begun), events, faults, course, ...mutants };
   baselines.set(name, baseline);
   efforts.set(name, baseline);
   send({ type: "baseline", baseline });
@@ -132,6 +132,31 @@ async function* triesFor(file: string, reaching: ReadonlyMap<OrdinaryCommand, nu
   }
 }
 
+/**
+ * Yields the tries that come to a mutant, with their baselines. Those in which it would change a value come first. The others
+ * can only show that it leaves out a side effect.
+ */
+async function* triesAt({ switch: mutant, file, budget }: ToJudge): AsyncGenerator<readonly [Try, Baseline]> {
+  const reaching = new Map<OrdinaryCommand, number>();
+  const unaffected: (readonly [Try, Baseline])[] = [];
+  let searched = 0;
+  for await (const each of triesFor(file, reaching)) {
+    const { command, seed } = each;
+    const isKnown = baselines.has(command.nameWith(seed));
+    if (!isKnown && (firstMutant !== undefined || searched > SEARCH * budget)) continue;
+    const baseline = await baselineOf(command, seed);
+    const isReached = firstMutant !== undefined || baseline.reached.includes(mutant);
+    if (isReached) reaching.set(command, seed);
+    if (firstMutant !== undefined || baseline.affected.includes(mutant)) {
+      yield [each, baseline];
+      continue;
+    }
+    if (isReached) unaffected.push([each, baseline]);
+    if (!isKnown) searched += baseline.seconds * (isReached ? SEARCH : 1);
+  }
+  yield* unaffected;
+}
+
 interface Trial {
   readonly judged: Judged;
   /** The cheapest run that came to the mutant. */
@@ -158,23 +183,13 @@ async function judge(task: ToJudge): Promise<Verdict> {
 }
 
 /** Runs one command after the other until one raises an alarm or the budget is spent. */
-async function tryMutant({ switch: mutant, file, budget }: ToJudge): Promise<Trial> {
+async function tryMutant(task: ToJudge): Promise<Trial> {
+  const { switch: mutant, budget } = task;
   let judged: Judged = { seconds: 0, runs: 0, changed: 0 };
   let cheapest: Try | undefined;
   let min = Infinity;
-  let searched = 0;
-  const reaching = new Map<OrdinaryCommand, number>();
-  for await (const each of triesFor(file, reaching)) {
+  for await (const [each, baseline] of triesAt(task)) {
     const { command, seed } = each;
-    const isKnown = baselines.has(command.nameWith(seed));
-    if (firstMutant !== undefined && !isKnown) continue;
-    const baseline = await baselineOf(command, seed);
-    if (firstMutant === undefined && !baseline.reached.includes(mutant)) {
-      if (!isKnown) searched += baseline.seconds;
-      if (searched > SEARCH * budget) break;
-      continue;
-    }
-    reaching.set(command, seed);
     if (baseline.seconds < min) [cheapest, min] = [each, baseline.seconds];
     const name = command.nameWith(seed);
     send({ type: "trying", command: name, soFar: judged });

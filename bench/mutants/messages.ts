@@ -17,6 +17,8 @@ export interface Baseline extends Effort {
   readonly course: string;
   /** The switches of the mutants whose code ran. */
   readonly reached: readonly number[];
+  /** Those of them that would have changed a value, or of which that is not known; see probes.ts. */
+  readonly affected: readonly number[];
 }
 
 /** How the commands judged a mutant. */

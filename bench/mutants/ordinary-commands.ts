@@ -135,6 +135,8 @@ class ScenarioCommand implements OrdinaryCommand {
       onEvent: this.onEvent,
       onPrepare: this.onEvent,
       onEnd: this.onEvent,
+      // Only the situations that a mode must meet are judged by metrics.
+      unmeasured: expectation.kind !== "holds" || expectation.meets === undefined,
       ...(maxEvents === Infinity ? {} : { maxEvents: maxEvents }),
     });
     const { events, faults, fingerprint, nodeDigest, verdict, findings } = report;

@@ -3,6 +3,8 @@
  * builds for mutation testing contain this module.
  */
 
+import type { Baseline } from "./messages.ts";
+
 /** A mutant that does this often in a single event loops forever. */
 const MAX_TIMES = 20_000_000;
 
@@ -16,6 +18,8 @@ export const firstMutant: number | undefined =
 let active = firstMutant ?? -1;
 let times = 0;
 let looping = false;
+/** What is known of a mutant in a run: nothing, that its code ran, or also that the mutant would have mattered. */
+const [REACHED, AFFECTED] = [1, 2];
 /** Larger than any sample. */
 let reached = new Uint8Array(100_000);
 const reachedFirst = reached;
@@ -35,9 +39,32 @@ export function isActive(mutant: number): boolean {
   return true;
 }
 
-/** Notes that a run came to the place of a mutant that is off. */
+/** Notes that a run came to the place of a mutant that is off, and has a probe. */
 export function reach(mutant: number): void {
-  reached[mutant] = 1;
+  if (reached[mutant] === 0) reached[mutant] = REACHED;
+}
+
+/** The same for a mutant without a probe, which may always matter. */
+export function affect(mutant: number): void {
+  reached[mutant] = AFFECTED;
+}
+
+const [UNASKED, THROWN] = [Symbol("unasked"), Symbol("thrown")];
+
+/** Returns what an expression would be with a mutant. Runs with a mutant spend no time on that. */
+export function foresee(mutant: number, mutated: () => unknown): unknown {
+  if (active >= 0 || reached[mutant] === AFFECTED) return UNASKED;
+  try {
+    return mutated();
+  } catch {
+    return THROWN;
+  }
+}
+
+/** Notes whether a mutant would have changed the value of an expression. @returns its real value */
+export function compare(mutant: number, foreseen: unknown, real: unknown): unknown {
+  if (foreseen !== UNASKED && !Object.is(foreseen, real)) affect(mutant);
+  return real;
 }
 
 /** Switches a mutant on, or all off. */
@@ -59,12 +86,13 @@ export function hasLooped(): boolean {
 
 /** Whether the code of a mutant ran while the bundle loaded. */
 export function ranWhileLoading(mutant: number): boolean {
-  return reachedFirst[mutant] === 1;
+  return reachedFirst[mutant] !== 0;
 }
 
-/** Starts to note which mutants are reached. @returns a function that lists them */
-export function watchReached(count: number): () => number[] {
+/** Starts to note which mutants are reached, and which would matter. @returns a function that lists them */
+export function watchReached(count: number): () => Pick<Baseline, "reached" | "affected"> {
   const own = new Uint8Array(count);
   reached = own;
-  return () => [...own.keys()].filter((mutant) => own[mutant] === 1);
+  const from = (min: number): number[] => [...own.keys()].filter((mutant) => (own[mutant] ?? 0) >= min);
+  return () => ({ reached: from(REACHED), affected: from(AFFECTED) });
 }

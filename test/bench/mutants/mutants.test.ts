@@ -85,11 +85,10 @@ function stryMutAct_9fa48(id) {
   return false;
 }
 `;
-  const code = `const a = stryMutAct_9fa48("4") ? b - 1 : stryMutAct_9fa48("5") ? b : (stryCov_9fa48("4", "5"), b + 1);`;
-  expect(withSwitches(header + code, new Map([["5", 0]]), "/switches.ts")).toBe(
-    `import { isActive as isActive_9fa48, reach as reach_9fa48 } from "/switches.ts";
-const a = false ? b - 1 : isActive_9fa48(0) ? b : ((reach_9fa48(0)), b + 1);`,
-  );
+  const code = `const a = stryMutAct_9fa48("4") ? b - 1 : stryMutAct_9fa48("5") ? f() : (stryCov_9fa48("4", "5"), b + 1);`;
+  const [imports, body] = withSwitches(header + code, new Map([["5", 0]]), "/switches.ts").split("\n");
+  expect(imports).toMatch(/^import \{ isActive as isActive_9fa48, .* \} from "\/switches.ts";$/);
+  expect(body).toBe("const a = false ? b - 1 : isActive_9fa48(0) ? f() : ((affect_9fa48(0)), b + 1);");
   expect(() => withSwitches(code, new Map(), "/switches.ts")).toThrow("adapt HEADER");
 });
 
