@@ -4,6 +4,7 @@ import { firstDifference } from "./differences.ts";
 import type { OpenReaders } from "./housekeeping.ts";
 import { problemOf, type Problem } from "./problem.ts";
 import { encodeBounds, firstWrongPosition } from "./iterator-check.ts";
+import { acceptedByClosedIterator, acceptedWithReleased, shownWithoutEntry } from "./refusals.ts";
 import type { Step } from "./workload.ts";
 
 /** An iterator in progress, with the entries that it must still return. */
@@ -41,7 +42,9 @@ export class HeldReaders {
 
   async release(database: Database, newest: boolean): Promise<void> {
     const held = newest ? this.snapshots.pop() : this.snapshots.shift();
-    if (held !== undefined) this.complain(await releaseSnapshot(database, held, this.keys));
+    if (held === undefined) return;
+    this.complain(await releaseSnapshot(database, held, this.keys));
+    this.complain(await acceptedWithReleased(database, held.snapshot));
   }
 
   async beginWalk(database: Database, content: ReadonlyMap<string, string>): Promise<void> {
@@ -87,8 +90,10 @@ export class HeldReaders {
     const iterator = database.iterator({ ...encodeBounds(bounds), reverse, ...options });
     const wrong = await firstWrongPosition(iterator, content, { ...bounds, reverse }, moves);
     if (wrong !== undefined) this.complain(problemOf("strayed", wrong));
+    this.complain(await shownWithoutEntry(iterator));
     // A loop that is left early closes the iterator like this.
     await iterator[Symbol.asyncIterator]().return?.();
+    this.complain(await acceptedByClosedIterator(iterator));
   }
 }
 

@@ -1,4 +1,11 @@
-import { DatabaseClosedError, DatabaseFailedError, WriteBatch, type Database } from "../../engine/index.ts";
+import {
+  DatabaseClosedError,
+  DatabaseFailedError,
+  WriteBatch,
+  type Database,
+  type DatabaseIterator,
+  type Snapshot,
+} from "../../engine/index.ts";
 import { encodeKey } from "./database-content.ts";
 import { problemOf, type Problem } from "./problem.ts";
 
@@ -23,6 +30,22 @@ const READS: typeof WORK = [
   (database) => database.snapshot(),
 ];
 
+type IteratorCalls = readonly ((iterator: DatabaseIterator) => unknown)[];
+
+/** Calls that an iterator takes while it is at an entry. */
+const LOOKS: IteratorCalls = [({ key }) => key, ({ value }) => value];
+
+/** Calls that an iterator takes until it is closed. */
+const MOVES: IteratorCalls = [
+  (iterator) => iterator.first(),
+  (iterator) => iterator.last(),
+  (iterator) => iterator.next(),
+  (iterator) => iterator.previous(),
+  (iterator) => iterator.seek(KEY),
+  (iterator) => iterator.seekForPrevious(KEY),
+  (iterator) => iterator.take(1),
+];
+
 /** Checks that a failed database refuses everything but reads. */
 export async function acceptedByFailed(database: Database): Promise<Problem | undefined> {
   const isRefused = await areRefused(database, WORK, DatabaseFailedError);
@@ -35,14 +58,31 @@ export async function acceptedByClosed(database: Database): Promise<Problem | un
   return isRefused ? undefined : problemOf("still-usable");
 }
 
-async function areRefused(
-  database: Database,
-  calls: typeof WORK,
+/** Checks that an iterator that is at no entry shows none: it would be an old one, or one outside its bounds. */
+export async function shownWithoutEntry(iterator: DatabaseIterator): Promise<Problem | undefined> {
+  return iterator.valid || (await areRefused(iterator, LOOKS, RangeError)) ? undefined : problemOf("entry-shown");
+}
+
+/** Checks that a closed iterator refuses everything: its files may be gone. */
+export async function acceptedByClosedIterator(iterator: DatabaseIterator): Promise<Problem | undefined> {
+  const isRefused = await areRefused(iterator, [...LOOKS, ...MOVES], DatabaseClosedError);
+  return isRefused ? undefined : problemOf("reader-still-usable");
+}
+
+/** Checks that nothing is read with a released snapshot: compactions may have dropped its values. */
+export async function acceptedWithReleased(database: Database, snapshot: Snapshot): Promise<Problem | undefined> {
+  const reads: typeof WORK = [(each) => each.get(KEY, { snapshot }), (each) => each.iterator({ snapshot })];
+  return (await areRefused(database, reads, DatabaseClosedError)) ? undefined : problemOf("reader-still-usable");
+}
+
+async function areRefused<Subject>(
+  subject: Subject,
+  calls: readonly ((subject: Subject) => unknown)[],
   reason: new (...args: never[]) => Error,
 ): Promise<boolean> {
   for (const call of calls) {
     try {
-      await call(database);
+      await call(subject);
       return false;
     } catch (error) {
       if (!(error instanceof reason)) return false;
