@@ -76,6 +76,15 @@ const operation = v.variant("op", [
   v.strictObject({ op: v.literal("scan"), from: text, limit: natural }),
 ]);
 
+/** Reports whether an operation is well formed and so far from all limits that every node must take it. */
+export function isOrdinaryOperation(given: unknown): boolean {
+  if (!v.is(operation, given)) return false;
+  const count = "amount" in given ? given.amount : "limit" in given ? given.limit : 1;
+  const json = JSON.stringify(given);
+  const isPlain = json.length <= OPERATION_LIMITS.key && !/\\|__proto__/.test(json);
+  return isPlain && count >= 1 && count <= OPERATION_LIMITS.scan;
+}
+
 const step = v.strictObject({
   wait: duration,
   at: v.exactOptional(duration),

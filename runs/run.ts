@@ -28,6 +28,7 @@ import { judge, OBSERVED_KINDS } from "./judge/judge.ts";
 import { loneOutage } from "./judge/lone-outage.ts";
 import type { CheckBudget } from "./judge/order.ts";
 import { completionsOf, undisturbedSteps } from "./judge/refused-steps.ts";
+import { hasInvalidStep } from "./judge/unread-messages.ts";
 import { fullLoad } from "./load/load.ts";
 import { PreparedDatabases } from "./load/prepared-database.ts";
 import { GLYPH_KINDS, marksReached } from "./marks.ts";
@@ -35,10 +36,9 @@ import { ANSWERS, MEASURED_KINDS } from "./metrics/catalogue.ts";
 import { measureRun, type RunMetrics } from "./metrics/measure-run.ts";
 import { countersOf } from "./metrics/costs.ts";
 import type { RecordedOperation } from "./operation-log.ts";
-import { toClientOperation, type Plan } from "./plan.ts";
+import type { Plan } from "./plan.ts";
 import type { Finding } from "./scenario.ts";
 import { NOTHING_TESTED, testedBy, type Tested } from "./tested.ts";
-import { decodeOperation } from "../topologies/decode-operation.ts";
 import type { NodeState, Topology } from "../topologies/topology.ts";
 import { buildWorld } from "./world.ts";
 
@@ -275,13 +275,6 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
 /** True time at which the first of these faults struck; Infinity if none did. */
 function firstStrike(faults: readonly FaultReport[]): number {
   return faults.reduce((first, { strike }) => Math.min(first, strike?.from ?? Infinity), Infinity);
-}
-
-/** Whether a client asks for something that nodes are right to refuse. Only a plan that no schema has checked can. */
-function hasInvalidStep({ clients }: Plan): boolean {
-  return clients.some(({ steps }) =>
-    steps.some(({ operation }) => decodeOperation(toClientOperation(operation)) === undefined),
-  );
 }
 
 /** Looks for a client that crashed: then the harness is at fault, whatever else happened. */

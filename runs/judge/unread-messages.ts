@@ -1,4 +1,7 @@
 import type { TraceEvent } from "../../host/trace.ts";
+import { decodeOperation } from "../../topologies/decode-operation.ts";
+import { isOrdinaryOperation } from "../plan-schema.ts";
+import { toClientOperation, type Plan } from "../plan.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt } from "./findings.ts";
@@ -25,4 +28,16 @@ export function unreadMessages({ observed, nonsenseFrom }: Evidence): Finding[] 
   const { host, time, data } = found;
   const reason = String(data["detail"] ?? data["reason"] ?? data["fault"]);
   return [findingAt("message-not-understood", host, time, { host, reason })];
+}
+
+/**
+ * Whether a client asks for something that nodes are right to refuse. Only a plan that no schema has checked can. The nodes'
+ * own decoder has no say about ordinary operations: one that refuses them would excuse itself.
+ */
+export function hasInvalidStep({ clients }: Pick<Plan, "clients">): boolean {
+  return clients.some(({ steps }) =>
+    steps.some(
+      ({ operation }) => decodeOperation(toClientOperation(operation)) === undefined && !isOrdinaryOperation(operation),
+    ),
+  );
 }
