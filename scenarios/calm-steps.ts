@@ -59,7 +59,8 @@ export const calmSteps: Scenario = {
       }),
       faults: hands.shuffle(STEPS).map((action, index) => {
         const at = index * INTERVAL + hands.below(100 * MILLISECOND);
-        return stepOf(at, "node", hands.below(60), action);
+        // A node that leads no group has no range to change.
+        return stepOf(at, action.includes("shard") ? "leader" : "node", hands.below(60), action);
       }),
       healing: { after: (STEPS.length + 4) * INTERVAL, core: 0 },
       limit: 300 * SECOND,
