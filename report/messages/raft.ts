@@ -104,6 +104,7 @@ export const raftEnglish = {
     "{host} committed entry {index} of term {other} by counting its copies in term {term}, so a later leader may overwrite it",
   "invariant-leader-left":
     "{host} stepped down in term {term}, although {heard} voters had answered it lately and nothing had removed it",
+  "invariant-term-without-candidate": "{host} enters term {term}, in which nobody has been a candidate",
   "invariant-read-misses-commit":
     "{host} answered a read from data up to entry {index}, although entry {commit} was committed before the read began",
   "invariant-read-unconfirmed":
@@ -248,6 +249,7 @@ export const raftChinese: Readonly<Record<keyof typeof raftEnglish, string>> = {
   "invariant-commit-of-older-term":
     "{host} 在任期 {term} 中仅凭副本数提交了任期 {other} 的第 {index} 条日志，之后的 Leader 仍可能覆盖它",
   "invariant-leader-left": "{host} 在任期 {term} 中退位，而当时最近有 {heard} 个投票成员响应过它，也没有更改将它移出",
+  "invariant-term-without-candidate": "{host} 进入了任期 {term}，而该任期还没有任何候选者",
   "invariant-read-misses-commit": "{host} 用截至第 {index} 条的数据响应了读取，而第 {commit} 条在读取开始前就已提交",
   "invariant-read-unconfirmed": "{host} 在任期 {term} 中响应了读取，而多数成员尚未确认它仍是 Leader",
   "invariant-acknowledged-lost": "{host} 已确认日志到第 {match} 条，而磁盘上只有到第 {index} 条的日志",

@@ -332,11 +332,30 @@ export const transfersEnd: CoreInvariant = eachCore("transfers-end", (core) => {
   return now - since > longestSilence ? { kind: "invariant-transfer-stuck", host, other, term } : undefined;
 });
 
+/**
+ * A term is begun only by its candidate. If the request for a pre-vote did it, a member that cannot win would depose a
+ * sound leader (dissertation 9.6).
+ */
+export const candidatesBeginTerms: CoreInvariant = {
+  name: "candidates-begin-terms",
+  watch() {
+    let latest = 0;
+    return eachCore("", ({ id: host, incarnation, term, vote }, before) => {
+      if (term <= latest) return undefined;
+      latest = term;
+      // A member may start with a term from its disk.
+      const isRaised = before?.incarnation === incarnation;
+      return isRaised && vote !== host ? { kind: "invariant-term-without-candidate", host, term } : undefined;
+    }).watch();
+  },
+};
+
 /** The invariants that are cheap enough for every run. */
 export const coreInvariants: readonly CoreInvariant[] = [
   oneLeaderPerTerm,
   oneVotePerTerm,
   votesAreDurable,
+  candidatesBeginTerms,
   monotonic,
   progressOnlyAdvances,
   logsMatch,

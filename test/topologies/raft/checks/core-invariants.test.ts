@@ -181,3 +181,13 @@ test("a member is sent a copy of all data only if the log does not have what it 
   expect(copied(4)).toMatchObject({ kind: "invariant-copy-not-needed", peer: "b", index: 4, first: 5 });
   expect(copied(3, 6)).toMatchObject({ kind: "invariant-copy-not-needed", index: 6 });
 });
+
+test("only its candidate begins a term", () => {
+  const entered = (vote: string | undefined, incarnation = 1): unknown => {
+    const watch = coreInvariants.find(({ name }) => name === "candidates-begin-terms")?.watch();
+    watch?.check([core("a", 1, { incarnation: 1 })]);
+    return watch?.check([core("a", 1, { term: 2, vote, incarnation })]);
+  };
+  expect([entered("a"), entered(undefined, 2)]).toEqual([undefined, undefined]);
+  expect(entered(undefined)).toEqual({ kind: "invariant-term-without-candidate", host: "a", term: 2 });
+});
