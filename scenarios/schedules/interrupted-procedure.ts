@@ -16,9 +16,11 @@ export const interruptedProcedure: Schedule = (random, stage) => {
     failover(random, BEGINS + random.below(lasts), lasts),
   );
   const again = BEGINS + lasts + random.below(SECOND);
+  // A node listens on other ports from step to step.
+  const strangers = strike(BEGINS + random.below(lasts), 0, anyOf(random, "node"), { kind: "foreign-messages" });
   return {
     span: again + SECOND,
-    faults: [...faults, lateEntries(random, lasts), ...failovers.flat(), ...begin(random, again, actions)],
+    faults: [...faults, lateEntries(random, lasts), ...failovers.flat(), strangers, ...begin(random, again, actions)],
   };
 };
 
