@@ -61,7 +61,8 @@ function sends(original: AnyFunction): AnyFunction {
 
 function noteStart(text: Translatable, args: readonly unknown[]): void {
   const incarnation = callingProcess();
-  if (incarnation === undefined) return;
+  // A simulated machine refuses threads and programs itself.
+  if (incarnation === undefined || incarnation.machine !== undefined) return;
   noteEscape(incarnation, text, incarnation.cwd !== undefined || namesFolder([args, process.env]));
   // It would work in the real directory instead, and might change files there.
   if (incarnation.cwd !== undefined) throw systemError("ENOENT", "spawn", incarnation.cwd);

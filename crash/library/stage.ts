@@ -2,7 +2,7 @@ import { copyVolume } from "../../sim/fs/copy-volume.ts";
 import { PAGE_BYTES } from "../../sim/fs/page.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
 import { Background, finishCalls } from "./background.ts";
-import { settled } from "./disk/power-loss.ts";
+import { settled, withFolders } from "./disk/power-loss.ts";
 import { FOLDER, ROOT, TEMPORARY } from "./disk/root.ts";
 import { SimulatedDisk } from "./disk/simulated-disk.ts";
 import { createWorld, emptyVolume, type World } from "./disk/world.ts";
@@ -18,13 +18,7 @@ let freshFolders = 0;
 /** Returns a disk with an empty folder for the test. */
 export function emptyDisk(world: World, fileSystem: Settings["fileSystem"]): SimulatedDisk {
   const disk = new SimulatedDisk(world, emptyVolume(world, fileSystem === "ext4" ? "ordered" : "strict"));
-  for (const path of [FOLDER, TEMPORARY]) {
-    let folder = "";
-    for (const name of path.split("/").slice(1))
-      if (disk.find((folder += `/${name}`)) === undefined) disk.mkdir(folder);
-  }
-  settled(disk.volume);
-  return disk;
+  return withFolders(disk, [FOLDER, TEMPORARY]);
 }
 
 /** Runs the programs of a test, each as a process of its own on a disk of its own. */

@@ -80,6 +80,11 @@ export class OpenFiles {
     systemCall("close", [], () => calls.perform({ kind: "close", path }, release, failed));
   }
 
+  /** Closes all files, as the system does for a process that has ended. */
+  closeAll(): void {
+    for (const fd of [...this.opened.keys()]) this.close(fd);
+  }
+
   /** @param position undefined to continue where the last call ended */
   read(fd: number, buffer: Uint8Array, position?: number): number {
     const file = this.get(fd, "read");

@@ -4,6 +4,18 @@ import type { Volume } from "../../../sim/fs/volume.ts";
 import { attributesOf, modesAfterPowerLoss, setAttributes, settleModes } from "./attributes.ts";
 import { findPlace } from "./find-place.ts";
 import { TEMPORARY } from "./root.ts";
+import type { SimulatedDisk } from "./simulated-disk.ts";
+
+/** Makes folders and those above them, and lets everything reach the disk. */
+export function withFolders(disk: SimulatedDisk, paths: readonly string[]): SimulatedDisk {
+  for (const path of paths) {
+    let folder = "";
+    for (const name of path.split("/").slice(1))
+      if (disk.find((folder += `/${name}`)) === undefined) disk.mkdir(folder);
+  }
+  settled(disk.volume);
+  return disk;
+}
 
 /** Cuts the power of a disk. @param state one option for each of its choices; missing ones lose the change */
 export function afterPowerLoss(volume: Volume, state: readonly number[]): Volume {

@@ -52,7 +52,8 @@ function stackNow(): Error {
   return trace;
 }
 
-function placesOf({ stack = "" }: Error): string[] {
+/** Returns `FILE:LINE` for each line of a stack, apart from those of Node and of this package. */
+export function placesOf({ stack = "" }: Pick<Error, "stack">): string[] {
   return stack.split("\n").flatMap((line) => {
     const [, file = "node:", number = ""] = placeOf(line) ?? [];
     return file.startsWith("node:") || file.startsWith(OWN_FOLDER) ? [] : [`${file}:${number}`];

@@ -32,7 +32,9 @@ export function refuseOutside(name: string, args: readonly unknown[]): void {
     if (given === undefined || onSimulatedDisk(value, suffixOf(name)) !== undefined) continue;
     const path = resolve(given);
     // Libraries make sure of each folder above their own, which changes nothing.
-    if (HARMLESS.test(path) || (name === "mkdir" && fs.existsSync(path)) || comesFromTools()) continue;
+    if (HARMLESS.test(path) || (name === "mkdir" && fs.existsSync(path))) continue;
+    incarnation.machine?.refuse(`tried to change ${path}`);
+    if (comesFromTools()) continue;
     noteEscape(incarnation, msg`it tried to change ${path}, which is outside the test's folder`);
     throw systemError("EROFS", /File$|truncate/.test(name) ? "open" : name, path);
   }

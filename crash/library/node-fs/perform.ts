@@ -1,6 +1,8 @@
+import fs from "node:fs";
 import { callersNow, type Callers } from "./call-site.ts";
 import { SimulatedFileHandle } from "./file-handle.ts";
 import { OPERATIONS } from "./operations.ts";
+import { originalOf, type AnyFunction } from "./replace.ts";
 import { nextTurn, type SimulatedProcess } from "./scope.ts";
 import type { Context, Sequence, Style } from "./sequence.ts";
 
@@ -15,6 +17,8 @@ export interface Call {
   readonly args: readonly unknown[];
   /** Where the library makes the call, if that is recorded. */
   readonly callers: Callers;
+  /** Whether it reads the real disk. It then does so at once, and only its result comes later. */
+  readonly isReal?: boolean;
 }
 
 /** Performs a call without pausing. */
@@ -72,7 +76,8 @@ export async function performPromised(call: Call): Promise<unknown> {
   });
 }
 
-function* stepsOf({ incarnation: { disk }, name, style, args }: Call): Sequence {
+function* stepsOf({ incarnation: { disk }, name, style, args, isReal }: Call): Sequence {
+  if (isReal === true) return originalOf(Reflect.get(fs, `${name}Sync`) as AnyFunction)(...args);
   const result = (OPERATIONS[name] as Operation)({ disk, style }, ...args);
   const isSequence = Object.prototype.toString.call(result) === "[object Generator]";
   return isSequence ? yield* result as Sequence : result;

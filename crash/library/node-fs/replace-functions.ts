@@ -11,7 +11,7 @@ import { refuseOutside, suffixOf } from "./outside.ts";
 import { perform, performPromised, performSync, type Call } from "./perform.ts";
 import { replace, type AnyFunction } from "./replace.ts";
 import { replaceImport } from "./replace-import.ts";
-import { currentIncarnation, noteEscape, outsideOfProcesses } from "./scope.ts";
+import { callingProcess, currentIncarnation, noteEscape, outsideOfProcesses } from "./scope.ts";
 import type { Style } from "./sequence.ts";
 import { absolute, onSimulatedDisk } from "./simulated-paths.ts";
 
@@ -91,7 +91,7 @@ function callOf(name: string, style: Style, given: readonly unknown[]): Call | u
   refuseOutside(name, given);
   const places = PATHS[name] ?? [0];
   const simulated = places.map((at) => onSimulatedDisk(given[at], suffixOf(name)));
-  if (simulated.every((each) => each === undefined)) return undefined;
+  if (simulated.every((each) => each === undefined)) return realCallOf(name, style, given);
   const incarnation = currentIncarnation();
   if (incarnation === undefined) {
     throw new Error(`fs.${name}() was called for '${String(given[0])}' when no crash test was running`);
@@ -102,14 +102,30 @@ function callOf(name: string, style: Style, given: readonly unknown[]): Call | u
   if (simulated.includes(undefined) && name !== "copyFile" && name !== "cp") {
     throw systemError("EXDEV", name, String(args[0]), String(args[1]));
   }
-  if (simulated.some((path) => String(path).endsWith(".mjs"))) outsideOfProcesses(replaceImport);
+  const isModule = simulated.some((path) => String(path).endsWith(".mjs"));
+  if (isModule && incarnation.machine === undefined) outsideOfProcesses(replaceImport);
   return { incarnation, name, style, args, callers: incarnation.traced ? callersNow() : UNKNOWN_CALLERS };
+}
+
+/** A simulated machine may read real files, but must not depend on when the real disk answers, or on its chance. */
+function realCallOf(name: string, style: Style, [target, ...rest]: readonly unknown[]): Call | undefined {
+  const incarnation = callingProcess();
+  if (incarnation?.machine === undefined || name === "unwatchFile") return undefined;
+  const path = absolute(target) ?? "";
+  if (/^(watch|watchFile|openAsBlob)$/.test(name) || (name === "opendir" && style !== "sync")) {
+    incarnation.machine.refuse(`called fs.${name}() for ${path}`);
+  }
+  if (/^\/dev\/u?random$/.test(path)) incarnation.machine.refuse(`read ${path}`);
+  // Node would look for a relative path in the real working directory.
+  const args = [path === "" ? target : path, ...rest];
+  return { incarnation, name, style, args, callers: UNKNOWN_CALLERS, isReal: true };
 }
 
 /** A function that is not simulated must not silently find nothing on the real disk. @throws Error */
 function refuseMissing(name: string, [paths, options]: readonly unknown[]): void {
   const { cwd } = (options ?? {}) as { readonly cwd?: unknown };
   if ([paths, cwd].flat().every((path) => onSimulatedDisk(path) === undefined)) return;
+  callingProcess()?.machine?.refuse(`called fs.${name}()`);
   noteEscape(currentIncarnation(), msg`it called fs.${name}(), which is not simulated`);
   const error = new Error(`fs.${name}() is not simulated in a crash test; use another function, or ask for it`);
   throw Object.assign(error, { name: "NotSimulatedError" });

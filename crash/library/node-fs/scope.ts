@@ -12,6 +12,16 @@ export interface Escape {
   readonly concernsFolder: boolean;
 }
 
+/** What a process needs that runs on a simulated machine with virtual time, and not in a crash test. */
+export interface ProcessMachine {
+  /** Whether an absolute path lies on the machine's disk. */
+  owns(path: string): boolean;
+  /** Resolves when the disk has had time for a call. */
+  nextTurn(): Promise<void>;
+  /** Fails the test because the process did something with a real file, such as "changed /etc/hosts". */
+  refuse(deed: string): never;
+}
+
 /** One run of a program, from its start to its end or its crash. */
 export interface SimulatedProcess {
   readonly disk: SimulatedDisk;
@@ -29,12 +39,15 @@ export interface SimulatedProcess {
   cwd: string | undefined;
   /** Ends the program with an error. */
   fail: (error: unknown) => void;
+  readonly machine?: ProcessMachine;
 }
 
 interface Scope {
   readonly incarnations: AsyncLocalStorage<SimulatedProcess | undefined>;
   /** The process that began last. Node runs some callbacks without their context, and these belong to it. */
   latest: SimulatedProcess | undefined;
+  /** Returns the process that is running now, while a simulation of several machines decides that. */
+  running?: (() => SimulatedProcess | undefined) | undefined;
 }
 
 const SCOPE = Symbol.for("faultline.scope");
@@ -86,12 +99,17 @@ export function live<T>(incarnation: SimulatedProcess, program: () => T): T {
 
 /** Like {@link callingProcess}, but takes a call that has lost its context for one of the latest process. */
 export function currentIncarnation(): SimulatedProcess | undefined {
-  return scope.incarnations.getStore() ?? scope.latest;
+  return callingProcess() ?? scope.latest;
 }
 
 /** Returns the simulated process that made this call; undefined outside a crash test. */
 export function callingProcess(): SimulatedProcess | undefined {
-  return scope.incarnations.getStore();
+  return scope.running?.() ?? scope.incarnations.getStore();
+}
+
+/** Lets a simulation say which process makes a call. Undefined ends that. */
+export function attributeCalls(running: Scope["running"]): void {
+  scope.running = running;
 }
 
 /** Runs something whose callbacks must not belong to the calling process, because they outlive it. */
@@ -110,6 +128,7 @@ export function endIncarnations(): void {
  * would never end.
  */
 export function nextTurn(incarnation: SimulatedProcess): Promise<void> {
+  if (incarnation.machine !== undefined) return incarnation.machine.nextTurn();
   return new Promise((resolve) => {
     if (++incarnation.turns % MAX_TURNS === 0) nextRound(resolve);
     else nextTick(resolve);

@@ -27,13 +27,19 @@ export function onSimulatedDisk(value: unknown, suffix = ""): string | number | 
   const path = absolute(value);
   if (path === undefined) return undefined;
   const plain = resolve(path + suffix);
-  if (isWithin(plain, ROOT)) return isWithin(path, ROOT) ? path : resolve(path);
+  if (isOwn(plain)) return isOwn(path) ? path : resolve(path);
   return isNewTemporary(plain) ? path : undefined;
+}
+
+function isOwn(path: string): boolean {
+  return callingProcess()?.machine?.owns(path) ?? isWithin(path, ROOT);
 }
 
 /** Whether a library means something in the temporary folder that the real one does not have. */
 function isNewTemporary(path: string): boolean {
-  if (callingProcess() === undefined || path === TEMPORARY || !isWithin(path, TEMPORARY)) return false;
+  const incarnation = callingProcess();
+  if (incarnation === undefined || path === TEMPORARY || !isWithin(path, TEMPORARY)) return false;
   const [name = ""] = relative(TEMPORARY, path).split("/");
-  return !originalOf(fs.existsSync)(`${TEMPORARY}/${name}`) && !comesFromTools();
+  if (originalOf(fs.existsSync)(`${TEMPORARY}/${name}`)) return false;
+  return incarnation.machine !== undefined || !comesFromTools();
 }
