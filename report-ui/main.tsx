@@ -2,9 +2,11 @@ import { render } from "preact";
 import { designOf } from "../report/comparison/grades.ts";
 import { render as renderMessage } from "../report/messages/render.ts";
 import { readSuiteReport, ReportFormatError, type SuiteReport } from "../report/suite-report.ts";
+import type { RecordedRun } from "../report/timeline/recorded-run.ts";
 import type { Plan } from "../runs/plan.ts";
 import { parsePlan, PlanShapeError } from "../runs/plan-schema.ts";
 import { EngineRoom } from "./engine-room/engine-room.ts";
+import { RecordedRunScreen } from "./run/recorded-run-screen.tsx";
 import { App } from "./shell/app.tsx";
 import { embeddedText, EmbeddedDataError } from "./shell/embedded.ts";
 import { Page } from "./shell/page.ts";
@@ -33,7 +35,22 @@ async function readPlans(): Promise<readonly Plan[]> {
   return text === undefined ? [] : (JSON.parse(text) as unknown[]).map(parsePlan);
 }
 
-function show([report, plans]: readonly [SuiteReport | undefined, readonly Plan[]]): void {
+/** Reads the run that `simulate` of "faultline/node" has put into the page. */
+async function readRecordedRun(): Promise<RecordedRun | undefined> {
+  const text = await embeddedText("recorded-run");
+  return text === undefined ? undefined : (JSON.parse(text) as RecordedRun);
+}
+
+function show([report, plans, run]: readonly [
+  SuiteReport | undefined,
+  readonly Plan[],
+  RecordedRun | undefined,
+]): void {
+  if (run !== undefined) {
+    const { language } = loadPreferences(document.documentElement);
+    render(<RecordedRunScreen run={run} language={language} />, document.getElementById("page") as HTMLElement);
+    return;
+  }
   const designs = new Set(report?.entries.map(({ topology }) => designOf(topology)));
   // Whoever has tested a single design is not choosing one.
   if (designs.size === 1 && location.hash === "") location.replace("#verdicts");
@@ -42,7 +59,7 @@ function show([report, plans]: readonly [SuiteReport | undefined, readonly Plan[
   render(<App page={page} />, document.getElementById("page") as HTMLElement);
 }
 
-Promise.all([readReport(), readPlans()]).then(show, (error: unknown) => {
+Promise.all([readReport(), readPlans(), readRecordedRun()]).then(show, (error: unknown) => {
   const known = [EmbeddedDataError, ReportFormatError, PlanShapeError, SyntaxError];
   if (!(error instanceof Error) || !known.some((kind) => error instanceof kind)) throw error;
   const language = loadPreferences(document.documentElement).language.value;

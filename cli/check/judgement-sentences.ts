@@ -27,7 +27,10 @@ const WITHOUT_KEY: Readonly<Record<Language, readonly (readonly [pattern: RegExp
  * Returns a function that renders messages about a history. If the history has no times, messages name lines of the file
  * instead.
  */
-export function sentencesOf(judgement: Judgement, language: Language): (message: Message) => string {
+export function sentencesOf(
+  judgement: Pick<Judgement, "timed" | "lineOf">,
+  language: Language,
+): (message: Message) => string {
   const { timed, lineOf } = judgement;
   const moment = (position: string | number): string => {
     const line = lineOf.get(Number(position));

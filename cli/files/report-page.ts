@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import type { Plan } from "../../runs/plan.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
+import type { RecordedRun } from "../../report/timeline/recorded-run.ts";
 import { build } from "../build.ts";
 import { changedSince } from "../changed-since.js";
 import { MessageError, text } from "../terminal/usage-error.ts";
@@ -17,7 +18,7 @@ const SOURCES = ["../../report-ui", "../../report", "../../tooling/build-page.js
 );
 
 /** Returns an element of the page that holds data. */
-function place(id: "report" | "plans", packed = ""): string {
+function place(id: string, packed = ""): string {
   return `<template id="${id}">${packed}</template>`;
 }
 
@@ -33,8 +34,18 @@ export class PageError extends MessageError {
  * @throws PageError if the page's program is missing, or cannot be rebuilt from changed sources in a checkout
  */
 export function reportPage(report: SuiteReport, plans: readonly Plan[] = []): string {
+  return pageWith({ report, plans });
+}
+
+/** Returns a page that shows only the timeline of one run. @throws PageError */
+export function recordedRunPage(run: RecordedRun): string {
+  return pageWith({ "recorded-run": run });
+}
+
+/** @param parts by the id of their element */
+function pageWith(parts: Readonly<Record<string, unknown>>): string {
   let page = readTemplate();
-  for (const [id, data] of [["report", report] as const, ["plans", plans] as const]) {
+  for (const [id, data] of Object.entries(parts)) {
     const at = page.indexOf(place(id));
     if (at === -1) throw new PageError(text("page-damaged"));
     // Base64 contains no characters that are special in HTML.

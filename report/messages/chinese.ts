@@ -133,6 +133,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "value-nothing": "“键不存在”",
 
   "event-host-started": "启动（第 {incarnation} 次）",
+  "event-program-output": "{text}",
   "event-host-killed": "进程被杀",
   "event-host-lost-power": "断电",
   "event-host-wiped": "磁盘被清空",

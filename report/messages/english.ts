@@ -148,6 +148,7 @@ const messages = {
   "value-nothing": "nothing",
 
   "event-host-started": "starts (incarnation {incarnation})",
+  "event-program-output": "{text}",
   "event-host-killed": "killed",
   "event-host-lost-power": "loses power",
   "event-host-wiped": "disk wiped",

@@ -28,6 +28,8 @@ export const runScreensEnglish = {
   "timeline-dense": "{count:count}+ messages in view, shown as density; zoom in to see arrows",
   "timeline-window": "{from} to {to}",
   "timeline-event-at": "{host}, {time}: {said}",
+  "recorded-run-title": "Seed {seed}",
+  "recorded-run-failed": "The test fails",
   "timeline-nothing": "No events were recorded.",
 
   "timeline-hint-touch": "Drag to pan · pinch to zoom · tap an event",
@@ -150,6 +152,8 @@ export const runScreensChinese: Readonly<Record<keyof typeof runScreensEnglish, 
   "timeline-dense": "当前范围内的消息超过 {count:count} 条，只显示疏密；放大后显示箭头",
   "timeline-window": "{from} 至 {to}",
   "timeline-event-at": "{host}，{time}：{said}",
+  "recorded-run-title": "种子 {seed}",
+  "recorded-run-failed": "测试失败",
   "timeline-nothing": "没有记录任何事件。",
 
   "timeline-hint-touch": "拖动平移 · 双指缩放 · 轻点事件",

@@ -1,0 +1,47 @@
+import type { ReadonlySignal } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import type { Language } from "../../report/messages/render.ts";
+import { causalGraph } from "../../report/timeline/causality.ts";
+import { AS_TRACED } from "../../report/timeline/record-message.ts";
+import type { RecordedRun } from "../../report/timeline/recorded-run.ts";
+import { Events } from "../events/events.tsx";
+import { RunView } from "../timeline/run-view.ts";
+import { Timeline } from "../timeline/timeline.tsx";
+import "./run.css";
+
+/** The whole page for a run of a user's own programs: its timeline, and its events as a list. */
+export function RecordedRunScreen({
+  run,
+  language,
+}: {
+  readonly run: RecordedRun;
+  readonly language: ReadonlySignal<Language>;
+}) {
+  const view = useMemo(() => viewOf(run, language), [run, language]);
+  return (
+    <main id="main" class="recorded-run">
+      <h1>{view.say("recorded-run-title", { seed: String(run.seed) })}</h1>
+      <Timeline view={view} />
+      <Events view={view} />
+    </main>
+  );
+}
+
+function viewOf({ records, machines, causes, failure }: RecordedRun, language: ReadonlySignal<Language>): RunView {
+  const violation = records[failure?.record ?? -1];
+  const story = failure && {
+    title: { id: "recorded-run-failed", params: {} },
+    claim: undefined,
+    message: { id: AS_TRACED, params: { text: failure.text } },
+    record: violation,
+    context: records.filter(({ data, index }) => data.kind === "fault-began" && index < failure.record),
+  };
+  const summary = { outage: undefined, stale: 0, oldest: undefined };
+  const graph = causalGraph(causes.length, (event) => causes[event] ?? []);
+  const view = new RunView({ records, machines, causes: graph, violation, states: [], story, summary }, language);
+  // Programs have no LSM tree.
+  view.toggle("lsm");
+  // They wait for seconds and then exchange messages within a millisecond, which a scale of time would draw as one line.
+  view.setScale("rank");
+  return view;
+}
