@@ -21,6 +21,7 @@ export const LAYERS = {
   report: BELOW_REPORT,
   cli: ["report", ...BELOW_REPORT],
   "report-ui": ["report", ...BELOW_REPORT],
+  programs: ["cli", "report", ...BELOW_REPORT],
 };
 
 /** The parts of the engine, lowest first. Each may import from earlier parts; files directly in engine/ may import from all. */
@@ -40,7 +41,7 @@ const DESIGN_DEFINITIONS = [
 /** Folders whose code runs on one platform only, and the folders that may import from them. */
 const PLATFORMS = [
   { path: "host/nodejs", importers: ["host/nodejs", "node-api", "cli", "test", "bench"] },
-  { path: "crash/library", importers: ["crash/library", "cli", "test", "bench"] },
+  { path: "crash/library", importers: ["crash/library", "cli", "programs", "test", "bench"] },
   { path: "host/browser", importers: ["host/browser", "report-ui", "test", "bench"] },
 ];
 
@@ -158,7 +159,8 @@ export default {
       from: {
         path: anyOf(Object.keys(LAYERS)),
         // The adapter for abstract-level is of use only to programs that have installed that package.
-        pathNot: "^(cli/faultline\\.js$|node-api/abstract-level/)",
+        // The same goes for rolldown, which only programs in ES modules or TypeScript need.
+        pathNot: "^(cli/faultline\\.js$|node-api/abstract-level/|programs/loader/toolkit\\.ts$)",
       },
       to: {
         dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown", "npm-optional", "npm-peer"],

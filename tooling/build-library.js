@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { computeBuildHash } from "./build-hash.js";
 import { replaceFolder } from "./replace-folder.js";
+import { withStatementLines } from "./statement-lines.js";
 import { trimDeclarations } from "./trim-declarations.js";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -21,6 +22,7 @@ const ENTRIES = {
 const NODE_ENTRIES = {
   "abstract-level": "node-api/abstract-level/faultline-level.ts",
   engine: "node-api/engine.ts",
+  node: "programs/index.ts",
   test: "cli/library/index.ts",
 };
 
@@ -58,6 +60,9 @@ export async function buildLibrary() {
   await replaceFolder(join(root, "dist/lib"), async (folder) => {
     await bundle(folder, { ...ENTRIES, ...NODE_ENTRIES }, "es");
     await bundle(folder, REQUIRED_ENTRIES, "cjs");
+    for (const name of readdirSync(folder).filter((each) => /\.c?js$/.test(each))) {
+      writeFileSync(join(folder, name), withStatementLines(readFileSync(join(folder, name), "utf8")));
+    }
     for (const [name, source] of Object.entries(REQUIRED_ENTRIES)) await forward(folder, name, source);
     declare(folder, ENTRIES, AMBIENT, []);
     declare(folder, { ...NODE_ENTRIES, ...REQUIRED_ENTRIES }, [SEEDRANDOM], ["node"]);
@@ -108,11 +113,11 @@ async function bundle(outDir, entries, format) {
           chunkFileNames: `[name]-[hash].${extension}`,
           // Editors take the comments from the declarations.
           comments: false,
-          // The lines stay, because Node prints the one that threw an uncaught error. Stacks still name their functions.
+          // Stacks still name their functions.
           minify: {
             compress: { keepNames: { function: true, class: true } },
             mangle: { keepNames: true },
-            codegen: { removeWhitespace: false },
+            codegen: { removeWhitespace: true },
           },
         },
       },
@@ -149,7 +154,7 @@ function declare(folder, entries, ambient, types) {
   const emitted = { noEmit: false, declaration: true, emitDeclarationOnly: true, rootDir: root, outDir };
   const settings = {
     extends: join(root, "tsconfig.base.json"),
-    compilerOptions: { ...emitted, types },
+    compilerOptions: { ...emitted, allowJs: true, types },
     files: [...Object.values(entries), ...ambient].map((source) => join(root, source)),
   };
   writeFileSync(configuration, JSON.stringify(settings));

@@ -1,0 +1,33 @@
+/** The parts of rolldown that read ES modules and TypeScript. It is optional, and loaded when a program first needs it. */
+import { createRequire } from "node:module";
+import type * as Experimental from "rolldown/experimental";
+import type * as Utils from "rolldown/utils";
+
+export interface Toolkit {
+  readonly parse: typeof Utils.parseSync;
+  readonly transform: typeof Utils.transformSync;
+  readonly Resolver: typeof Experimental.ResolverFactory;
+}
+
+/** A file needs rolldown, which is not installed. */
+export class MissingToolkitError extends Error {
+  override readonly name = "MissingToolkitError";
+}
+
+let loaded: Toolkit | undefined;
+
+/** @throws MissingToolkitError */
+export function toolkit(): Toolkit {
+  if (loaded !== undefined) return loaded;
+  const load = createRequire(import.meta.url);
+  try {
+    load.resolve("rolldown/utils");
+  } catch (error) {
+    throw new MissingToolkitError("which needs the package rolldown: npm install --save-dev rolldown", {
+      cause: error,
+    });
+  }
+  const { parseSync, transformSync } = load("rolldown/utils") as typeof Utils;
+  const { ResolverFactory } = load("rolldown/experimental") as typeof Experimental;
+  return (loaded = { parse: parseSync, transform: transformSync, Resolver: ResolverFactory });
+}

@@ -1,0 +1,45 @@
+import { syncBuiltinESMExports } from "node:module";
+import { patchAddresses } from "../net/addresses.ts";
+import { patchServers } from "../net/server.ts";
+import { patchSockets } from "../net/socket.ts";
+import { rememberBuiltIns } from "./built-ins.ts";
+import { patchChance } from "./chance.ts";
+import { patchClocks } from "./clocks.ts";
+import { patchFetch } from "./fetch.ts";
+import { patchFiles } from "./files.ts";
+import { patchMachine } from "./machine.ts";
+import { Patches } from "./patches.ts";
+import { patchRefusals } from "./refusals.ts";
+import { patchThreadPool } from "./thread-pool.ts";
+import { patchTimers } from "./timers.ts";
+import { setTripwire } from "./tripwire.ts";
+
+const PARTS = [
+  patchFetch,
+  patchThreadPool,
+  patchTimers,
+  patchClocks,
+  patchChance,
+  patchMachine,
+  patchFiles,
+  patchSockets,
+  patchServers,
+  patchAddresses,
+  patchRefusals,
+  setTripwire,
+  rememberBuiltIns,
+];
+
+/** Replaces everything through which a program reaches the world, for as long as some work takes. */
+export async function withPatches<T>(work: () => Promise<T>): Promise<T> {
+  const patches = new Patches();
+  // ES modules that have imported a function by its name see a change only after this call.
+  patches.onUndo(syncBuiltinESMExports);
+  try {
+    for (const patch of PARTS) patch(patches);
+    syncBuiltinESMExports();
+    return await work();
+  } finally {
+    patches.undo();
+  }
+}

@@ -1,0 +1,79 @@
+import process from "node:process";
+import { currentProcess } from "../process/current.ts";
+import type { NodeProcess } from "../process/node-process.ts";
+
+export type RealFunction = (this: unknown, ...args: unknown[]) => unknown;
+
+/** What a function of Node does in a simulated process. Each declares the types of `this` and of the arguments that it expects. */
+type Simulated = (this: never, node: NodeProcess, args: never, real: RealFunction) => unknown;
+
+/** Returns a part of Node's native side. There is no public way to it. */
+export function nodeBinding(name: string): Record<string, unknown> {
+  return (process as unknown as { binding(name: string): Record<string, unknown> }).binding(name);
+}
+
+/** Returns what Node keeps in an object under a symbol that it does not export. */
+export function hiddenField(owner: object, description: RegExp): unknown {
+  const symbol = Object.getOwnPropertySymbols(owner).find((each) => description.test(each.description ?? ""));
+  return symbol && Reflect.get(owner, symbol);
+}
+
+/** Changes to Node's objects that can be undone. Outside simulated processes, everything behaves as before. */
+export class Patches {
+  private readonly undos: (() => void)[] = [];
+
+  /** Replaces a function or a class, if this version of Node has it. */
+  replace(owner: object, name: string, simulated: Simulated): void {
+    const real = Reflect.get(owner, name) as RealFunction | undefined;
+    if (typeof real !== "function") return;
+    const replacement = function (this: unknown, ...args: unknown[]): unknown {
+      const node = currentProcess();
+      if (node !== undefined) return simulated.call(this as never, node, args as never, real);
+      const created = new.target as RealFunction | undefined;
+      if (created === undefined) return real.apply(this, args);
+      return Reflect.construct(real, args, created === replacement ? real : created);
+    };
+    for (const key of Reflect.ownKeys(real)) {
+      Reflect.defineProperty(replacement, key, Object.getOwnPropertyDescriptor(real, key) as PropertyDescriptor);
+    }
+    this.set(owner, name, replacement);
+  }
+
+  /** Gives a property another value in each simulated process. */
+  perProcess(owner: object, name: string, valueIn: (node: NodeProcess) => unknown): void {
+    if (!(name in owner)) return;
+    let real: unknown = Reflect.get(owner, name);
+    const get = (): unknown => {
+      const node = currentProcess();
+      return node === undefined ? real : valueIn(node);
+    };
+    const set = (value: unknown): void => {
+      const node = currentProcess();
+      if (node === undefined) real = value;
+      else if (owner === globalThis) Reflect.set(node.global, name, value);
+    };
+    this.define(owner, name, { get, set });
+  }
+
+  set(owner: object, name: string, value: unknown): void {
+    this.define(owner, name, { value, writable: true });
+  }
+
+  define(owner: object, name: string, descriptor: PropertyDescriptor): void {
+    const before = Object.getOwnPropertyDescriptor(owner, name);
+    if (!Reflect.defineProperty(owner, name, { configurable: before?.configurable ?? true, ...descriptor })) {
+      throw new Error(`${name} of Node ${process.version} cannot be replaced`);
+    }
+    this.onUndo(() =>
+      before === undefined ? Reflect.deleteProperty(owner, name) : Object.defineProperty(owner, name, before),
+    );
+  }
+
+  onUndo(undo: () => unknown): void {
+    this.undos.push(undo);
+  }
+
+  undo(): void {
+    for (const undo of this.undos.splice(0).reverse()) undo();
+  }
+}

@@ -1,0 +1,49 @@
+import { Console } from "node:console";
+import { EventEmitter } from "node:events";
+import process from "node:process";
+import { Readable, Writable } from "node:stream";
+import type { NodeProcess } from "./node-process.ts";
+
+const FIRST_PID = 1_000;
+
+/** Returns the `process` of a program: its own values and listeners. The functions are Node's, which patches/ replaces. */
+export function processObjectFor(node: NodeProcess): NodeJS.Process {
+  const { file, args, env } = node.node.program;
+  const own = {
+    argv: [process.execPath, file, ...args],
+    execArgv: [],
+    env: { ...env },
+    pid: FIRST_PID + node.host.incarnation,
+    ppid: 1,
+    title: "node",
+    exitCode: undefined,
+    mainModule: undefined,
+    // The test runner's channel to its parent.
+    send: undefined,
+    channel: undefined,
+    connected: undefined,
+    disconnect: undefined,
+  };
+  const streams = { stdin: () => Readable.from([]), stdout: () => outputOf(node, 1), stderr: () => outputOf(node, 2) };
+  const object = Object.create(process, {
+    ...Object.getOwnPropertyDescriptors(new EventEmitter()),
+    ...Object.getOwnPropertyDescriptors(own),
+  }) as NodeJS.Process;
+  for (const [name, create] of Object.entries(streams)) {
+    let stream: unknown;
+    Object.defineProperty(object, name, { get: () => (stream ??= create()), configurable: true, enumerable: true });
+  }
+  return object;
+}
+
+export function consoleFor({ process: { stdout, stderr } }: NodeProcess): Console {
+  return Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console });
+}
+
+function outputOf(node: NodeProcess, fd: number): Writable {
+  const write = (bytes: Buffer, _: unknown, done: () => void): void => {
+    node.world.journal.output(node, bytes.toString());
+    done();
+  };
+  return Object.assign(new Writable({ write }), { fd, isTTY: false });
+}

@@ -1,0 +1,105 @@
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { failureOf, folderWith, outputOf, script, valueIn } from "./support/programs.ts";
+
+test("modules of both formats behave as they do in Node", async () => {
+  const file = join(
+    folderWith({
+      "main.mjs": `#!/usr/bin/env node
+        import anonymous, { count, add, renamed, "a b" as spaced, swap, left } from "./counter.mjs"
+        import * as all from "./barrel.mjs";
+        import common, { named } from "./common.cjs";
+        import { first } from "./cycle-a.mjs";
+        import "./slow.mjs"; import "./fast.mjs";
+        import data from "./data.json" with { type: "json" };
+        import dual from "dual";
+        import { basename } from "node:path";
+        console.log(count, add(), count, all.count, renamed, spaced, anonymous.name);
+        swap(); console.log(left, Object.keys(all).sort().join(), all.inner.count, all.named);
+        console.log(named, common.isMain, common.text, first, data, dual, common.dual, common.required);
+        console.log(basename(import.meta.url), basename(import.meta.filename), basename(import.meta.resolve("dual")));
+        console.log((await common.later()).count, (await import("./" + "counter.mjs")) === all.inner, common.object.import());
+        await import("missing").catch((error) => console.log(error.code));
+        await import("./wrong.mjs").catch((error) => console.log(error.name));
+        for (const attempt of [1, 2]) await import("./throws.mjs").catch((error) => console.log(error.message));`,
+      "counter.mjs": `export let count = 0
+        export function add() { { let count = 7; count++ } return count++ }
+        export let [left, right] = [1, 2]
+        export const swap = () => { [left, right] = [right, left] }
+        const hidden = "h"; export { hidden as renamed, hidden as "a b" }
+        export default class {}`,
+      "barrel.mjs": `export * from "./counter.mjs"; export * as inner from "./counter.mjs"; export { named } from "./common.cjs";`,
+      "common.cjs": `exports.named = "n"; exports.isMain = require.main === module; // import("nothing")
+        exports.text = 'import("text")'; exports.object = { import() { return "method" } };
+        exports.dual = require("dual"); exports.required = require("./counter.mjs").renamed;
+        exports.later = () => import("./counter.mjs");`,
+      "cycle-a.mjs": `import { second, read } from "./cycle-b.mjs"; export function early() { return "early" }
+        export const late = "late"; export const first = second + read();`,
+      "cycle-b.mjs": `import { early, late } from "./cycle-a.mjs"; export const second = early(), read = () => late;`,
+      "slow.mjs": `await new Promise((resolve) => setTimeout(resolve, 5)); console.log("slow");`,
+      "fast.mjs": `console.log("fast");`,
+      "wrong.mjs": `import { nothing } from "./counter.mjs";`,
+      "throws.mjs": `console.log("once"); throw new Error("thrown");`,
+      "data.json": `{ "a": 1 }`,
+      "node_modules/dual/package.json": `{ "exports": { "import": "./es.mjs", "require": "./common.js" } }`,
+      "node_modules/dual/es.mjs": `export default "imported";`,
+      "node_modules/dual/common.js": `module.exports = "required";`,
+    }),
+    "main.mjs",
+  );
+  const real = execFileSync(process.execPath, ["--no-warnings", file], { encoding: "utf8" });
+  expect(await outputOf({ file })).toEqual(real.trimEnd().split("\n"));
+});
+
+test("TypeScript runs with enums, paths and imports that end in .js, and a crash names the line that was written", async () => {
+  const folder = folderWith({
+    "tsconfig.json": `{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }`,
+    "main.ts": `import { Colour, type Shape } from "./colour.js";\nimport { twice } from "@/twice";
+      interface Unused {\n  a: number;\n}\n\nconst shape: Shape = { colour: Colour.Green };
+      console.log(twice(shape.colour), typeof __dirname);\n\nif (process.argv[2]) throw new Error("boom");`,
+    "colour.ts": `export enum Colour { Red, Green }\nexport interface Shape { colour: Colour }`,
+    "twice.ts": `exports.twice = (value: number): number => 2 * value;`,
+  });
+  const file = join(folder, "main.ts");
+  expect(await outputOf({ file })).toEqual(["2 string"]);
+  expect((await failureOf(outputOf({ file, args: ["crash"] }))).message).toContain(
+    `a crashed: boom\n    at ${file}:10\n`,
+  );
+});
+
+test("nodes share neither modules nor globals nor changes to Node's modules, and a restart begins anew", async () => {
+  const node = script(`
+    const fs = require("node:fs");
+    console.log(typeof visitor, "visitor" in globalThis, fs.marked, process.env.NAME, process.argv.slice(2).join());
+    globalThis.visitor = fs.marked = require("node:os").hostname();
+    setInterval(() => console.log(visitor), 600);`);
+  const nodes = { a: { ...node, env: { NAME: "x" }, args: ["1", "2"] }, b: node };
+  const output = await valueIn((sim) => sim.restart("b").then(() => [sim.output("a"), sim.output("b")]), { nodes });
+  const fresh = "undefined false undefined undefined";
+  expect(output).toEqual([
+    ["undefined false undefined x 1,2", "a", "a", "a"],
+    [fresh, "b", fresh, "b"],
+  ]);
+});
+
+test("a module can be replaced, or made to seem missing", async () => {
+  const node = script(
+    `console.log(require("driver")); try { require("node:zlib") } catch ({ code }) { console.log(code) }`,
+  );
+  const modules = { driver: script(`module.exports = "fake"`).file, "node:zlib": false } as const;
+  expect(await outputOf(node, { modules })).toEqual(["fake", "MODULE_NOT_FOUND"]);
+});
+
+test("sim.import gives each run its own copy of a module", async () => {
+  const { file } = script(`let calls = 0; export const call = () => ++calls;`, "state.mjs");
+  expect(await valueIn(async (sim) => (await sim.import<{ call(): number }>(file)).call(), { seeds: 3 })).toBe(1);
+});
+
+test("a file that has changed since the last test is read again", async () => {
+  const node = script(`console.log("old")`);
+  await outputOf(node);
+  writeFileSync(node.file, `console.log("new")`);
+  expect(await outputOf(node)).toEqual(["new"]);
+});
