@@ -1,10 +1,11 @@
 /**
  * Packs the package, installs it into an empty folder under each supported version of Node, and runs a suite and the scenario of
  * docs/writing-scenarios.md there. Installs it for all projects and from a git URL. Then tests libraries with it, as
- * docs/crash-testing.md describes, weighs it, and uses it with each supported version of fast-check.
+ * docs/crash-testing.md describes, follows docs/node-programs.md, runs examples/, weighs the package, and uses it with each
+ * supported version of fast-check.
  *
  * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "init", "crash-test",
- * "fast-check" or "weight".
+ * "node-programs", "fast-check" or "weight".
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
@@ -15,6 +16,7 @@ import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
 import { checkTestRunners } from "./test-runners.js";
 import { checkFirstSteps } from "./first-steps.js";
+import { checkNodePrograms } from "./node-programs.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall } from "./other-installs.js";
 
@@ -29,6 +31,7 @@ try {
 
   /** Those that take longest come first. @type {Map<string, (home: string) => Promise<void>>} */
   const parts = new Map([
+    ["node-programs", (home) => checkNodePrograms(home, archive, nodes)],
     ["git", (home) => checkGitInstall(home, root)],
     ["test-runners", (home) => checkTestRunners(home, archive)],
     ["init", (home) => checkFirstSteps(home, archive)],
