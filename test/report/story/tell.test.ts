@@ -50,7 +50,7 @@ describe("a value that is wrong", () => {
   });
 
   test("stayed with the former owner of a range", async () => {
-    const found = await told(planOf("moving-accounts", "sharded:read-index+SR-1", 1));
+    const found = await told(planOf("moving-accounts", "sharded:read-index+SR-1", 1), "wrong-total");
     expect(found.story.why.id).toBe("story-why-copy-early");
     expect(kindsOf(found)).toContain("shard-hand-over");
   });
