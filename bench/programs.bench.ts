@@ -1,6 +1,6 @@
 /**
- * Measures how many seeds of a small express test `faultline/node` runs in a second of processor time, with all threads and the
- * warm-up counted: `npm run bench programs [SEEDS]`.
+ * Measures how many seeds of a small express test `faultline/node` runs in a second of processor time, with all threads
+ * and the warm-up counted: `npm run bench programs [SEEDS]`.
  */
 import { strictEqual } from "node:assert";
 import { spawnSync } from "node:child_process";

@@ -5,7 +5,9 @@ import type { RandomStream } from "../host/random.ts";
 
 /** A program, as one would start it with `node`. */
 export interface NodeOptions {
-  /** CommonJS, an ES module or TypeScript: a path from the test's file or the working directory, or a file of a package. */
+  /**
+   * CommonJS, an ES module or TypeScript: a path from the test's file or the working directory, or a file of a package.
+   */
   readonly file: string | URL;
   readonly args?: readonly string[];
   /** The program sees no other variables, apart from HOME. */
@@ -23,7 +25,9 @@ export interface SimulateOptions {
   readonly seeds?: number;
   /** Runs only this seed. The variable FAULTLINE_SEED does the same. */
   readonly seed?: number;
-  /** What happens if a program crashes, or exits with another code than 0. "restart" waits a second. Default: "fail". */
+  /**
+   * What happens if a program crashes, or exits with another code than 0. "restart" waits a second. Default: "fail".
+   */
   readonly onCrash?: "fail" | "restart" | "ignore";
   /** The distance between the machines. Default: "region". */
   readonly network?: "rack" | "region" | "cross-region";
@@ -31,7 +35,9 @@ export interface SimulateOptions {
   readonly fileSystem?: "ext4" | "posix";
   /** The simulated time after which a run fails. Default: 10 minutes. */
   readonly timeLimit?: number;
-  /** Files that programs get in place of modules, by the specifier. With false, the module seems not to be installed. */
+  /**
+   * Files that programs get in place of modules, by the specifier. With false, the module seems not to be installed.
+   */
   readonly modules?: Readonly<Record<string, string | URL | false>>;
   /** The maximum number of runs for finding the faults that matter. Default: 40. */
   readonly tries?: number;
@@ -88,7 +94,10 @@ export interface Sim {
   /** Stops a process as SIGSTOP or a long garbage collection does, until `resume`. */
   readonly pause: (node: string) => void;
   readonly resume: (node: string) => void;
-  /** Loses all packets between the groups, until `heal`. A single group is cut off from the other nodes, but not from the test. */
+  /**
+   * Loses all packets between the groups, until `heal`. A single group is cut off from the other nodes, but not from
+   * the test.
+   */
   readonly partition: (...groups: (string | readonly string[])[]) => void;
   /** Loses all packets from one machine to another, until `heal`. The machine of the test is called "test". */
   readonly drop: (from: string, to: string) => void;
@@ -108,12 +117,14 @@ export interface Sim {
   readonly exited: (node: string) => Promise<number>;
   /** Returns the lines that a machine has printed so far. */
   readonly output: (node: string) => string[];
-  /** Loads a module anew for this run, as nodes do. Use it for client libraries that keep state or functions of Node. */
+  /**
+   * Loads a module anew for this run, as nodes do. Use it for client libraries that keep state or functions of Node.
+   */
   readonly import: <Module = Record<string, unknown>>(specifier: string) => Promise<Module>;
 
   /**
-   * Performs an operation and adds it to the history. An error becomes its outcome. The action returns what a read or a transaction
-   * has found; for a compare-and-set, false if the value was another.
+   * Performs an operation and adds it to the history. An error becomes its outcome. The action returns what a read or a
+   * transaction has found; for a compare-and-set, false if the value was another.
    */
   readonly record: <T>(operation: OperationToRecord, action: () => T | Promise<T>) => Promise<Outcome<T>>;
   /** Judges the history by a model of `faultline check`. @throws Error unless it is valid */

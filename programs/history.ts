@@ -30,7 +30,10 @@ export class CheckError extends Error {
   }
 }
 
-/** Returns the moments of the evidence for a failure, and when it was complete. A model may find something long before the end. */
+/**
+ * Returns the moments of the evidence for a failure, and when it was complete. A model may find something long before
+ * the end.
+ */
 export function evidenceOf(failure: Failure | undefined): {
   readonly times: readonly Duration[];
   readonly until: Duration;

@@ -63,7 +63,7 @@ export async function runSeed(
       process.job(() => (world.isOver = true));
     } catch (error) {
       // An error of the test may follow from something real that it has used.
-      world.judgeSuspects();
+      world.endJob();
       world.fail({ kind: "test", node: TEST, error });
     }
   };
@@ -74,8 +74,10 @@ export async function runSeed(
 
   try {
     await runToEnd(world);
+    if (world.failure?.kind === "stuck" && variant === AS_DRAWN) await world.drain.catching(() => realSleep(GRACE));
   } finally {
     setYielding(false);
+    world.endJob();
     for (const cleanUp of world.cleanUps) cleanUp();
     restoreBuiltIns();
   }
@@ -109,5 +111,4 @@ async function runToEnd(world: World): Promise<void> {
       : (failure?.message ??
         `the test has not ended after ${settings.timeLimit} simulated ms; see the option timeLimit`);
   world.fail({ kind: "stuck", node: TEST, error: new Error(reason) });
-  await drain.catching(() => realSleep(GRACE));
 }

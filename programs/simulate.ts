@@ -75,7 +75,8 @@ async function runSeeds(settings: Settings, test: TestFunction): Promise<Simulat
   const report = { fingerprints: [] as string[], faults: 0, crashes: 0 };
   for (let seed = first; seed < first + count; seed++) {
     const run = await runSeed(settings, test, seed);
-    // State that outlives a run shows most in the first, where a library that the test has imported is used for the first time.
+    // State that outlives a run shows most in the first, where a library that the test has imported is used for the
+    // first time.
     const mustRepeat = run.failure === undefined ? seed === first : run.failure.kind !== "refusal";
     if (mustRepeat) requireSame(run, await runSeed(settings, test, seed));
     if (run.failure !== undefined) throw await explain(settings, test, run);

@@ -13,7 +13,10 @@ import type { World } from "./world.ts";
 /** How long a supervisor waits before it starts a crashed program again. */
 const RESTART_DELAY = SECOND;
 
-/** Node needs time to start. Without it, a client would reach the new process before it learns that the old one has gone. */
+/**
+ * Node needs time to start. Without it, a client would reach the new process before it learns that the old one has
+ * gone.
+ */
 const START_TIME = 100 * MILLISECOND;
 
 /** A shell reports the end by a signal as this plus the signal's number. */

@@ -26,8 +26,8 @@ export class World {
   readonly journal: Journal;
   /** The user's nodes in their order, and then the machine of the test. */
   readonly nodes = new Map<string, SimulatedNode>();
-  /** Each returns an error if something real that the current job has started is still there when it ends. */
-  readonly suspects: (() => Error | undefined)[] = [];
+  /** What to do about the real things that the current job has started. */
+  readonly afterJob: (() => void)[] = [];
   /** What to do after the run, so that Node lets go of its objects. */
   readonly cleanUps: (() => void)[] = [];
   failure: Failure | undefined;
@@ -66,11 +66,8 @@ export class World {
     this.isOver = true;
   }
 
-  judgeSuspects(): void {
-    for (const suspect of this.suspects.splice(0)) {
-      const error = suspect();
-      if (error !== undefined) this.fail({ kind: "refusal", node: "", error });
-    }
+  endJob(): void {
+    for (const action of this.afterJob.splice(0)) action();
   }
 
   /** Lets a process wait until a condition on the nodes holds, or until the time is up. */

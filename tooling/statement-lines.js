@@ -1,8 +1,8 @@
 import { parseSync, Visitor } from "rolldown/utils";
 
 /**
- * Gives each statement of minified code a line of its own. Node prints the line that threw an uncaught error, which must not be a
- * whole bundle; but indentation and spaces would make the library a fifth larger.
+ * Gives each statement of minified code a line of its own. Node prints the line that threw an uncaught error, which
+ * must not be a whole bundle; but indentation and spaces would make the library a fifth larger.
  *
  * @param {string} code
  */

@@ -30,7 +30,10 @@ interface Fault {
 
 const NOTHING: EndFault = () => undefined;
 
-/** The faults of a run, whether the test asks for them or they are drawn. Some can be left out, to see whether they matter. */
+/**
+ * The faults of a run, whether the test asks for them or they are drawn. Some can be left out, to see whether they
+ * matter.
+ */
 export class Faults {
   readonly struck: StruckFault[] = [];
   private readonly world: World;

@@ -7,14 +7,18 @@ import type { EndFault, Faults } from "./faults.ts";
 
 const KINDS: readonly FaultKind[] = ["kill", "powerLoss", "pause", "partition", "drop", "resetConnections"];
 
-/** In milliseconds: within a retry, longer than most timeouts, longer than an election. A fault lasts up to one of these. */
+/**
+ * In milliseconds: within a retry, longer than most timeouts, longer than an election. A fault lasts up to one of
+ * these.
+ */
 const MAX_LENGTHS = [300, 3_000, 10_000];
 
 const USUAL_GAP = 5_000;
 const MAX_COUNT = 10_000;
 
 /**
- * Draws faults and schedules them. All chance is used before the first strikes, so leaving one out does not change the others.
+ * Draws faults and schedules them. All chance is used before the first strikes, so leaving one out does not change the
+ * others.
  *
  * @returns the nodes that they may strike
  */

@@ -13,8 +13,8 @@ const MAX_SALTS = 8;
 /**
  * Leaves out faults for as long as the run fails in the same way: first all, then halves, finally single ones.
  *
- * Leaving out a fault shifts all chance after it, so it may seem to matter only because a race then ends differently. Like the
- * shrinker of plans (runs/shrink/), this spends the remaining tries on other salts.
+ * Leaving out a fault shifts all chance after it, so it may seem to matter only because a race then ends differently.
+ * Like the shrinker of plans (runs/shrink/), this spends the remaining tries on other salts.
  */
 export async function shrinkFaults(
   failing: Run,

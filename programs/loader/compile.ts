@@ -1,4 +1,7 @@
-/** Turns each file into a function, once. Every start of a node calls these functions again, and so gets modules of its own. */
+/**
+ * Turns each file into a function, once. Every start of a node calls these functions again, and so gets modules of its
+ * own.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { compileFunction } from "node:vm";

@@ -6,8 +6,8 @@ const MAY_BE_IMPORT = /(?<![\w$.])import(?=\s*\()/g;
 /**
  * Replaces each `import()` in CommonJS, which Node would serve with modules that all nodes share.
  *
- * CommonJS must work without a parser, so V8 tells calls from the same letters in comments, strings and names of methods: a
- * reserved word is valid in those places only.
+ * CommonJS must work without a parser, so V8 tells calls from the same letters in comments, strings and names of
+ * methods: a reserved word is valid in those places only.
  *
  * @param compile throws for invalid source
  */

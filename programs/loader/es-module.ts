@@ -7,7 +7,9 @@ export interface Importable {
   readonly namespace: object;
   /** The exported names that are known by now. */
   names(seen: Set<Importable>): string[];
-  /** Passes on an export as soon as it has a value, and whenever that changes. @returns false if there is no such export */
+  /**
+   * Passes on an export as soon as it has a value, and whenever that changes. @returns false if there is no such export
+   */
   watch(name: string, receive: Receiver, seen: Set<Importable>): boolean;
   /** Connects it and all that it imports, without running anything. */
   link(): void;
@@ -171,7 +173,10 @@ export class EsModule implements Importable {
   }
 }
 
-/** CommonJS, JSON or a module of Node, as an `import` sees it: the default export is the whole, and each property is an export. */
+/**
+ * CommonJS, JSON or a module of Node, as an `import` sees it: the default export is the whole, and each property is an
+ * export.
+ */
 export class ForeignModule implements Importable {
   readonly namespace = emptyNamespace();
   private readonly load: () => unknown;

@@ -1,6 +1,7 @@
 /**
- * Turns an ES module into the body of a generator, and keeps its lines. Up to the `yield`, the body hands out its variables; the
- * rest is the module. Imported names become variables, which es-module.ts sets whenever the exported ones change.
+ * Turns an ES module into the body of a generator, and keeps its lines. Up to the `yield`, the body hands out its
+ * variables; the rest is the module. Imported names become variables, which es-module.ts sets whenever the exported
+ * ones change.
  */
 
 /** The parameter through which the body reaches its module; see `ModuleHelper`. */

@@ -2,7 +2,9 @@ import { outside } from "../process/current.ts";
 
 const caches: Map<string, unknown>[] = [];
 
-/** Returns a function that works once for each file, with the real file system. All seeds and nodes share its results. */
+/**
+ * Returns a function that works once for each file, with the real file system. All seeds and nodes share its results.
+ */
 export function oncePerFile<T>(work: (file: string) => T): (file: string) => T {
   const cache = new Map<string, T>();
   caches.push(cache);

@@ -107,7 +107,7 @@ export class Loader {
       filename: file,
       exports: {},
       loaded: false,
-      parent,
+      parent: parent ?? null,
       children: [],
       paths: [],
       require,

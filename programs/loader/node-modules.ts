@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
-import { REFUSED_MODULES } from "../patches/refusals.ts";
+import { functionsOf, REFUSED_MODULES } from "../patches/refusals.ts";
 import { outside } from "../process/current.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 
@@ -15,16 +15,35 @@ export function nodeModuleFor(node: NodeProcess, id: string): unknown {
   if (id === "node:module") return moduleClassFor(node, real as object);
   // Such as the class of events. Their prototypes are shared in any case.
   if (typeof real !== "object" || real === null) return real;
-  // A copy, so that a library that replaces functions of Node, as graceful-fs does, affects its own process only.
-  const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(real);
+  const copy = copyOf(real as Record<string, unknown>);
+  const replace = (name: string, value: unknown): void => void Object.defineProperty(copy, name, { value });
   if (REFUSED_MODULES.has(id)) {
-    for (const [name, { value }] of Object.entries(properties)) {
-      if (typeof value !== "function") continue;
-      properties[name] = { value: refusing(node, `used ${name} of ${id}`), enumerable: true };
-    }
+    for (const name of functionsOf(copy, /./)) replace(name, refusing(node, `used ${name} of ${id}`));
   }
-  if (id === "node:async_hooks") properties["AsyncLocalStorage"] = { value: storageClassFor(node), enumerable: true };
-  return Object.create(Object.getPrototypeOf(real) as object | null, properties);
+  if (id === "node:async_hooks") replace("AsyncLocalStorage", storageClassFor(node));
+  return copy;
+}
+
+/**
+ * For each module, its ordinary properties and the others, such as getters. Describing all at every start would be
+ * slow.
+ */
+const layouts = new WeakMap<object, { readonly plain: readonly string[]; readonly special: readonly string[] }>();
+
+/** A library that replaces functions of Node, as graceful-fs does, must affect its own process only. */
+function copyOf(real: Record<string, unknown>): object {
+  let layout = layouts.get(real);
+  if (layout === undefined) {
+    const plain = Object.keys(real).filter((name) => Object.getOwnPropertyDescriptor(real, name)?.writable === true);
+    layout = { plain, special: Object.getOwnPropertyNames(real).filter((name) => !plain.includes(name)) };
+    layouts.set(real, layout);
+  }
+  const copy = Object.create(Object.getPrototypeOf(real) as object | null) as Record<string, unknown>;
+  for (const name of layout.plain) copy[name] = real[name];
+  for (const name of layout.special) {
+    Object.defineProperty(copy, name, { ...Object.getOwnPropertyDescriptor(real, name), configurable: true });
+  }
+  return copy;
 }
 
 function refusing(node: NodeProcess, deed: string): () => never {

@@ -6,7 +6,9 @@ const RESPONSE = /^HTTP\/1\.[01] (\d{3}[^\r]*)\r\n/;
 /** Enough for the head of a message and the beginning of its body. */
 const MAX_BYTES = 2_048;
 
-/** Describes bytes that begin a request or a response of HTTP: `POST /deposit {"id":7}`, `200 OK`. Undefined for others. */
+/**
+ * Describes bytes that begin a request or a response of HTTP: `POST /deposit {"id":7}`, `200 OK`. Undefined for others.
+ */
 export function httpLine(bytes: Uint8Array): { readonly head: string; readonly body: string } | undefined {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, MAX_BYTES)).toString();
   const [, head] = REQUEST.exec(text) ?? RESPONSE.exec(text) ?? [];

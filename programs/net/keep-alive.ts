@@ -9,7 +9,10 @@ const MAX_PROBES = 10;
 /** Linux's tcp_keepalive_time, which applies if the program gives no delay. */
 const DEFAULT_DELAY = 7_200 * SECOND;
 
-/** The probes of TCP on an idle connection. Without them, a client that only listens never learns that its server lost power. */
+/**
+ * The probes of TCP on an idle connection. Without them, a client that only listens never learns that its server lost
+ * power.
+ */
 export class KeepAlive {
   private readonly node: NodeProcess;
   private readonly connection: SimulatedConnection;

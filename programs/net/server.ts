@@ -123,7 +123,7 @@ function accept(node: NodeProcess, server: NodeServer, listener: Listener): void
 
 /** Called when a server has begun to listen. Does nothing unless it speaks HTTP. */
 function tameHttpServer(node: NodeProcess, server: Server): void {
-  // This timer enforces headersTimeout and requestTimeout by the real clock, which native code reads.
+  // This real timer enforces headersTimeout and requestTimeout by the real clock, which native code reads.
   clearInterval(hiddenField(server, /connectionsCheckingInterval/) as NodeJS.Timeout | undefined);
   const list = hiddenField(server, /^http\.server\.connections$/) as ConnectionList | undefined;
   if (list === undefined) return;

@@ -9,13 +9,19 @@ import { addressOf, LOOPBACK, socketError } from "./addresses.ts";
 import { httpLine } from "./http-lines.ts";
 import { KeepAlive } from "./keep-alive.ts";
 
-/** A simulated connection cannot be closed in one direction. No write of a program is empty, so this says that no more follow. */
+/**
+ * A simulated connection cannot be closed in one direction. No write of a program is empty, so this says that no more
+ * follow.
+ */
 export const FIN = Buffer.alloc(0);
 
 /** TCP keeps no borders between writes. One in this many arrives in two pieces. */
 const SPLIT_EVERY = 8;
 
-/** For the receiving end of a connection: the HTTP messages that it has not read yet, and where in the stream each begins. */
+/**
+ * For the receiving end of a connection: the HTTP messages that it has not read yet, and where in the stream each
+ * begins.
+ */
 const underWay = new WeakMap<SimulatedConnection, { readonly offset: number; readonly entry: JournalEntry }[]>();
 
 let handles = 0;
@@ -103,7 +109,8 @@ export class SocketHandle {
     // If this piece fails, so does the next.
     if (split > 0) connection.send(bytes.subarray(0, split)).catch(() => undefined);
     const sent = connection.send(bytes.subarray(split));
-    // As in Node, a write that fits into the system's buffer is done at once. The next one then survives a destroy() too.
+    // As in Node, a write that fits into the system's buffer is done at once. The next one then survives a destroy()
+    // too.
     if (sent === connection.host.done) done();
     else
       node.after(

@@ -1,6 +1,6 @@
 /**
- * `net.Socket` over the simulated network. The class stays Node's own, and only the methods that touch the system's socket are
- * replaced. So `node:http`, `fetch` and WebSocket libraries work on top of it as they are.
+ * `net.Socket` over the simulated network. The class stays Node's own, and only the methods that touch the system's
+ * socket are replaced. So `node:http`, `fetch` and WebSocket libraries work on top of it as they are.
  */
 import net, { type Socket } from "node:net";
 import { codeOf, nodeError } from "../../crash/library/disk/system-error.ts";
@@ -64,7 +64,8 @@ export function portOf(given: unknown): number {
 export function patchSockets(patches: Patches): void {
   const method = (name: string, simulated: (handle: SocketHandle, args: never, socket: NodeSocket) => unknown): void =>
     patches.replace(net.Socket.prototype, name, function (this: NodeSocket, node, args: unknown[], real) {
-      // got wraps a plain stream in a TLS socket when it is loaded, only to find a class. Such a socket reaches nothing.
+      // got wraps a plain stream in a TLS socket when it is loaded, only to find a class. Such a socket reaches
+      // nothing.
       const isUnconnected = Boolean(this._handle) && (this._handle?.fd ?? -1) < 0;
       if (isUnconnected && !/^_(write|final)/.test(name)) return real.apply(this, args);
       // A library that the test's file has loaded may have kept the real standard output.

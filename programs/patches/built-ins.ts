@@ -28,7 +28,10 @@ export function restoreBuiltIns(): void {
   restore?.();
 }
 
-/** Returns a function that gives objects back the properties that they have now. Symbols are left alone: test runners use them. */
+/**
+ * Returns a function that gives objects back the properties that they have now. Symbols are left alone: test runners
+ * use them.
+ */
 export function snapshotOf(objects: readonly object[]): () => void {
   const saved = objects.map((object) => {
     const properties = Object.getOwnPropertyNames(object).map(

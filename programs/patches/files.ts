@@ -44,7 +44,10 @@ function patchOutput(patches: Patches): void {
   }
 }
 
-/** The last barrier, for a library that has kept Node's own functions since before the test, or a file that was open already. */
+/**
+ * The last barrier, for a library that has kept Node's own functions since before the test, or a file that was open
+ * already.
+ */
 function guardRealFiles(patches: Patches): void {
   const binding = nodeBinding("fs");
   const refuse = (node: NodeProcess, target: unknown): never =>

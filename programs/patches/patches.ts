@@ -4,7 +4,10 @@ import type { NodeProcess } from "../process/node-process.ts";
 
 export type RealFunction = (this: unknown, ...args: unknown[]) => unknown;
 
-/** What a function of Node does in a simulated process. Each declares the types of `this` and of the arguments that it expects. */
+/**
+ * What a function of Node does in a simulated process. Each declares the types of `this` and of the arguments that it
+ * expects.
+ */
 type Simulated = (this: never, node: NodeProcess, args: never, real: RealFunction) => unknown;
 
 /** Returns a part of Node's native side. There is no public way to it. */

@@ -24,7 +24,7 @@ export const REFUSED_MODULES: ReadonlySet<string> = new Set(
 );
 
 /** Lists the functions of an object whose names match. */
-function functionsOf(owner: object, names: RegExp): string[] {
+export function functionsOf(owner: object, names: RegExp): string[] {
   return Object.entries(Object.getOwnPropertyDescriptors(owner)).flatMap(([name, { value }]) =>
     typeof value === "function" && name !== "constructor" && names.test(name) ? name : [],
   );
@@ -63,7 +63,8 @@ export function patchRefusals(patches: Patches): void {
   refuse("crypto.", crypto, /^(generate(Key|Prime)|createECDH|createDiffieHellman|getDiffieHellman)/, inOpenSsl);
   refuse("crypto.subtle.", Object.getPrototypeOf(crypto.subtle) as object, /^(?!digest)/);
 
-  // The same once more at a lower level, for libraries that the test's file has loaded, and that have kept the originals.
+  // The same once more at a lower level, for libraries that the test's file has loaded, and that have kept the
+  // originals.
   const resolver = nodeBinding("cares_wrap");
   refuse("ChildProcess.", childProcess.ChildProcess.prototype, /^spawn$/, noProcesses);
   refuse("child_process.", nodeBinding("spawn_sync"), /^spawn$/, noProcesses);

@@ -22,9 +22,9 @@ type Listener = (...args: unknown[]) => void;
 /**
  * Takes turns between the kernel's events and the jobs that they cause in processes.
  *
- * Streams need `process.nextTick`, so waiting for microtasks, as `NodeDrain` does, is not enough. But between two immediates, Node
- * empties both queues, however they feed each other, and reports unhandled rejections. Immediates that are queued together run
- * back to back, so nothing real gets between them.
+ * Streams need `process.nextTick`, so waiting for microtasks, as `NodeDrain` does, is not enough. But between two
+ * immediates, Node empties both queues, however they feed each other, and reports unhandled rejections. Immediates that
+ * are queued together run back to back, so nothing real gets between them.
  */
 export class JobDrain implements Drain {
   private readonly jobs: { readonly node: NodeProcess; readonly run: () => void }[] = [];

@@ -8,8 +8,9 @@ const stores = new WeakMap<NodeProcess, object>();
 const forwarders = new WeakMap<object, boolean>();
 
 /**
- * Returns the `globalThis` of a process. It reads Node's globals, and keeps what the program writes apart from other processes.
- * Symbols are never shared: libraries keep their singletons under them, such as the connection pool of `fetch`.
+ * Returns the `globalThis` of a process. It reads Node's globals, and keeps what the program writes apart from other
+ * processes. Symbols are never shared: libraries keep their singletons under them, such as the connection pool of
+ * `fetch`.
  */
 export function globalObjectFor(node: NodeProcess): object {
   const store = {};
@@ -47,7 +48,10 @@ function getterOf(key: string): object {
   return (Object.getOwnPropertyDescriptor(globalThis, key) as { readonly get?: object } | undefined)?.get ?? Object;
 }
 
-/** After `globalThis.x = 1`, a bare `x` must be 1 in that process. The end of the run takes the getter away (built-ins.ts). */
+/**
+ * After `globalThis.x = 1`, a bare `x` must be 1 in that process. The end of the run takes the getter away
+ * (built-ins.ts).
+ */
 function forward(key: string | symbol): void {
   if (typeof key === "symbol" || forwarders.has(getterOf(key))) return;
   const shared = Object.getOwnPropertyDescriptor(globalThis, key);

@@ -123,7 +123,8 @@ export class NodeProcess {
   /** Called after each job and all that it has caused. A program with nothing left to wait for exits. */
   becameQuiet(): void {
     this.clockReads = 0;
-    this.world.judgeSuspects();
+    this.world.endJob();
+    this.timers.arm();
     if (this.busyWith.size > 0 || this.node.isTest) return;
     this.job(() => {
       if (this.busyWith.size > 0) return;

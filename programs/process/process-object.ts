@@ -6,7 +6,9 @@ import type { NodeProcess } from "./node-process.ts";
 
 const FIRST_PID = 1_000;
 
-/** Returns the `process` of a program: its own values and listeners. The functions are Node's, which patches/ replaces. */
+/**
+ * Returns the `process` of a program: its own values and listeners. The functions are Node's, which patches/ replaces.
+ */
 export function processObjectFor(node: NodeProcess): NodeJS.Process {
   const { file, args, env } = node.node.program;
   const own = {

@@ -26,7 +26,8 @@ export class ProgramDisk {
     const machine: ProcessMachine = {
       owns: (path) => folders.some((folder) => isWithin(path, folder)),
       nextTurn: () => new Promise((resolve) => node.background(resolve, queue.write(PAGE_BYTES))),
-      refuse: (deed) => node.refuse(deed, `but only its disk is simulated: ${folders.join(", ")}; see the option disk`),
+      refuse: (deed, reason) =>
+        node.refuse(deed, reason ?? `but only its disk is simulated: ${folders.join(", ")}; see the option disk`),
     };
     return { ...beginIncarnation(this.calls), cwd, machine };
   }

@@ -11,8 +11,8 @@ export function isOwnPlace(place: string): boolean {
 }
 
 /** Returns the lines that have led to the current call as `FILE:LINE`, innermost first, without Node's and our own. */
-export function callers(stack = callersNow()): string[] {
-  return stack().filter((place) => !isOwnPlace(place));
+export function callers(): string[] {
+  return callersNow()().filter((place) => !isOwnPlace(place));
 }
 
 /** Returns a path or a place as it is shown to people: from the working directory, if it lies below that. */
@@ -25,8 +25,8 @@ export function shownPath(path: string): string {
 export class NotSimulatedError extends Error {
   override readonly name = "NotSimulatedError";
 
-  constructor(node: string, deed: string, reason = "which is not simulated", stack = callersNow()) {
-    const places = callers(stack);
+  constructor(node: string, deed: string, reason = "which is not simulated") {
+    const places = callers();
     // The module that did it, and the line of the user's own code that led there.
     const shown = new Set([places[0], places.find((place) => !place.includes("/node_modules/"))]);
     const lines = [...shown].flatMap((place) => (place === undefined ? [] : shownPath(originalPlaces(place))));

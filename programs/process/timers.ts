@@ -79,8 +79,8 @@ interface Pending {
 }
 
 /**
- * The timers of a process. They share one timer of the host, which delays each of its own a little at random: that must not reorder
- * timers which Node keeps in order.
+ * The timers of a process. They share one timer of the host, which delays each of its own a little at random: that must
+ * not reorder timers which Node keeps in order.
  */
 export class TimerQueue {
   nextId = 1;
@@ -100,7 +100,6 @@ export class TimerQueue {
     this.queue.splice(this.queue.findLastIndex(({ deadline }) => deadline <= added.deadline) + 1, 0, added);
     this.pending.set(timeout, added);
     this.weigh(timeout);
-    this.arm();
   }
 
   remove(timeout: Timeout): void {
@@ -120,7 +119,11 @@ export class TimerQueue {
     return this.queue.find(({ timeout }) => Number(timeout) === id)?.timeout;
   }
 
-  private arm(): void {
+  /**
+   * Called after each job. A timer that a library sets and clears at once, perhaps in the first run only, thus leaves
+   * no trace.
+   */
+  arm(): void {
     const [first] = this.queue;
     if (first === undefined || (this.armed !== undefined && this.armed.deadline <= first.deadline)) return;
     this.armed?.timer.cancel();
@@ -131,10 +134,9 @@ export class TimerQueue {
 
   private fireFirst(): void {
     const [first] = this.queue;
-    const isDue = first !== undefined && first.deadline <= this.node.host.clock.monotonic();
     this.armed = undefined;
-    if (isDue) this.remove(first.timeout);
-    this.arm();
-    if (isDue) first.fire();
+    if (first === undefined || first.deadline > this.node.host.clock.monotonic()) return;
+    this.remove(first.timeout);
+    first.fire();
   }
 }

@@ -1,5 +1,7 @@
-import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { launchChromium } from "../browser/chromium.js";
 import { run } from "../support/run.js";
 import { exampleIn } from "./node-version.js";
 import { QUIET, check } from "./tools.js";
@@ -76,7 +78,7 @@ export async function checkNodePrograms(home, archive, nodes) {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(home, name), text);
 
   for (const node of nodes) await checkVersion(home, node);
-  check("the option page writes the timeline", existsSync(join(home, "run.html")));
+  await checkPage(join(home, "run.html"));
 
   const examples = await runWith(nodes.at(-1) ?? process.execPath, ["npm", "test"], home);
   check("examples/ finds the double deposit and both bugs of antietcd", examples.status === 0, examples.stdout);
@@ -110,6 +112,21 @@ async function checkVersion(home, node) {
     stdout,
   );
   check(`${version}: pino's transport is refused for its thread`, isRefused, stdout);
+}
+
+/** @param {string} path the page that the failing test has written */
+async function checkPage(path) {
+  const browser = await launchChromium();
+  try {
+    const page = await browser.newPage();
+    await page.goto(pathToFileURL(path).href);
+    await page.waitForSelector(".timeline canvas");
+    const text = await page.innerText("main");
+    const isShown = text.includes("expected 2 to be 1") && text.includes("receives GET /balance from test");
+    check("the option page draws the failing run", isShown, text);
+  } finally {
+    await browser.close();
+  }
 }
 
 /**

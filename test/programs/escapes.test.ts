@@ -1,5 +1,6 @@
 // Everything that these programs aim at is a server on 127.0.0.1 or a temporary file of the test itself.
 import childProcess from "node:child_process";
+import crypto from "node:crypto";
 import dgram from "node:dgram";
 import dns from "node:dns";
 import { once } from "node:events";
@@ -99,6 +100,7 @@ test("functions of Node that were kept before the test are stopped too", async (
   const appendFile = originalOf(fs.promises.appendFile);
   const [{ spawnSync }, { Worker }, { createSocket }, { lookup }] = [childProcess, threads, dgram, dns];
   const realTimeout = setTimeout;
+  const { randomBytes } = crypto;
   const fd = fs.openSync(kept, "r+");
   const { port } = await realServer();
   const socket = net.connect(port, "127.0.0.1");
@@ -118,7 +120,8 @@ test("functions of Node that were kept before the test are stopped too", async (
     ],
     [() => createSocket("udp4").bind(0, "127.0.0.1"), "UDP is not simulated"],
     [() => lookup("localhost", () => undefined), "sim.import()"],
-    [() => realTimeout(() => writeFileSync(target, ""), 0), "used a real timer"],
+    [() => new Promise((done) => realTimeout(done, 0)).then(() => writeFileSync(target, "")), "the real file"],
+    [() => randomBytes(1), "used a real source of random bytes"],
     [() => socket.write("x"), "a socket from outside this run"],
   ];
   for (const [use, reason] of uses) {
@@ -133,8 +136,11 @@ test("functions of Node that were kept before the test are stopped too", async (
 
 test("a test that waits for something real is told so, and does not go on in the real world", async () => {
   const { port, visitors } = await realServer();
-  const real = new Promise((resolve) => setTimeout(resolve, 100));
-  const { message } = await failureOf(valueIn(() => real.then(() => net.connect(port, "127.0.0.1"))));
+  let wake = (): void => undefined;
+  const real = setInterval(() => wake(), 1);
+  onTestFinished(() => clearInterval(real));
+  const goesOn = () => new Promise<void>((resolve) => (wake = resolve)).then(() => net.connect(port, "127.0.0.1"));
+  const { message } = await failureOf(valueIn(goesOn));
   expect(message).toContain("went on after waiting for something real");
   expect(await visitors()).toBe(0);
 });

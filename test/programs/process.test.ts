@@ -15,12 +15,15 @@ test("ticks, microtasks, immediates, timers, contexts and the end of a process c
     process.on("uncaughtException", (error, origin) => log(error.message, origin));
     process.once("beforeExit", () => setTimeout(log, 1, "once more")).on("exit", (code) => log("exit", code));
     setInterval(() => log("never"), 1e6).unref();
-    setTimeout(() => {
+    const later = () => {
       storage.run("context", () => setTimeout(() => log("first", storage.getStore()), 20));
       setTimeout(() => { process.nextTick(() => { throw new Error("tick") }) }, 20);
       setTimeout(() => Promise.reject(new Error("rejection")), 20);
       clearTimeout(+setTimeout(log, 20, "cleared"));
+    };
+    setTimeout(() => {
       setImmediate(log, "immediate");
+      setImmediate(later);
       Promise.resolve().then(() => log("microtask"));
       process.nextTick(log, "tick");
       chain(1000);
@@ -40,7 +43,7 @@ test("compression, hashing, blobs and real files give Node's results", async () 
     console.log((await promisify(zlib.gunzip)(await promisify(zlib.gzip)("x".repeat(1e5)))).length);
     console.log(String(await promisify(zlib.brotliDecompress)(zlib.brotliCompressSync("brotli"))));
     await promisify(zlib.inflate)("damaged").catch(({ code }) => console.log(code));
-    console.log((await promisify(scrypt)("a", "b", 4)).toString("hex"), await new Blob(["blob"]).text());
+    console.log((await promisify(scrypt)("a", "b", 4)).toString("hex"), await new Response(new Blob(["blob"]).stream()).text());
     console.log(Buffer.from(await crypto.subtle.digest("SHA-256", Buffer.from("a"))).toString("hex"));
     const handle = await fs.open(import.meta.filename);
     console.log((await handle.stat()).size, (await handle.readFile()).length, await handle.close());
@@ -64,6 +67,34 @@ test("clocks, chance and the machine depend on the seed alone", async () => {
   expect(first.slice(0, 2)).toEqual(["2026-01-01T00:01:00 60 60", "1/1/2026 0000"]);
   expect(await outputOf(node)).toEqual(first);
   expect((await outputOf(node, { seed: 2 }))[2]).not.toBe(first[2]);
+});
+
+test("timers that were kept before the test run in simulated time too", async () => {
+  const real = { setTimeout, setInterval, setImmediate, clearTimeout };
+  const seen = await valueIn(async (sim) => {
+    const events: unknown[] = [];
+    const note = (name: string) => events.push(name, Math.round(performance.now() / 60_000));
+    real.setImmediate(note, "immediate");
+    const [cleared, refreshed] = [
+      real.setTimeout(note, 120_000, "cleared"),
+      real.setTimeout(note, 120_000, "refreshed"),
+    ];
+    const interval = real.setInterval(note, 70_000, "interval");
+    await sim.sleep(60_000);
+    real.clearTimeout(cleared);
+    refreshed.refresh();
+    await sim.sleep(100_000);
+    clearInterval(interval);
+    await sim.sleep(200_000);
+    return events;
+  });
+  expect(seen).toEqual(["immediate", 0, "interval", 1, "interval", 2, "refreshed", 3]);
+});
+
+test("vitest's own waiting works in simulated time", async () => {
+  await simulate({ seeds: 1, nodes: {} }, async () => {
+    await expect.poll(() => performance.now(), { interval: 60_000, timeout: 200_000 }).toBeGreaterThan(100_000);
+  });
 });
 
 test("a step of one node's clock leaves the others alone", async () => {

@@ -33,7 +33,10 @@ const PATHS: Readonly<Record<string, readonly number[]>> = {
 /** Functions whose callback also gets the buffers that the program passed. */
 const TRANSFERS: ReadonlySet<string> = new Set(["read", "write", "readv", "writev"]);
 
-/** Replaces the functions of `node:fs` and `node:fs/promises` by ones that send calls to the simulated disk if they mean it. */
+/**
+ * Replaces the functions of `node:fs` and `node:fs/promises` by ones that send calls to the simulated disk if they mean
+ * it.
+ */
 export function replaceFunctions(): void {
   for (const name of namesOf(fs)) {
     const style = AT_ONCE.test(name) ? "sync" : "callback";
@@ -125,7 +128,7 @@ function realCallOf(name: string, style: Style, [target, ...rest]: readonly unkn
 function refuseMissing(name: string, [paths, options]: readonly unknown[]): void {
   const { cwd } = (options ?? {}) as { readonly cwd?: unknown };
   if ([paths, cwd].flat().every((path) => onSimulatedDisk(path) === undefined)) return;
-  callingProcess()?.machine?.refuse(`called fs.${name}()`);
+  callingProcess()?.machine?.refuse(`called fs.${name}()`, "which is not simulated");
   noteEscape(currentIncarnation(), msg`it called fs.${name}(), which is not simulated`);
   const error = new Error(`fs.${name}() is not simulated in a crash test; use another function, or ask for it`);
   throw Object.assign(error, { name: "NotSimulatedError" });

@@ -18,8 +18,11 @@ export interface ProcessMachine {
   owns(path: string): boolean;
   /** Resolves when the disk has had time for a call. */
   nextTurn(): Promise<void>;
-  /** Fails the test because the process did something with a real file, such as "changed /etc/hosts". */
-  refuse(deed: string): never;
+  /**
+   * Fails the test because the process did something with a real file, such as "tried to change /etc/hosts", or for
+   * another reason.
+   */
+  refuse(deed: string, reason?: string): never;
 }
 
 /** One run of a program, from its start to its end or its crash. */
@@ -53,8 +56,9 @@ interface Scope {
 const SCOPE = Symbol.for("faultline.scope");
 
 /**
- * Shared by all copies of this module. A program may load it both as an ES module and as CommonJS, and a library may have kept the
- * functions of either copy. It hangs on `node:fs`, because Jest clears global variables while those functions live on.
+ * Shared by all copies of this module. A program may load it both as an ES module and as CommonJS, and a library may
+ * have kept the functions of either copy. It hangs on `node:fs`, because Jest clears global variables while those
+ * functions live on.
  */
 const scope: Scope = ((fs as { [SCOPE]?: Scope })[SCOPE] ??= {
   incarnations: new AsyncLocalStorage<SimulatedProcess | undefined>(),
