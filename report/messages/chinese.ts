@@ -185,6 +185,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "event-client-told": "{op} {value}，来自 {node}",
   "event-client-did": "{op} {value} ✔ 由 {node} 确认",
   "event-client-found": "{op} {key} → {value:value}，来自 {node}",
+  "event-client-got": "{op} {key} → {value:value}",
   "event-client-wrote": "{op} {key} = {value} ✔ 由 {node} 确认",
   "event-client-changed": "{op} {key} ✔ 由 {node} 确认",
   "event-client-changed-with": "{op} {key} {value} ✔ 由 {node} 确认",

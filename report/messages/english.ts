@@ -200,6 +200,7 @@ const messages = {
   "event-client-told": "{op} {value} from {node}",
   "event-client-did": "{op} {value} ✔ by {node}",
   "event-client-found": "{op} {key} → {value:value} from {node}",
+  "event-client-got": "{op} {key} → {value:value}",
   "event-client-wrote": "{op} {key} = {value} ✔ by {node}",
   "event-client-changed": "{op} {key} ✔ by {node}",
   "event-client-changed-with": "{op} {key} {value} ✔ by {node}",

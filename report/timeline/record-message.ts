@@ -61,7 +61,7 @@ function operationMessages(kind: string, fields: Message["params"]): Message[] {
   if (kind === "client-refused") return outcome === "unknown" && !isRead(op) ? among("unsure") : among("refused-by");
   if (kind !== "client-answered") return [];
   if (!isRead(op) && op !== "txn") return among(op === "write" ? "wrote" : "changed-with", "changed");
-  return [{ id: "event-client-found", params: { value: "nothing", ...params } }];
+  return ["found", "got"].map((id) => ({ id: `event-client-${id}`, params: { value: "nothing", ...params } }));
 }
 
 const SELF_DESCRIBING: ReadonlySet<unknown> = new Set(["transfer", "deposit", "txn", "read-accounts", "scan"]);
