@@ -24,6 +24,9 @@ const NAMES: Readonly<Record<string, string>> = {
   WORKER: "worker thread",
 };
 
+/** The methods by which a native socket or thread, once it exists, begins to reach the world. */
+const STARTERS = ["bind", "bind6", "connect", "connect6", "listen", "startThread"];
+
 export function setTripwire(patches: Patches): void {
   const hook = createHook({
     init(_id, type, _trigger, resource: object) {
@@ -38,12 +41,15 @@ export function setTripwire(patches: Patches): void {
   patches.onUndo(() => hook.disable());
 }
 
-/** A hook must not throw, so the call goes on. The patches see to it that it opens no socket and changes no file. */
+/** A hook must not throw, so the call goes on. But it opens no socket, and files.ts keeps it from changing a file. */
 function stop(node: NodeProcess, type: string, resource: object): void {
   const known = NAMES[type];
   const deed = known === undefined ? `used a real resource of the type ${type}` : `used a real ${known}`;
-  const error = outside(() => new NotSimulatedError(node.name, deed, known === undefined ? undefined : KEPT_ORIGINAL));
+  const reason = known === undefined || type === "WORKER" ? undefined : KEPT_ORIGINAL;
+  const error = outside(() => new NotSimulatedError(node.name, deed, reason));
   // Wait until the job ends: a patch that is reached in the meantime has a better explanation.
   node.world.afterJob.push(() => node.world.fail({ kind: "refusal", node: node.name, error }));
-  if (type === "WORKER") Object.assign(resource, { startThread: () => node.refuse("started a worker thread") });
+  for (const name of STARTERS) {
+    if (name in resource) Object.defineProperty(resource, name, { value: () => node.refuse(deed, reason) });
+  }
 }

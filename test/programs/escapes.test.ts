@@ -10,7 +10,7 @@ import { join } from "node:path";
 import threads from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
 import { crashTest } from "../../crash/library/index.ts";
-import { originalOf } from "../../crash/library/node-fs/replace.ts";
+import { originalOf, type AnyFunction } from "../../crash/library/node-fs/replace.ts";
 import { simulate } from "../../programs/index.ts";
 import { whyUnsupported } from "../../programs/supported.ts";
 import { failureOf, folderWith, outputOf, script, valueIn } from "./support/programs.ts";
@@ -118,6 +118,7 @@ test("functions of Node that were kept before the test are stopped too", async (
       () => new Worker(`require("node:fs").writeFileSync(${JSON.stringify(target)}, "")`, { eval: true }),
       "worker thread",
     ],
+    [() => (Reflect.get(net, "_createServerHandle") as AnyFunction)("127.0.0.1", 0, 4), "the type TCPSERVERWRAP"],
     [() => createSocket("udp4").bind(0, "127.0.0.1"), "UDP is not simulated"],
     [() => lookup("localhost", () => undefined), "sim.import()"],
     [() => new Promise((done) => realTimeout(done, 0)).then(() => writeFileSync(target, "")), "the real file"],
