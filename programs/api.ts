@@ -26,7 +26,8 @@ export interface SimulateOptions {
   /** Runs only this seed. The variable FAULTLINE_SEED does the same. */
   readonly seed?: number;
   /**
-   * What happens if a program crashes, or exits with another code than 0. "restart" waits a second. Default: "fail".
+   * What happens if a program crashes, or exits with another code than 0. "restart" waits a second. A program
+   * that fails at once when it first starts always fails the test. Default: "fail".
    */
   readonly onCrash?: "fail" | "restart" | "ignore";
   /** The distance between the machines. Default: "region". */
@@ -43,7 +44,7 @@ export interface SimulateOptions {
   readonly tries?: number;
   /** Writes the timeline of the failing run to this HTML file; if none fails, that of the first seed. */
   readonly page?: string;
-  /** Stops before the next run. Pass the test's signal, so that a test that has timed out does not delay the next. */
+  /** Ends the simulation. Pass the test's signal, so that a timeout does. Default: under vitest, that signal. */
   readonly signal?: AbortSignal;
 }
 
@@ -82,7 +83,7 @@ export interface Sim {
   readonly seed: number;
   /** Random numbers of the seed that do not depend on what the programs draw. */
   readonly random: RandomStream;
-  /** The operations that `record` has seen so far. */
+  /** The operations that `record` has seen so far. A test that neither reads this nor calls `check` fails. */
   readonly history: readonly HistoryEntry[];
 
   /** Ends a node's process at once, or sends it another signal than SIGKILL. Its files stay as they are. */
@@ -107,7 +108,10 @@ export interface Sim {
   readonly resetConnections: (node: string) => void;
   /** Sets a machine's wall clock forward, or back with a negative number. */
   readonly stepClock: (node: string, by: number) => void;
-  /** Injects faults that are drawn from the seed. Resolves when all have ended and the nodes have started again. */
+  /**
+   * Injects faults that are drawn from the seed. Resolves when all have ended and the nodes have started again. The
+   * test must wait for that.
+   */
   readonly randomFaults: (options: RandomFaultOptions) => Promise<void>;
 
   readonly sleep: (duration: number) => Promise<void>;

@@ -42,14 +42,43 @@ export function evidenceOf(failure: Failure | undefined): {
   return { times, until: times.length === 0 ? Infinity : times.reduce((a, b) => Math.max(a, b)) };
 }
 
+/** What a read finds in a store to which nothing has been written, as JSON. */
+const EMPTY = /^(null|0|""|\[\]|\{\})$/;
+
+/**
+ * If a function has always ended in an error and no read has found anything, returns the first such error. Models
+ * accept that history, although the client may just have a wrong address.
+ */
+export function fruitlessError(entries: readonly HistoryEntry[]): HistoryEntry | undefined {
+  const succeeded = entries.filter(({ type }) => type === "ok");
+  if (succeeded.some(({ value }) => !EMPTY.test(JSON.stringify(value ?? null)))) return undefined;
+  const working = new Set(succeeded.map(({ f }) => f));
+  return entries.find(({ type, f }) => type === "info" && !working.has(f));
+}
+
 /** The operations that a test records. */
 export class History {
   readonly entries: HistoryEntry[] = [];
   private readonly world: World;
   private readonly busy = new Set<number>();
+  /** How many of the entries a model has seen. */
+  private judged = 0;
 
   constructor(world: World) {
     this.world = world;
+  }
+
+  /** Returns the entries to a test that may judge them by itself, also those that are added later. */
+  handOver(): readonly HistoryEntry[] {
+    this.judged = Infinity;
+    return this.entries;
+  }
+
+  /** @throws Error if something has been recorded in vain */
+  requireJudged(): void {
+    if (this.entries.length <= this.judged) return;
+    const which = this.judged === 0 ? "the recorded operations" : "the operations that went on after sim.check()";
+    throw new Error(`nothing has judged ${which}: wait for all of them, and then call sim.check()`);
   }
 
   async record<T>(operation: OperationToRecord, action: () => T | Promise<T>): Promise<Outcome<T>> {
@@ -93,6 +122,7 @@ export class History {
     const model = models.get(name);
     demand(model !== undefined, "the model", `one of ${[...models.keys()].join(", ")}`, name);
     demandOptions(`the model ${name}`, options, [...model.options, "results"]);
+    this.judged = Math.max(this.judged, this.entries.length);
     const operations = operationsOf(this.entries);
     const { verdict, violations, unknown, count } = judge(model, operations, options);
     if (verdict === "valid") return;

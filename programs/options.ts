@@ -1,7 +1,8 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
+import { isWithin } from "../crash/library/disk/root.ts";
 import type { NodeOptions, SimulateOptions } from "./api.ts";
 import { resolveModule } from "./loader/resolve.ts";
 
@@ -78,7 +79,7 @@ function isTexts(value: unknown): boolean {
  */
 export function settingsOf(options: SimulateOptions, caller: string): Settings {
   demandOptions("simulate's first argument", options, OPTIONS);
-  const { nodes, seeds = 30, timeLimit = 600_000, tries = 40, modules = {}, page, signal } = options;
+  const { nodes, seeds = 30, timeLimit = 600_000, tries = 40, modules = {}, page, signal = signalOfVitest() } = options;
   demand(
     isRecord(nodes) && Object.keys(nodes).length <= MAX_NODES,
     "nodes",
@@ -87,6 +88,7 @@ export function settingsOf(options: SimulateOptions, caller: string): Settings {
   );
   demand(isRecord(modules), "modules", "an object", modules);
   demand(page === undefined || typeof page === "string", "page", "a path", page);
+  demand(signal === undefined || signal instanceof AbortSignal, "signal", "an AbortSignal", signal);
   const chosen = <Name extends keyof typeof CHOICES>(name: Name): (typeof CHOICES)[Name][number] => {
     const value = options[name] ?? CHOICES[name][0];
     demand((CHOICES[name] as readonly string[]).includes(value), name, `one of ${CHOICES[name].join(", ")}`, value);
@@ -94,7 +96,7 @@ export function settingsOf(options: SimulateOptions, caller: string): Settings {
   };
   const only = chosenSeed(options);
   const replacements = Object.entries(modules).map(
-    ([name, file]) => [name, file && findFile(`modules.${name}`, file, caller)] as const,
+    ([name, file]) => [name, file !== false && findFile(`modules.${name}`, file, caller)] as const,
   );
   return {
     programs: new Map(Object.entries(nodes).map(([name, node]) => [name, programOf(name, node, caller)])),
@@ -109,6 +111,19 @@ export function settingsOf(options: SimulateOptions, caller: string): Settings {
     page,
     signal,
   };
+}
+
+/**
+ * Returns the signal that vitest aborts when the current test times out. Vitest has no public way to it that works
+ * without importing vitest; if this one goes away, the option `signal` remains.
+ */
+function signalOfVitest(): AbortSignal | undefined {
+  const { __vitest_worker__: worker } = globalThis as {
+    readonly __vitest_worker__?: { readonly current?: { readonly context?: { readonly signal?: unknown } } };
+  };
+  const signal = worker?.current?.context?.signal;
+  // A test that is retried after a timeout keeps its signal.
+  return signal instanceof AbortSignal && !signal.aborted ? signal : undefined;
 }
 
 function chosenSeed({ seed }: SimulateOptions): number | undefined {
@@ -139,7 +154,9 @@ function programOf(name: string, options: NodeOptions, caller: string): Program 
   );
   const folders = given.map((folder) => resolve(folder));
   const [home = DISK] = folders;
-  demand(cwd === undefined || typeof cwd === "string", `${path}.cwd`, "a path", cwd);
+  const isFolder = (place: string): boolean =>
+    folders.some((folder) => isWithin(place, folder) || isWithin(folder, place)) || existsSync(join(place, "/"));
+  demand(cwd === undefined || (typeof cwd === "string" && isFolder(resolve(cwd))), `${path}.cwd`, "a folder", cwd);
   return {
     file: findFile(`${path}.file`, file, caller),
     args,

@@ -1,9 +1,11 @@
 import promised from "node:timers/promises";
+import type { HistoryEntry } from "../checkers/history.ts";
 import { MILLISECOND, type Duration } from "../host/time.ts";
 import { DeadlockFailure } from "../sim/failure.ts";
 import type { TraceSink } from "../sim/trace.ts";
 import type { Sim } from "./api.ts";
 import { Faults, type StruckFault } from "./faults/faults.ts";
+import { History } from "./history.ts";
 import type { JournalEntry, Observation } from "./journal.ts";
 import { TEST, type Settings } from "./options.ts";
 import { restoreBuiltIns } from "./patches/built-ins.ts";
@@ -30,6 +32,7 @@ export interface Run {
   readonly entries: readonly JournalEntry[];
   readonly observations: readonly Observation[];
   readonly faults: readonly StruckFault[];
+  readonly history: readonly HistoryEntry[];
   readonly variant: Variant;
   readonly crashes: number;
 }
@@ -55,10 +58,13 @@ export async function runSeed(
   settings.signal?.throwIfAborted();
   const world = new World(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, trace);
   const faults = new Faults(world, variant.omitted);
+  const history = new History(world);
   const runTest = async (process: NodeProcess): Promise<void> => {
     try {
       await whenReady(process, [...settings.programs.keys()]);
-      await test(createSim(process, faults, seed));
+      await test(createSim(process, faults, history, seed));
+      if (faults.schedules > 0) throw new Error("the test has ended before its faults: await sim.randomFaults()");
+      history.requireJudged();
       // Let the job end: what the last lines have started may still be refused, or be rejected without a handler.
       process.job(() => (world.isOver = true));
     } catch (error) {
@@ -72,15 +78,19 @@ export async function runSeed(
   }
   world.nodes.set(TEST, new SimulatedNode(world, TEST, settings.test, runTest));
 
+  const abort = (): void => void (world.isOver = true);
+  settings.signal?.addEventListener("abort", abort);
   try {
     await runToEnd(world);
     if (world.failure?.kind === "stuck" && variant === AS_DRAWN) await world.drain.catching(() => realSleep(GRACE));
   } finally {
+    settings.signal?.removeEventListener("abort", abort);
     setYielding(false);
     world.endJob();
     for (const cleanUp of world.cleanUps) cleanUp();
     restoreBuiltIns();
   }
+  settings.signal?.throwIfAborted();
   const { failure, journal, crashes, simulation } = world;
   const { entries, observations } = journal;
   const fingerprint = journal.fingerprint();
@@ -92,6 +102,7 @@ export async function runSeed(
     entries,
     observations,
     faults: faults.struck,
+    history: history.entries,
     variant,
     crashes,
   };

@@ -4,7 +4,7 @@ import { NamedStream } from "../sim/random.ts";
 import type { Sim } from "./api.ts";
 import type { Faults } from "./faults/faults.ts";
 import { scheduleRandomFaults } from "./faults/random-faults.ts";
-import { History } from "./history.ts";
+import type { History } from "./history.ts";
 import { demand, MAX_MILLISECONDS } from "./options.ts";
 import { sleep } from "./patches/timers.ts";
 import { outside } from "./process/current.ts";
@@ -20,9 +20,8 @@ export function whenReady(test: NodeProcess, names: readonly string[]): Promise<
 }
 
 /** Returns the argument of the test's function. */
-export function createSim(test: NodeProcess, faults: Faults, seed: number): Sim {
+export function createSim(test: NodeProcess, faults: Faults, history: History, seed: number): Sim {
   const { world } = test;
-  const history = new History(world);
   const faultChance = new NamedStream(`${seed}/faults`);
   const some = (names: readonly string[]): readonly string[] => {
     demand(names.length > 0, "the arguments", "names of nodes", names);
@@ -31,7 +30,9 @@ export function createSim(test: NodeProcess, faults: Faults, seed: number): Sim 
   return {
     seed,
     random: new NamedStream(`${seed}/test`),
-    history: history.entries,
+    get history() {
+      return history.handOver();
+    },
     kill(name, signal = "SIGKILL") {
       demand(signal in constants.signals, "the signal", 'a name such as "SIGTERM"', signal);
       demand(
@@ -57,7 +58,9 @@ export function createSim(test: NodeProcess, faults: Faults, seed: number): Sim 
     stepClock: (name, by) => faults.stepClock(name, Math.sign(by) * durationOf(Math.abs(by))),
     async randomFaults(options) {
       const names = scheduleRandomFaults(world, faults, faultChance, options);
+      faults.schedules++;
       await sleep(test, durationOf(options.duration));
+      faults.schedules--;
       await whenReady(test, names);
     },
     sleep: async (duration) => void (await sleep(test, durationOf(duration))),

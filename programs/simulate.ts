@@ -1,10 +1,12 @@
 import { join } from "node:path";
 import { runInThisContext } from "node:vm";
+import type { HistoryEntry } from "../checkers/history.ts";
 import { RetainedTrace } from "../sim/trace.ts";
 import type { SimulateOptions, SimulationReport, Sim } from "./api.ts";
 import { describeDifference, describeFailure } from "./failure/describe.ts";
 import { writePage } from "./failure/page.ts";
 import { shrinkFaults } from "./faults/shrink.ts";
+import { fruitlessError } from "./history.ts";
 import { forgetOwnFiles } from "./loader/file-cache.ts";
 import { forgetResolutions } from "./loader/resolve.ts";
 import { demand, settingsOf, type Settings } from "./options.ts";
@@ -47,9 +49,10 @@ export async function simulate(options: SimulateOptions, test: (sim: Sim) => unk
   const settings = settingsOf(options, file === undefined ? join(process.cwd(), "test.js") : decodedPath(file));
   demand(typeof test === "function", "simulate's second argument", "a function", test);
   const result = previous.then(() => {
+    settings.signal?.throwIfAborted();
     forgetOwnFiles();
     forgetResolutions();
-    return withPatches(() => runSeeds(settings, test));
+    return withPatches(() => runSeeds(settings, test), settings.signal);
   });
   previous = result.catch(() => undefined);
   try {
@@ -73,6 +76,8 @@ function decodedPath(path: string): string {
 async function runSeeds(settings: Settings, test: TestFunction): Promise<SimulationReport> {
   const { first, count } = settings.seeds;
   const report = { fingerprints: [] as string[], faults: 0, crashes: 0 };
+  // A single seed may well have no luck with its writes, so this is a failure only if it is so in all.
+  let fruitless: HistoryEntry | undefined;
   for (let seed = first; seed < first + count; seed++) {
     const run = await runSeed(settings, test, seed);
     // State that outlives a run shows most in the first, where a library that the test has imported is used for the
@@ -83,9 +88,13 @@ async function runSeeds(settings: Settings, test: TestFunction): Promise<Simulat
     report.fingerprints.push(run.fingerprint);
     report.faults += run.faults.length;
     report.crashes += run.crashes;
+    if (seed === first || fruitless !== undefined) fruitless = fruitlessError(run.history);
   }
   await drawPage(settings, test, first, AS_DRAWN);
-  return report;
+  if (fruitless === undefined) return report;
+  const { f, error = "" } = fruitless;
+  const message = `Nothing was tested: in no seed did a ${f} succeed, or a read find anything. Its error: ${error}`;
+  throw new SimulationError(message, first + count - 1, undefined);
 }
 
 function requireSame(one: Run, other: Run): void {

@@ -19,8 +19,10 @@ const RESTART_DELAY = SECOND;
  */
 const START_TIME = 100 * MILLISECOND;
 
-/** A shell reports the end by a signal as this plus the signal's number. */
-const SIGNAL_CODES = 128;
+/** Returns the code by which a shell reports the end by a signal. */
+export function exitCodeOf(signal: NodeJS.Signals): number {
+  return 128 + constants.signals[signal];
+}
 
 /** A machine with its disk and its program. It outlives the processes of that program. */
 export class SimulatedNode {
@@ -65,11 +67,11 @@ export class SimulatedNode {
   }
 
   kill(): void {
-    this.end(SIGNAL_CODES + constants.signals.SIGKILL, () => this.machine.kill());
+    this.end(exitCodeOf("SIGKILL"), () => this.machine.kill());
   }
 
   powerLoss(): void {
-    this.end(SIGNAL_CODES + constants.signals.SIGKILL, () => this.machine.powerLoss());
+    this.end(exitCodeOf("SIGKILL"), () => this.machine.powerLoss());
   }
 
   /** Starts the program unless it is running. */
@@ -80,28 +82,30 @@ export class SimulatedNode {
   terminated(process: NodeProcess, signal: NodeJS.Signals): void {
     if (!process.isAlive) return;
     this.world.journal.note(this.name, `is ended by ${signal}`);
-    this.end(SIGNAL_CODES + constants.signals[signal], () => this.machine.kill());
+    this.end(exitCodeOf(signal), () => this.machine.kill());
   }
 
   exited(process: NodeProcess, code: number): void {
     if (!process.isAlive) return;
     this.world.journal.note(this.name, `exits with code ${code}`);
     this.end(code, () => this.machine.kill());
-    if (code !== 0 || this.isTest) this.failed("exit", new Error(`${this.name} exited with code ${code}`));
+    if (code !== 0 || this.isTest) this.failed(process, "exit", new Error(`${this.name} exited with code ${code}`));
   }
 
   crashed(process: NodeProcess, error: unknown): void {
     if (!process.isAlive) return;
     this.world.journal.noteTraced(this.name, `crashes: ${describeError(error)}`);
     this.end(1, () => process.host.fatal(error));
-    this.failed("crash", error);
+    this.failed(process, "crash", error);
   }
 
-  private failed(kind: "exit" | "crash", error: unknown): void {
+  private failed({ host, started }: NodeProcess, kind: "exit" | "crash", error: unknown): void {
     const { world, machine, name } = this;
     const { onCrash } = world.settings;
     world.crashes++;
-    if (onCrash === "fail" || this.isTest) world.fail({ kind, node: name, error });
+    // Neither a fault nor another node can be the cause yet, so a module or an argument is wrong.
+    const cannotStart = host.incarnation === 1 && host.clock.monotonic() === started;
+    if (onCrash === "fail" || this.isTest || cannotStart) world.fail({ kind, node: name, error });
     if (onCrash !== "restart") return;
     const { incarnation } = machine;
     world.simulation.at(RESTART_DELAY, () => {

@@ -36,6 +36,8 @@ const NOTHING: EndFault = () => undefined;
  */
 export class Faults {
   readonly struck: StruckFault[] = [];
+  /** The calls of `randomFaults` whose duration is not over. */
+  schedules = 0;
   private readonly world: World;
   private readonly omitted: ReadonlySet<string>;
   /** How often each fault has been asked for, by its text. */

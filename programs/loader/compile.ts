@@ -89,7 +89,13 @@ function esModule(file: string, source: string, outer: readonly string[]): Compi
 }
 
 function wrap(filename: string, code: string, outer: readonly string[]): Wrapper {
-  return compileFunction(code, [...GLOBALS, ...outer], { filename }) as Wrapper;
+  try {
+    return compileFunction(code, [...GLOBALS, ...outer], { filename }) as Wrapper;
+  } catch (error) {
+    // Node names the place in the first line of the stack only, which a failure does not show.
+    if (error instanceof SyntaxError) error.message += ` (${error.stack?.split("\n", 1)[0] ?? filename})`;
+    throw error;
+  }
 }
 
 function withoutTypes(file: string, source: string): string {

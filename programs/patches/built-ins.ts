@@ -2,6 +2,7 @@ import { EventEmitter } from "node:events";
 import http from "node:http";
 import net from "node:net";
 import { Readable, Writable } from "node:stream";
+import type { Patches } from "./patches.ts";
 
 const CLASSES = [Object, Function, Array, String, Number, BigInt, Symbol, Promise, Error, RegExp, Map, Set, Date];
 const NODE_CLASSES = [
@@ -18,9 +19,25 @@ const NODE_CLASSES = [
 let restore: (() => void) | undefined;
 
 /** Remembers the objects that all processes share and that libraries like to change, such as by a polyfill. */
-export function rememberBuiltIns(): void {
+export function rememberBuiltIns(patches: Patches): void {
   const classes = [...CLASSES, ...NODE_CLASSES] as readonly { readonly prototype: object }[];
-  restore = snapshotOf([globalThis, Math, JSON, Reflect, ...classes.flatMap((each) => [each, each.prototype])]);
+  const properties = snapshotOf([
+    globalThis,
+    Math,
+    JSON,
+    Reflect,
+    ...classes.flatMap((each) => [each, each.prototype]),
+  ]);
+  // A setter keeps this one out of a snapshot's sight.
+  const { defaultMaxListeners } = EventEmitter;
+  restore = () => {
+    properties();
+    EventEmitter.defaultMaxListeners = defaultMaxListeners;
+  };
+  patches.onUndo(() => {
+    restoreBuiltIns();
+    restore = undefined;
+  });
 }
 
 /** Undoes what a run has done to them, so that one seed does not affect the next. */

@@ -2,6 +2,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { patchAddresses } from "../net/addresses.ts";
 import { patchServers } from "../net/server.ts";
 import { patchSockets } from "../net/socket.ts";
+import { currentProcess } from "../process/current.ts";
 import { rememberBuiltIns } from "./built-ins.ts";
 import { patchChance } from "./chance.ts";
 import { patchClocks } from "./clocks.ts";
@@ -30,9 +31,19 @@ const PARTS = [
   rememberBuiltIns,
 ];
 
-/** Replaces everything through which a program reaches the world, for as long as some work takes. */
-export async function withPatches<T>(work: () => Promise<T>): Promise<T> {
+/**
+ * Replaces everything through which a program reaches the world, for as long as some work takes.
+ *
+ * @param signal takes the patches away at once, because the next test may begin before the work has noticed it
+ */
+export async function withPatches<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   const patches = new Patches();
+  const abort = (): void => {
+    // A process that aborts the signal itself goes on to the end of its job.
+    if (currentProcess() === undefined) patches.undo();
+  };
+  signal?.addEventListener("abort", abort);
+  patches.onUndo(() => signal?.removeEventListener("abort", abort));
   // ES modules that have imported a function by its name see a change only after this call.
   patches.onUndo(syncBuiltinESMExports);
   try {

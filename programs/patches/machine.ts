@@ -9,6 +9,7 @@ import { systemError } from "../../crash/library/disk/system-error.ts";
 import { SECOND } from "../../host/time.ts";
 import { addressOf, LOOPBACK } from "../net/addresses.ts";
 import type { NodeProcess } from "../process/node-process.ts";
+import { exitCodeOf } from "../simulated-node.ts";
 import type { Patches } from "./patches.ts";
 
 const MEBIBYTE = 2 ** 20;
@@ -45,6 +46,10 @@ function patchProcess(patches: Patches): void {
   patches.replace(process, "resourceUsage", (_, __, real) =>
     Object.fromEntries(Object.keys(real() as object).map((key) => [key, 0])),
   );
+  // Node's own modules see the real process.
+  patches.replace(util, "parseArgs", ({ process: { argv } }, [config]: [util.ParseArgsConfig?], real) =>
+    real({ ...config, args: config?.args ?? argv.slice(2) }),
+  );
   patches.replace(process, "cwd", ({ files }) => files.cwd);
   patches.replace(process, "chdir", ({ files }, [folder]: [string]) => {
     if (!fs.statSync(folder).isDirectory()) throw systemError("ENOTDIR", "chdir", folder);
@@ -54,11 +59,12 @@ function patchProcess(patches: Patches): void {
   patches.replace(process, "umask", (_, __, real) => real());
   patches.replace(process, "exit", (node, [code]: [number?]) => exit(node, code ?? node.process.exitCode ?? 0));
   patches.replace(process, "reallyExit", (node, [code]: [number?]) => exit(node, code ?? 0));
-  patches.replace(process, "abort", (node) => exit(node, 128 + os.constants.signals.SIGABRT));
+  patches.replace(process, "abort", (node) => abort(node, "SIGABRT"));
   patches.replace(process, "kill", (node, [pid, signal = "SIGTERM"]: [number, (NodeJS.Signals | number)?]) => {
     // Each machine has one process. Libraries ask with the signal 0 whether the owner of a lock is still there.
     if (pid !== node.process.pid) throw systemError("ESRCH", "kill");
     const [name] = Object.entries(os.constants.signals).find((known) => known.includes(signal)) ?? [];
+    if (name === "SIGKILL" || name === "SIGABRT") abort(node, name);
     if (name !== undefined) node.signal(name as NodeJS.Signals);
     return true;
   });
@@ -72,6 +78,12 @@ function patchProcess(patches: Patches): void {
   patches.replace(process, "loadEnvFile", ({ process: { env } }, [path = ".env"]: [string?]) => {
     Object.assign(env, { ...util.parseEnv(fs.readFileSync(path, "utf8")), ...env });
   });
+}
+
+/** A program that ends itself by such a signal has failed. Its listeners for "exit" do not run. */
+function abort(node: NodeProcess, signal: NodeJS.Signals): never {
+  node.node.exited(node, exitCodeOf(signal));
+  return exit(node, exitCodeOf(signal));
 }
 
 /** A real process stops on the spot. This one unwinds its stack, but nothing that it does has an effect any more. */

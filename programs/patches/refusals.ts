@@ -4,9 +4,11 @@ import cluster from "node:cluster";
 import crypto from "node:crypto";
 import dgram from "node:dgram";
 import dns from "node:dns";
+import fs from "node:fs";
 import http2 from "node:http2";
 import { createRequire } from "node:module";
 import os from "node:os";
+import { PerformanceObserver } from "node:perf_hooks";
 import process from "node:process";
 import tls from "node:tls";
 import v8 from "node:v8";
@@ -20,7 +22,9 @@ export const KEPT_ORIGINAL =
 
 /** Modules of which nothing can be used. They are not loaded just to be patched, because some print a warning then. */
 export const REFUSED_MODULES: ReadonlySet<string> = new Set(
-  ["sqlite", "wasi", "ffi", "quic", "inspector", "inspector/promises", "trace_events"].map((name) => `node:${name}`),
+  ["sqlite", "wasi", "ffi", "quic", "inspector", "inspector/promises", "trace_events", "domain"].map(
+    (name) => `node:${name}`,
+  ),
 );
 
 /** Lists the functions of an object whose names match. */
@@ -46,9 +50,11 @@ export function patchRefusals(patches: Patches): void {
   }
   refuse("Atomics.", Atomics, /^wait/);
   refuse("process.", process, /^dlopen$/, "but native addons are not simulated");
-  refuse("process.", process, /^(execve|initgroups|set(e?[ug]id|groups))$/);
+  refuse("process.", process, /^(execve|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/);
   refuse("process.report.", process.report, /^writeReport$/);
   refuse("v8.", v8, /^(writeHeapSnapshot|setFlagsFromString|takeCoverage)$/);
+  refuse("PerformanceObserver.", PerformanceObserver.prototype, /^observe$/);
+  refuse("fs.", fs, /^openAsBlob$/);
   refuse("os.", os, /^setPriority$/);
 
   refuse("tls.", tls, /^(connect|createServer)$/, NO_TLS);

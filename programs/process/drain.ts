@@ -57,6 +57,8 @@ export class JobDrain implements Drain {
     const end = (): void => {
       const { latest } = this;
       enter(undefined);
+      // A real timer or immediate of the last job would otherwise fire before the next batch.
+      latest?.world.endJob();
       if (this.idleSteps > 0) {
         this.idleSteps--;
         setImmediate(end);

@@ -150,7 +150,7 @@ export class NodeProcess {
   /** Delivers a signal. Without a listener, the process ends. */
   signal(name: NodeJS.Signals): void {
     this.background(() => {
-      if (name === "SIGKILL" || !this.process.emit(name, name)) this.node.terminated(this, name);
+      if (!this.process.emit(name, name)) this.node.terminated(this, name);
     });
   }
 

@@ -3,7 +3,7 @@ import childProcess from "node:child_process";
 import crypto from "node:crypto";
 import dgram from "node:dgram";
 import dns from "node:dns";
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import fs from "node:fs";
 import net, { type AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -44,6 +44,10 @@ test.each([
   [`require("node:crypto").generateKeyPairSync("ed25519")`, "random numbers come from OpenSSL"],
   [`new (require("node:inspector").Session)()`, "used Session of node:inspector"],
   [`require("node:perf_hooks").monitorEventLoopDelay()`, "a real resource of the type ELDHISTOGRAM"],
+  [`new PerformanceObserver(() => {}).observe({ type: "gc" })`, "called PerformanceObserver.observe()"],
+  [`require("node:fs").openAsBlob(__filename)`, "called fs.openAsBlob()"],
+  [`process.setUncaughtExceptionCaptureCallback(() => {})`, "called process.setUncaughtException"],
+  [`require("node:domain").create()`, "used create of node:domain"],
   [`for (const end = Date.now() + 1; Date.now() < end; );`, "waits for the clock in a loop"],
 ])("%s fails the test with its line, although the program catches the error", async (code, reason) => {
   const folder = folderWith({
@@ -173,9 +177,11 @@ test("globals are restored after a test, also those that a program has changed",
       ]),
     ),
     ...process.listeners("uncaughtException"),
+    EventEmitter.defaultMaxListeners,
   ];
   const node = script(
-    `console.log([].extra); Array.prototype.extra = leaked = globalThis.fetch = globalThis.own = 1; Math.random = null;`,
+    `console.log([].extra); Array.prototype.extra = leaked = globalThis.fetch = globalThis.own = 1; Math.random = null;
+    require("node:events").defaultMaxListeners = 3;`,
   );
   // Node fills in some globals when they are first read.
   await outputOf(script(""));

@@ -91,6 +91,23 @@ test("timers that were kept before the test run in simulated time too", async ()
   expect(seen).toEqual(["immediate", 0, "interval", 1, "interval", 2, "refreshed", 3]);
 });
 
+test("an immediate that was kept before the test stays simulated, wherever real I/O gets its turn", async () => {
+  const real = { setImmediate };
+  const places = await valueIn(
+    async (sim) => {
+      const seen = new Set<string>();
+      for (let round = 0; round < 500; round++) {
+        real.setImmediate(() => seen.add(process.pid === 1001 ? "simulated" : "real"));
+        await sim.sleep(sim.random.between(1, 3));
+        if (sim.random.chance(1, 2)) await sim.exited("a");
+      }
+      return [...seen];
+    },
+    { nodes: { a: script("") } },
+  );
+  expect(places).toEqual(["simulated"]);
+});
+
 test("vitest's own waiting works in simulated time", async () => {
   await simulate({ seeds: 1, nodes: {} }, async () => {
     await expect.poll(() => performance.now(), { interval: 60_000, timeout: 200_000 }).toBeGreaterThan(100_000);
@@ -135,6 +152,27 @@ test("a crash or an exit code fails the test, unless the node is to be restarted
     expect(sim.output("a")).toEqual(["up", "up", "up"]);
   });
   expect(report.crashes).toBe(2);
+});
+
+test.each([
+  [`require("missing")`, /a crashed: Cannot find module 'missing'/],
+  [`\nlet a = ;`, /a crashed: SyntaxError: .*main\.cjs:2\)/],
+  [`process.exit(2)`, /a exited with code 2/],
+])("a program that cannot start fails the test, although crashes are tolerated: %j", async (source, reason) => {
+  expect((await failureOf(outputOf(script(source), { onCrash: "restart" }))).message).toMatch(reason);
+});
+
+test("a program that kills itself has failed, and does not say goodbye", async () => {
+  const node = script(`process.on("exit", () => console.log("bye")); setTimeout(process.kill, 1, process.pid, 9)`);
+  const { message } = await failureOf(outputOf(node));
+  expect([message.includes("a exited with code 137"), message.includes("bye")]).toEqual([true, false]);
+});
+
+test("parseArgs reads the arguments of the program", async () => {
+  const node = script(
+    `console.log(require("node:util").parseArgs({ options: { port: { type: "string" } } }).values.port)`,
+  );
+  expect(await outputOf({ ...node, args: ["--port", "81"] })).toEqual(["81"]);
 });
 
 test("a kill keeps all files, and a power loss only what was synced", async () => {

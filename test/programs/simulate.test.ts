@@ -1,5 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { simulate, type Sim, type SimulateOptions } from "../../programs/index.ts";
+import { settingsOf } from "../../programs/options.ts";
 import { failureOf, REGISTER, script, valueIn } from "./support/programs.ts";
 
 const put = (value: number) =>
@@ -102,6 +103,54 @@ test("transactions are judged too, and a history in which nothing succeeded is n
   expect((await failureOf(valueIn(neverAnswered))).message).toContain("cannot judge the history");
 });
 
+test("operations that nothing has judged are no pass", async () => {
+  const read = (sim: Sim) => sim.record({ f: "read" }, () => null);
+  expect((await failureOf(valueIn(read))).message).toContain("nothing has judged the recorded operations");
+  const checksEarly = (sim: Sim) => read(sim).then(() => Promise.all([read(sim), sim.check("register")]));
+  expect((await failureOf(valueIn(checksEarly))).message).toContain("that went on after sim.check()");
+  expect(await valueIn((sim) => read(sim).then(() => sim.history.length))).toBe(2);
+});
+
+test("a write that fails in every seed is no pass, unless a read has seen it", async () => {
+  const writes = (found: (sim: Sim) => number | null) =>
+    simulate({ nodes: {}, seeds: 3 }, async (sim) => {
+      await sim.record({ f: "write", value: 1 }, () => Promise.reject(new Error("404")));
+      await sim.record({ f: "read" }, () => found(sim));
+      sim.check("register");
+    });
+  expect((await failureOf(writes(() => null))).message).toMatch(/^Nothing was tested: in no seed did a write .*404$/);
+  expect((await writes(({ seed }) => (seed === 2 ? 1 : null))).fingerprints).toHaveLength(3);
+});
+
+test("a test that ends before its drawn faults is no pass", async () => {
+  const forgets = (sim: Sim) => void sim.randomFaults({ duration: 30_000 });
+  const { message } = await failureOf(valueIn(forgets, { nodes: careless() }));
+  expect(message).toContain("await sim.randomFaults()");
+});
+
+test("a signal ends a run that is under way, and gives the globals back at once", async () => {
+  const [RealDate, controller] = [Date, new AbortController()];
+  let turns = 0;
+  const endless = valueIn(
+    async (sim) => {
+      for (; ; turns++) await sim.sleep(0);
+    },
+    { signal: controller.signal },
+  );
+  await vi.waitUntil(() => turns > 0, { interval: 1, timeout: 60_000 });
+  expect(Date).not.toBe(RealDate);
+  controller.abort(new Error("timed out"));
+  expect(Date).toBe(RealDate);
+  vi.stubGlobal("ofNextTest", 1);
+  await expect(endless).rejects.toThrow("timed out");
+  expect(globalThis).toHaveProperty("ofNextTest");
+  vi.unstubAllGlobals();
+});
+
+test("under vitest, the signal is that of the test", ({ signal }) => {
+  expect(settingsOf({ nodes: {} }, import.meta.filename).signal).toBe(signal);
+});
+
 test("a test that cannot end, or takes too long, fails", async () => {
   expect((await failureOf(valueIn(() => new Promise(() => undefined)))).message).toContain("will never happen");
   expect((await failureOf(valueIn((sim) => sim.sleep(2000), { timeLimit: 1000 }))).message).toContain(
@@ -120,6 +169,9 @@ test.each([
   [{ nodes: {}, seeds: 0 }, "seeds must be a whole number from 1, not 0"],
   [{ nodes: {}, network: "wan" }, "network must be one of region, rack, cross-region, not 'wan'"],
   [{ nodes: { test: { file: "a.js" } } }, `a node's name must be a host name in lower case other than "test"`],
+  [{ nodes: {}, signal: 1 }, "signal must be an AbortSignal, not 1"],
+  [{ nodes: {}, modules: { pg: null } }, "modules.pg must be a path or a URL, not null"],
+  [{ nodes: { a: { file: "a.js", cwd: "./missing" } } }, "nodes.a.cwd must be a folder, not './missing'"],
   [{ nodes: { a: "a.js" } }, "nodes.a must be an object with file, not 'a.js'"],
   [{ nodes: { a: { file: "a.js", env: { PORT: 80 } } } }, "nodes.a.env must be an object of strings, not { PORT: 80 }"],
   [{ nodes: { a: { file: "a.js" } } }, `nodes.a.file: there is no file ${import.meta.dirname}/a.js`],
