@@ -36,8 +36,6 @@ function tuneV8() {
   // The compiler copies less code into each function (default 920 bytes). Most commands end before the faster functions make up for the
   // time that it takes.
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=300");
-  // The space for new objects stays small. It would grow to 32 MB, which gains no time. Worker threads have a limit of their own.
-  setFlagsFromString("--semi-space-growth-factor=1");
 }
 
 async function refreshBundle() {

@@ -2,8 +2,8 @@ import { Worker } from "node:worker_threads";
 
 const WATCH_EVERY = 500;
 
-/** The space for new objects. V8 would let it grow to 48 MB in each thread, which gains no time. */
-const YOUNG_MEBIBYTES = 12;
+/** The space for new objects. Most of what a run creates is garbage when it ends, and a smaller space copies it before that. */
+const YOUNG_MEBIBYTES = 96;
 
 /** The outcome of a job: its result, or why there is none (the thread hung, was stopped, or failed). */
 export type ThreadOutcome<Result> =
@@ -31,8 +31,6 @@ export interface WatchedThreadOptions<Note> {
   readonly timeout: number;
   /** The thread's `workerData`. */
   readonly shared?: SharedArrayBuffer;
-  /** The space for new objects in mebibytes. By default it is small, which suits many short jobs. */
-  readonly youngMebibytes?: number | undefined;
   /**
    * Returns a value that changes while the thread makes progress, or undefined while it may take any amount of time. Default:
    * the number of messages that the thread has sent.
@@ -53,7 +51,7 @@ export class WatchedThread<Job, Result, Note extends { readonly type: string }> 
     this.options = options;
     this.worker = new Worker(options.program, {
       workerData: options.shared,
-      resourceLimits: { maxYoungGenerationSizeMb: options.youngMebibytes ?? YOUNG_MEBIBYTES },
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MEBIBYTES },
     });
     this.worker.on("message", (message: FromThread<Result, Note>) => {
       this.messages++;

@@ -18,12 +18,6 @@ export interface WorkerPoolOptions {
 
 const DEFAULT_TIMEOUT = 20_000;
 
-/**
- * The space for new objects of a thread that replays a trace. It keeps most of what it creates, and each collection of a smaller
- * space would copy that: a twelfth of the time.
- */
-const REPLAY_MEBIBYTES = 24;
-
 /** A job that knows what to do with its result. */
 export interface OwnedJob extends SeedJob {
   readonly take: (result: SeedResult) => void;
@@ -42,20 +36,20 @@ export class SeedThread extends WatchedThread<SeedJob, SeedResult, WorkerNote> {
 
   /** Starts a thread for a long replay. It loads its program while the main thread still reads the user's files. */
   static early(program: URL): SeedThread {
-    const thread = new SeedThread(program, DEFAULT_TIMEOUT, REPLAY_MEBIBYTES);
+    const thread = new SeedThread(program);
     thread.early = true;
     thread.unref();
     return thread;
   }
 
-  constructor(program: URL, timeout = DEFAULT_TIMEOUT, youngMebibytes?: number) {
+  constructor(program: URL, timeout = DEFAULT_TIMEOUT) {
     const shared = new SharedArrayBuffer(Heartbeat.LENGTH * Int32Array.BYTES_PER_ELEMENT);
     const heartbeat = new Int32Array(shared);
     const onHeartbeat = (): number | undefined => {
       const { RUNNING, EVENTS, PREPARING } = Heartbeat;
       return heartbeat[RUNNING] === 0 ? undefined : (heartbeat[EVENTS] ?? 0) + (heartbeat[PREPARING] ?? 0);
     };
-    super({ program, timeout, shared, heartbeat: onHeartbeat, youngMebibytes });
+    super({ program, timeout, shared, heartbeat: onHeartbeat });
     this.heartbeat = heartbeat;
   }
 
