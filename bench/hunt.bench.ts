@@ -9,6 +9,7 @@ import { folderOfCommit } from "../cli/replay/at-commit.ts";
 import { ExitCode } from "../cli/terminal/exit-code.ts";
 import { UsageError, wordsOf } from "../cli/terminal/usage-error.ts";
 import { plantedBugs, plantedDesignBugs } from "../scenarios/bugs/catalogue.ts";
+import { geometricMean } from "./measure.ts";
 
 const USAGE = `usage: npm run bench hunt -- [COMMIT] [options]
   COMMIT           also measure this commit, and compare
@@ -109,10 +110,6 @@ function printRow(label: string, row: readonly Measured[]): void {
   printLine(label, [...row.map((each) => (typeof each === "number" ? each.toFixed(2) : each)), ...speed]);
 }
 
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[(values.length - 1) >> 1] ?? NaN;
-}
-
 const { commit, seeds, rounds, only } = readOptions();
 const isChosen = (name: string): boolean => only.some((beginning) => name.startsWith(beginning));
 const hunts = HUNTS.filter(([scenario]) => isChosen(scenario));
@@ -130,13 +127,16 @@ printLine("", ["now", ...(commit === undefined ? [] : [commit.slice(0, 8), "spee
 for (const [scenario, topology] of hunts) {
   printRow(`${scenario} ${topology}`, measureAll(["run", scenario, "--topology", topology, "--seeds", seeds]));
 }
-const caught: number[][] = [];
+/** The times of the bugs of designs that every version catches. */
+const caught = new Map<string, number[]>();
 for (const id of bugs) {
   const row = measureAll(["bugs", id]);
   printRow(id, row);
-  if (row.every((each) => typeof each === "number")) caught.push(row);
+  if (plantedDesignBugs.has(id) && row.every((each) => typeof each === "number")) caught.set(id, row);
 }
-if (caught.length > 0) {
-  const medians = roots.map((_, index) => median(caught.map((row) => row[index] ?? NaN)));
-  printRow(`median of ${caught.length} caught${commit === undefined ? "" : " by both"}`, medians);
+if (caught.size > 0) {
+  const means = roots.map((_, index) => geometricMean([...caught.values()].map((row) => row[index] ?? NaN)));
+  printRow(`geometric mean, ${caught.size} bugs of designs`, means);
+  const slower = [...caught].filter(([, [now = 0, other = Infinity]]) => now > 2 * other).map(([id]) => id);
+  if (commit !== undefined) console.log(`  more than twice as long: ${slower.join(" ") || "none"}`);
 }

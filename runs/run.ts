@@ -24,7 +24,7 @@ import { definitionOf } from "./faults/fault-table.ts";
 import { EffectWatch } from "./effect-watch.ts";
 import { InvariantWatch } from "./invariant-watch.ts";
 import { withNamedClients } from "./judge/client-names.ts";
-import { judge, OBSERVED_KINDS } from "./judge/judge.ts";
+import { brokenInvariants, judge, OBSERVED_KINDS } from "./judge/judge.ts";
 import { loneOutage } from "./judge/lone-outage.ts";
 import type { CheckBudget } from "./judge/order.ts";
 import { completionsOf, undisturbedSteps } from "./judge/refused-steps.ts";
@@ -71,6 +71,8 @@ export interface RunPlanOptions {
   readonly answersOnly?: boolean;
   /** Judges the run but measures nothing, because nobody reads the metrics. They take a tenth of the time of a long replay. */
   readonly unmeasured?: boolean;
+  /** Ends the run at the first broken invariant, without looking for other findings: for a hunt that only asks whether any exists. */
+  readonly untilBroken?: boolean;
   /**
    * Called when the run is over and judging begins, with the crashes of nodes. Their errors say where in the code they were thrown,
    * which a report cannot: that differs between JavaScript engines.
@@ -184,6 +186,9 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
   const { kernel } = simulation;
   const onEvent = options.onEvent;
   const inspect = (): ReturnType<Cluster["sample"]> => cluster.sample();
+  // After a fault beyond the fault model, a broken invariant is no finding.
+  const isCutShort = (): boolean =>
+    options.untilBroken === true && invariants.broken.length > 0 && plan.unbounded !== true;
   const result = await simulation.run({
     drain: options.drain,
     until: () => {
@@ -191,7 +196,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
       cluster.stepped(kernel.current);
       invariants.stepped(kernel.current?.incarnation.host, kernel.now, inspect);
       options.onStep?.(inspect, kernel.now, kernel.current?.incarnation.host);
-      return world.finished();
+      return world.finished() || isCutShort();
     },
     deadline: plan.limit,
     ...(options.maxEvents === undefined ? {} : { maxEvents: options.maxEvents }),
@@ -217,6 +222,16 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
   };
   const failure = clientFailure(crashes, cluster) ?? runFailure(result);
   if (failure !== undefined) return { verdict: "failed", findings: [], undecided: [], failure, ...common, metrics: [] };
+  if (isCutShort()) {
+    return {
+      verdict: "violated",
+      findings: brokenInvariants(invariants),
+      undecided: [],
+      failure,
+      ...common,
+      metrics: [],
+    };
+  }
   const remains = {
     operations,
     observed: observed.records,

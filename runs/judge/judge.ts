@@ -72,15 +72,21 @@ export function judge(evidence: Evidence): Judgement {
     for (const { host, time, task, error } of evidence.crashes) {
       findings.push(findingAt("node-crashed", host, time, { host, task, error: describeError(error) }));
     }
-    for (const { name, time, event } of evidence.broken) {
-      findings.push({ ...findingAt("invariant-broken", "", time, {}), message: messageOf(event, { invariant: name }) });
-    }
+    findings.push(...brokenInvariants(evidence));
     findings.push(...refusedSteps(evidence), ...incompleteSteps(evidence), ...incompleteAnswers(evidence));
     const unrecovered = healing !== undefined && healing.recovered === undefined;
     if (!evidence.clientsFinished && !unrecovered) findings.push(unfinished(evidence));
   }
   findings.sort((a, b) => a.time - b.time || (a.operation ?? 0) - (b.operation ?? 0));
   return { findings, undecided, promises: promiseStatuses(evidence) };
+}
+
+/** Returns a finding for each step invariant that did not hold. */
+export function brokenInvariants({ broken }: Pick<Evidence, "broken">): Finding[] {
+  return broken.map(({ name, time, event }) => ({
+    ...findingAt("invariant-broken", "", time, {}),
+    message: messageOf(event, { invariant: name }),
+  }));
 }
 
 /** Finds answers that leave out a part of their request. No promise allows that. */

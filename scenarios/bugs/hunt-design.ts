@@ -35,7 +35,11 @@ export async function huntInDesign(
   const scenario = scenarios.get(hunt.scenario);
   if (scenario === undefined) throw new TypeError(`no scenario '${hunt.scenario}'`);
   for (let seed = 1; seed <= hunt.seeds; seed++) {
-    const report = await runPlanOn(topology, drawPlan(scenario, topology.id, seed), { drain });
+    const report = await runPlanOn(topology, drawPlan(scenario, topology.id, seed), {
+      drain,
+      unmeasured: true,
+      untilBroken: true,
+    });
     if (report.verdict === "violated" || report.verdict === "failed") {
       const kinds = report.findings.map(({ kind }) => kind);
       return { found: { seed, findings: [...new Set(kinds)] }, tried: seed };
