@@ -31,6 +31,10 @@ export interface ClientSurroundings extends Recorder {
   readonly ready: () => boolean;
   /** Waits for the `at` of a step. */
   readonly until: (at: Duration) => Promise<void>;
+  /** Whether all faults are over. */
+  readonly isCalm: () => boolean;
+  /** See `HealingPlan.calmSteps`. */
+  readonly calmSteps: number;
 }
 
 /** Runs a client: it carries out its planned steps one after the other. */
@@ -44,7 +48,10 @@ export async function runClient(
   // Few plans need this, and it takes time for every answer.
   const known = plan.steps.some(({ operation }) => expectsKnown(operation)) ? new KnownValues() : undefined;
   const observed = known?.observing(client) ?? client;
+  let calmSteps = 0;
   for (const step of plan.steps) {
+    calmSteps = step.at === undefined && surroundings.isCalm() ? calmSteps + 1 : 0;
+    if (calmSteps > surroundings.calmSteps) continue;
     if (step.at !== undefined) await surroundings.until(step.at);
     if (step.at === undefined || step.wait > 0) await host.clock.sleep(step.wait);
     const resolved = known === undefined ? step : { ...step, operation: known.resolve(step.operation) };

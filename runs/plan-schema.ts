@@ -166,7 +166,14 @@ export const planSchema = v.strictObject({
   faults: v.pipe(v.array(plannedFault), v.maxLength(MAX_FAULTS)),
   onCall: v.exactOptional(v.strictObject({ reaction: duration })),
   unbounded: v.exactOptional(v.boolean()),
-  healing: v.exactOptional(v.strictObject({ after: duration, core: natural, rest: v.exactOptional(v.boolean()) })),
+  healing: v.exactOptional(
+    v.strictObject({
+      after: duration,
+      core: natural,
+      rest: v.exactOptional(v.boolean()),
+      calmSteps: v.exactOptional(natural),
+    }),
+  ),
   salt: v.exactOptional(natural),
   priorities: v.exactOptional(v.boolean()),
   branch: v.exactOptional(v.strictObject({ at: duration, salt: natural })),

@@ -85,6 +85,11 @@ export interface HealingPlan {
    * than the rest of the run.
    */
   readonly rest?: boolean;
+  /**
+   * The steps that each client still takes once all faults are over. It leaves out the others, up to its next step with an `at`.
+   * Default all.
+   */
+  readonly calmSteps?: number;
 }
 
 /**

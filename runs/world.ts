@@ -126,6 +126,8 @@ export function buildWorld(topology: Topology, planned: Plan, options: WorldOpti
               caller: { process, by: "client", workload: client.workload },
               ready,
               until: (at) => phases.until(at, machine),
+              isCalm: () => nemesis.isCalm,
+              calmSteps: plan.healing?.calmSteps ?? Infinity,
             }),
           ),
         );

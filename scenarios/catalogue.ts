@@ -27,6 +27,7 @@ import { calmRequests } from "./calm-requests.ts";
 import { calmSteps } from "./calm-steps.ts";
 import { compactionRace } from "./compaction-race.ts";
 import { counter } from "./counter.ts";
+import { withLeanPlans } from "./lean-plans.ts";
 import { listAppend } from "./list-append.ts";
 import { longOutages } from "./long-outages.ts";
 import { failover } from "./failover.ts";
@@ -46,33 +47,36 @@ import { upgradeChaos } from "./wal-stream/upgrade-chaos.ts";
 import { varied } from "./variations.ts";
 import { ycsb } from "./ycsb.ts";
 
+/** Every scenario, before it gets its lean plans and variations. */
+export const plainScenarios: readonly Scenario[] = [
+  compactionRace,
+  staleManifest,
+  register,
+  counter,
+  set,
+  bank,
+  listAppend,
+  ycsb,
+  hotKey,
+  steadyLoad,
+  brokenDisk,
+  failover,
+  hardFailover,
+  longOutages,
+  blackouts,
+  calmRequests,
+  calmSteps,
+  upgradeChaos,
+  ...sharedDiskScenarios,
+  ...walStreamScenarios,
+  ...raftScenarios,
+  ...shardedScenarios,
+  ...rankedScenarios,
+];
+
 /** Every scenario, by name, in the order in which they are listed. */
 export const scenarios: ReadonlyMap<string, Scenario> = new Map(
-  [
-    compactionRace,
-    staleManifest,
-    register,
-    counter,
-    set,
-    bank,
-    listAppend,
-    ycsb,
-    hotKey,
-    steadyLoad,
-    brokenDisk,
-    failover,
-    hardFailover,
-    longOutages,
-    blackouts,
-    calmRequests,
-    calmSteps,
-    upgradeChaos,
-    ...sharedDiskScenarios,
-    ...walStreamScenarios,
-    ...raftScenarios,
-    ...shardedScenarios,
-    ...rankedScenarios,
-  ].map((scenario) => [scenario.name, varied(scenario)]),
+  plainScenarios.map((scenario) => [scenario.name, varied(withLeanPlans(scenario))]),
 );
 
 /** Every topology in every mode, by id, starting with the baseline. */

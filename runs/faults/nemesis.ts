@@ -59,6 +59,8 @@ export class Nemesis {
   /** For each fault that restores disks, their older contents by host. */
   private readonly snapshots = new Map<PlannedFault, ReadonlyMap<string, Volume>>();
   private readonly conditions = new Conditions();
+  /** True time at which the last fault is due. */
+  private lastDue = Infinity;
   private operators = 0;
   private readonly atWork = new Set<string>();
   private foreignHosts = 0;
@@ -86,8 +88,16 @@ export class Nemesis {
     return this.guard.damaged;
   }
 
+  /** Whether the time of every fault has come, and none lasts. One that waits for a moment may still strike. */
+  get isCalm(): boolean {
+    return (
+      this.world.simulation.kernel.now > this.lastDue && [...this.strikes.values()].every(({ to }) => to !== Infinity)
+    );
+  }
+
   /** Called when the cluster is ready. The times of faults count from now. */
   begin(): void {
+    this.lastDue = this.world.simulation.kernel.now + this.faults.reduce((last, { at }) => Math.max(last, at), 0);
     for (const planned of this.faults) {
       if (!applies(planned, this.world)) continue;
       if (!this.unbounded && !this.guard.permits(planned.fault.kind)) {

@@ -23,6 +23,11 @@ export function* coarseSimplifications(plan: Plan): Generator<Plan> {
   }
   const { healing, ...unhealed } = plan;
   if (healing !== undefined) yield unhealed;
+  if (healing?.calmSteps !== undefined) {
+    // Otherwise, leaving out a fault would also leave out the steps after it.
+    const { calmSteps: _calmSteps, ...patient } = healing;
+    yield { ...plan, healing: patient };
+  }
   const { leaseTime, ...unleased } = plan.mount;
   if (leaseTime !== undefined) yield { ...plan, mount: unleased };
   if (plan.mount.attributeCacheMax > 0) {
