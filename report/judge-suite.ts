@@ -12,12 +12,14 @@ export function judgeSuite(
   claims: readonly JudgedClaim[],
   ended: SuiteReport["ended"],
   marks?: SuiteReport["marks"],
+  engine?: SuiteReport["engine"],
 ): SuiteReport["verdict"] {
   if (entries.some(({ counts, nondeterministic }) => counts.verdicts.failed > 0 || nondeterministic.length > 0)) {
     return "failed";
   }
   const agreements = new Set([...entries.map(({ agreement }) => agreement), ...claims.map(claimAgreement)]);
-  if (agreements.has("missed") || (marks !== undefined && marks.problems.length > 0)) return "unexpected";
+  const others = [...(marks?.problems ?? []), ...(engine?.failures ?? [])];
+  if (agreements.has("missed") || others.length > 0) return "unexpected";
   return ended === "interrupted" || agreements.has("undecided") ? "undecided" : "as-expected";
 }
 

@@ -48,6 +48,7 @@ export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
   const judged = judgeClaims(claims, merged, true);
   const needs = first.report.marks;
   const marks = needs && judgeMarks(needs, merged, { whole: true, topology: options.topology });
+  const engine = ordered[0]?.engine;
   return {
     format: "faultline-report",
     schema: first.report.schema,
@@ -58,10 +59,11 @@ export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
     ...(sources === undefined ? {} : { sources }),
     shard: null,
     ended,
-    verdict: judgeSuite(merged, judged, ended, marks),
+    verdict: judgeSuite(merged, judged, ended, marks, engine),
     entries: merged.map(withoutSamples),
     claims: judged,
     ...(marks === undefined ? {} : { marks }),
+    ...(engine === undefined ? {} : { engine }),
     tables: tables.map((table) => fillTable(table, merged)),
     timings: mergeTimings(ordered),
   };

@@ -203,6 +203,19 @@ const entry = v.strictObject({
   samples: v.exactOptional(v.array(sample)),
 });
 
+const message = v.strictObject({ id: v.string(), params: v.record(v.string(), v.union([v.string(), v.number()])) });
+
+/** What a suite has tried on the engine alone; see cli/run/explore-engine.ts. */
+const engine = v.strictObject({
+  /** Random workloads without a crash, disk states after a crash, injected errors, and flipped bits. */
+  workloads: count,
+  states: count,
+  errors: count,
+  bits: count,
+  /** What was wrong, and the command that repeats it. */
+  failures: rows({ problem: v.pipe(v.array(message), v.readonly()), command: v.string() }),
+});
+
 const suiteReport = v.strictObject({
   format: v.literal("faultline-report"),
   schema: v.literal(REPORT_SCHEMA),
@@ -248,6 +261,8 @@ const suiteReport = v.strictObject({
       problems: v.array(v.string()),
     }),
   ),
+  /** Missing if the suite does not explore the engine, and in all shards but the first. */
+  engine: v.exactOptional(engine),
   /** Figures of designs that were measured on this machine and belong to the report. Without them, the page shows its own. */
   measurements: v.exactOptional(measurementsSchema),
   /** The suite's comparison tables. */
@@ -277,6 +292,7 @@ function isDistribution({ count, buckets }: MetricSummary): boolean {
 /** The results of a suite or a single scenario: the content of `report.json`. */
 export type SuiteReport = v.InferOutput<typeof suiteReport>;
 export type SuiteReportEntry = v.InferOutput<typeof entry>;
+export type EngineExploration = v.InferOutput<typeof engine>;
 export type UnexpectedRun = SuiteReportEntry["unexpected"][number];
 export type ListedRun = NonNullable<SuiteReportEntry["runs"]>[number];
 export type NondeterministicSeed = SuiteReportEntry["nondeterministic"][number];

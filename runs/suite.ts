@@ -42,6 +42,8 @@ export interface Suite {
   readonly judgesClaims?: boolean;
   /** The marks that its runs must reach. Default none. */
   readonly marks?: MarkNeeds;
+  /** Whether a few seconds of the engine's random workloads follow the seeds, unless topologies are chosen. Default false. */
+  readonly exploresEngine?: boolean;
 }
 
 /** A scenario on one topology. Results are counted for each mode, and compared with its expectation. */

@@ -3,6 +3,7 @@ import { drawCluster } from "./drawn-cluster.ts";
 import { drawChaos } from "../runs/faults/draw-faults.ts";
 import { DISK_FAULTS } from "../topologies/fault-model.ts";
 import type { Scenario } from "../runs/scenario.ts";
+import { hold } from "./expectations.ts";
 import { registerClients } from "./workloads/register.ts";
 
 /**
@@ -14,7 +15,9 @@ export const brokenDisk: Scenario = {
   name: "broken-disk",
   summary: "disks flip bits, lie about fsync and lose writes; no node may ever return wrong data",
   claims: [],
-  expectations: new Map([["single", { kind: "holds" }]]),
+  expectations: new Map(
+    hold("single", "shared-disk:careful", "wal-stream:semi", "raft:read-index", "sharded:read-index"),
+  ),
 
   plan(random) {
     const limits = random("limits");

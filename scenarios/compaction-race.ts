@@ -26,6 +26,7 @@ export const compactionRace: Scenario = {
     ["shared-disk:careful", { kind: "holds" }],
     ["wal-stream:async", { kind: "holds" }],
     ["raft:read-index", { kind: "holds" }],
+    ["sharded:read-index", { kind: "holds" }],
     ["raft:as-written", asWritten("nonlinearizable", "lost-write", "resurrected-value")],
   ]),
 

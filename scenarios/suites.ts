@@ -47,17 +47,27 @@ const ci: Suite = {
     { scenario: "hot-key", topologies: ["single"], seeds: 100 },
     { scenario: "hot-key", topologies: ["wal-stream:semi", "raft:read-index", "sharded:read-index"], seeds: 4 },
     { scenario: "steady-load", seeds: 1 },
-    { scenario: "broken-disk", seeds: 100 },
+    { scenario: "broken-disk", topologies: ["single"], seeds: 100 },
+    {
+      scenario: "broken-disk",
+      topologies: ["shared-disk:careful", "wal-stream:semi", "raft:read-index", "sharded:read-index"],
+      seeds: 10,
+    },
     { scenario: "failover", seeds: 6 },
+    {
+      scenario: "ranked-failover",
+      topologies: ["shared-disk:careful", "wal-stream:async", "wal-stream:semi"],
+      seeds: 20,
+    },
     { scenario: "hard-failover", seeds: 3 },
-    { scenario: "long-outages", seeds: 2 },
+    { scenario: "long-outages", seeds: 4 },
     { scenario: "blackouts", seeds: 3 },
     { scenario: "calm-requests", seeds: 2 },
     { scenario: "calm-steps", seeds: 2 },
     { scenario: "stale-promotion", seeds: 10 },
     { scenario: "early-reads", seeds: 10 },
     { scenario: "full-replica-reads", seeds: 10 },
-    { scenario: "double-failover", seeds: 5 },
+    { scenario: "double-failover", seeds: 10 },
     { scenario: "returning-primary", seeds: 3 },
     { scenario: "unread-entries", topologies: ["wal-stream:semi"], seeds: 3 },
     { scenario: "restarted-primary", seeds: 8 },
@@ -65,14 +75,22 @@ const ci: Suite = {
     { scenario: "late-renewals", topologies: ["wal-stream:semi:supervised"], seeds: 8 },
     { scenario: "lone-nodes", topologies: ["wal-stream:async"], seeds: 2 },
     { scenario: "renewed-replicas", topologies: ["wal-stream:async"], seeds: 3 },
-    { scenario: "raft-chaos", seeds: 7 },
+    { scenario: "raft-chaos", seeds: 15 },
+    ...["power-losses", "left-behind", "bridged-leader", "removed-leader"].map((scenario) => ({
+      scenario,
+      topologies: ["raft:read-index"],
+      seeds: 5,
+    })),
     { scenario: "membership", seeds: 4 },
     { scenario: "early-answers", topologies: ["raft:read-index", "raft:as-written"], seeds: 10 },
-    { scenario: "cut-handover", topologies: ["raft:read-index"], seeds: 5 },
+    { scenario: "cut-handover", topologies: ["raft:read-index", "raft:lease"], seeds: 5 },
     { scenario: "rotten-log", topologies: ["raft:read-index"], seeds: 5 },
-    { scenario: "returning-leader", topologies: ["raft:lease"], seeds: 5 },
+    { scenario: "returning-leader", topologies: ["raft:read-index", "raft:lease"], seeds: 5 },
     { scenario: "expired-sessions", topologies: ["raft:read-index", "sharded:read-index"], seeds: 3 },
-    { scenario: "shard-chaos", seeds: 5 },
+    { scenario: "shard-chaos", seeds: 8 },
+    ...["moving-accounts", "slow-replicas", "wide-reads", "long-fork", "failing-coordinator", "divided-members"].map(
+      (scenario) => ({ scenario, topologies: ["sharded:read-index"], seeds: 5 }),
+    ),
     { scenario: "skewed-load", topologies: ["sharded:lease"], seeds: 3 },
     { scenario: "lost-answers", topologies: ["sharded:read-index"], seeds: 3 },
     { scenario: "cut-transfers", topologies: ["sharded:read-index"], seeds: 2 },
@@ -82,6 +100,7 @@ const ci: Suite = {
     { scenario: "upgrade-to-shards-struck", seeds: 1 },
   ]),
   cases,
+  exploresEngine: true,
 };
 
 /** Every mode of the nightly suite gets at least so many seeds. By then, every mark must have been reached. */
@@ -155,6 +174,7 @@ const nightly: Suite = {
     },
   },
   cases,
+  exploresEngine: true,
 };
 
 /** Adds the other scenarios of suite careful, so that a scenario with faults need only be listed there to run every night. */

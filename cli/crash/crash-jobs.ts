@@ -68,3 +68,20 @@ export function* crashJobs({ workloads, models, seed, bound, drawn, states, bug 
     if (number % 4 === 2) yield { kind: "rot", ...common, moments: 3, bits: 12 };
   }
 }
+
+/** The random workloads of a suite that are crashed, and how many states of each crash point are tried. */
+const BRIEF_DRAWN = 4;
+const BRIEF_BOUND = 4;
+
+/** Yields the few seconds of random workloads that a suite runs. */
+export function* briefCrashJobs(seed: number, bug?: string): Generator<CrashJob> {
+  const planted = bug === undefined ? {} : { bug };
+  yield { kind: "costs", workload: COSTS, seed, ...planted };
+  yield { kind: "runs", workload: "random-1", seed, ...planted, size: "random", first: 1, count: RUNS_OF_JOB };
+  for (let number = 1; number <= BRIEF_DRAWN; number++) {
+    const common = { workload: `random-${number}`, seed, ...planted };
+    yield { kind: "states", ...common, model: "strict", bound: BRIEF_BOUND, nestedEvery: 320, nestedBound: 2 };
+    if (number % 2 === 0) yield { kind: "errors", ...common, model: "strict", every: 16, bound: 3 };
+    else yield { kind: "rot", ...common, moments: 3, bits: 12 };
+  }
+}

@@ -12,6 +12,7 @@ import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
 import {
   claimText,
   counted,
+  engineFailures,
   entryName,
   expectationText,
   findingTitle,
@@ -59,6 +60,11 @@ export class GitHubReporter implements Reporter {
       ...markProblems(report, this.out.language).map((message): Annotation => ({
         level: "error",
         title: this.out.say("github-marks"),
+        message,
+      })),
+      ...engineFailures(report, this.out).map((message): Annotation => ({
+        level: "error",
+        title: this.out.say("run-engine"),
         message,
       })),
     ];

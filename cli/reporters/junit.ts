@@ -9,6 +9,7 @@ import type { Reporter } from "./reporter.ts";
 import {
   claimText,
   counted,
+  engineFailures,
   expectationText,
   findingTitle,
   markProblems,
@@ -41,7 +42,10 @@ export class JUnitReporter implements Reporter {
     ]);
     // Claims are judged only after merging all shards.
     if (report.shard === null) cases.push(...report.claims.map(claimCase));
-    if (report.marks !== undefined && report.marks.withinSeeds !== null) cases.push(marksCase(report));
+    if (report.marks !== undefined && report.marks.withinSeeds !== null)
+      cases.push(failureCase("marks", "all marks are reached", markProblems(report)));
+    if (report.engine !== undefined)
+      cases.push(failureCase("engine", "random workloads hold", engineFailures(report, this.out)));
     const { seconds: time, startedAt } = timings;
     this.out.write(junitDocument({ name, time, startedAt, properties: { build: report.build } }, cases));
   }
@@ -95,13 +99,12 @@ function seedCase(report: SuiteReport, entry: SuiteReportEntry, run: UnexpectedR
   };
 }
 
-/** The test case of a suite whose runs must reach certain marks. */
-function marksCase(report: SuiteReport): TestCase {
-  const problems = markProblems(report);
+/** A test case that fails if there are problems. */
+function failureCase(classname: string, name: string, problems: readonly string[]): TestCase {
   const text = problems.join("\n");
   return {
-    classname: "marks",
-    name: "all marks are reached",
+    classname,
+    name,
     time: 0,
     outcome: text === "" ? undefined : { element: "failure", type: "unexpected", message: problems.join("; "), text },
     output: undefined,

@@ -2,6 +2,7 @@ import { comparisonsOf } from "../../report/comparison/compare.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import { isGap } from "../../runs/gaps.ts";
 import { isForeseen } from "../../runs/scenario.ts";
+import { problemText as crashProblemText, writeIndented } from "../crash/crash-failure.ts";
 import { printClaims } from "./print-claims.ts";
 import { printComparison } from "./print-comparison.ts";
 import { printLastEvents } from "./print-last-events.ts";
@@ -51,6 +52,7 @@ export class ListReporter implements Reporter {
     const alone = report.entries.length === 1 && only !== undefined;
     if (alone) this.counts(only, "  ");
     else for (const entry of report.entries) this.entry(entry, report);
+    this.engine(report);
     this.notJudged(report);
     this.nondeterminism(report);
     this.figures(report);
@@ -61,6 +63,18 @@ export class ListReporter implements Reporter {
     if (alone && report.ended !== "interrupted") this.problems(only, "    ");
     const next = nextCommand(report);
     if (next !== undefined) out.write(`\n${out.say("console-replay")}\n  ${out.cyan(next)}\n`);
+  }
+
+  private engine({ engine, ended }: SuiteReport): void {
+    if (engine === undefined || (ended === "interrupted" && engine.failures.length === 0)) return;
+    const { out } = this;
+    const { failures, ...tried } = engine;
+    out.write(`\n${this.mark(failures.length === 0 ? "met" : "missed")} ${out.bold(out.say("run-engine"))}\n`);
+    writeIndented(out, out.say("run-engine-tried", tried), 4);
+    for (const { problem, command } of failures) {
+      writeIndented(out, crashProblemText(out, problem), 4);
+      out.write(`    ${out.cyan(command)}\n`);
+    }
   }
 
   /** Prints why runs failed. Of those from shards or from before a resumption, the report has no last events. */

@@ -1,3 +1,4 @@
+import { problemText as crashProblemText } from "../crash/crash-failure.ts";
 import { expectedText, openText, verdictWord } from "../../report/describe-claim.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import type { Message } from "../../checkers/message.ts";
@@ -80,6 +81,11 @@ export function markProblems({ marks }: SuiteReport, language: Language = "en"):
     const reason = wordFor("exemption", marks.exempt[name] ?? "", language);
     return say("problem-mark-exempt-reached", { name, reason, runs: counted("run", runs, { language }) }, language);
   });
+}
+
+/** Says what a suite has found wrong with the engine, and how to repeat it. */
+export function engineFailures({ engine }: SuiteReport, out: Terminal): string[] {
+  return (engine?.failures ?? []).map(({ problem, command }) => `${crashProblemText(out, problem)}\n${command}`);
 }
 
 /** Says which kinds of faults an expectation that is met was not tested against, one line for each. */

@@ -191,6 +191,7 @@ export function requestSuite(
     ),
     tables: suite.tables ?? [],
     marks: suite.marks,
+    exploresEngine: suite.exploresEngine === true && chosen.length === 0,
     options: { scenario: null, scenarioHash: null, ...options },
     shard,
     workers: availableParallelism(),

@@ -11,6 +11,7 @@ import type { MarkNeeds } from "../../runs/marks.ts";
 import { belongsTo, drawSeeds, type Shard, type SuiteCase, type SuiteMode } from "../../runs/suite.ts";
 import { build } from "../build.ts";
 import { currentCommit } from "../commit.ts";
+import { exploreEngine } from "./explore-engine.ts";
 import { OtherRunError, otherRun, placeOf } from "./other-run.ts";
 import type { Outcome, SavedRun } from "./saved-run.ts";
 import type { SeedJob, SeedResult } from "../workers/worker-messages.ts";
@@ -27,6 +28,8 @@ export interface SuiteRequest {
   readonly tables: readonly TableDefinition[];
   /** The marks that the runs must reach. Default none. */
   readonly marks?: MarkNeeds | undefined;
+  /** Whether the engine is explored too. Default false. */
+  readonly exploresEngine?: boolean;
   readonly options: SuiteReport["options"];
   /** The files of the scenarios by their names, in a suite that a user has put together; undefined in any other request. */
   readonly scenarioFiles?: Readonly<Record<string, string>>;
@@ -100,6 +103,7 @@ export class SuiteRun {
   private readonly past: { readonly startedAt: string; readonly seconds: number };
   private readonly begun = performance.now();
   private ended: SuiteReport["ended"] = "complete";
+  private engine: SuiteReport["engine"];
   private compared = false;
   /** Seconds until the last result. */
   private lasted = 0;
@@ -137,8 +141,12 @@ export class SuiteRun {
     const pool = new WorkerPool({ workers: this.request.workers, program, interrupted, started });
     const seeds: Iterator<OwnedJob, undefined> = { next: () => this.handOut() };
     await pool.runAll([seeds]);
+    const { shard, exploresEngine = false, options, workers } = this.request;
+    if (exploresEngine && belongsTo(shard, 0) && this.ended !== "bail" && !interrupted.aborted) {
+      this.engine = await exploreEngine(options.firstSeed, workers, interrupted);
+      this.lasted = this.seconds;
+    }
     if (interrupted.aborted) this.ended = "interrupted";
-    const { shard } = this.request;
     return this.report(shard === undefined || shard.of === 1);
   }
 
@@ -259,6 +267,7 @@ export class SuiteRun {
     const entries = this.records.map((record) => record.finish(whole));
     const claims = judgeClaims(this.request.claims, entries, whole);
     const { topology } = options;
+    const { engine } = this;
     // Nobody has meant a user's suite to reach the marks of the built-in designs.
     const hasMarks = suite !== undefined && this.request.scenarioFiles === undefined;
     const marks = !hasMarks ? undefined : judgeMarks(needsOf(this.request.marks), entries, { whole, topology });
@@ -272,10 +281,11 @@ export class SuiteRun {
       ...(sources.length === 0 ? {} : { sources }),
       shard: shard === undefined ? null : { index: shard.index, of: shard.of },
       ended: this.ended,
-      verdict: judgeSuite(entries, claims, this.ended, marks),
+      verdict: judgeSuite(entries, claims, this.ended, marks, engine),
       entries: whole ? entries.map(withoutSamples) : entries,
       claims,
       ...(marks === undefined ? {} : { marks }),
+      ...(engine === undefined ? {} : { engine }),
       tables: this.request.tables.map((table) => fillTable(table, entries)),
       timings: {
         startedAt: this.past.startedAt,

@@ -115,6 +115,9 @@ export const consoleEnglish = {
   "run-not-judged": "seed {seed} could not be judged: {reason}",
   "run-last-events": "last events:",
   "run-claims": "claims",
+  "run-engine": "the engine alone",
+  "run-engine-tried":
+    "random workloads: {workloads}; disk states after a crash: {states}; disk errors: {errors}; flipped bits: {bits}",
   "run-marks": "{reached} of {all} marks reached, each in this many runs",
   "run-marks-never": "never: {names}",
   "run-met": "{met} of {all} expectations met",
@@ -322,6 +325,8 @@ export const consoleChinese: Readonly<Record<keyof typeof consoleEnglish, string
   "run-not-judged": "种子 {seed} 无法判定：{reason}",
   "run-last-events": "最后的事件：",
   "run-claims": "论断",
+  "run-engine": "单独检验引擎",
+  "run-engine-tried": "随机负载：{workloads}；崩溃后的磁盘状态：{states}；磁盘错误：{errors}；翻转的比特：{bits}",
   "run-marks": "达到 {all} 个关键情形中的 {reached} 个，数字为运行次数",
   "run-marks-never": "从未达到：{names}",
   "run-met": "{all} 项预期中有 {met} 项符合",

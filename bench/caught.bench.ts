@@ -1,0 +1,65 @@
+/**
+ * Counts the planted bugs that a suite catches by itself: `npm run bench caught [SUITE] [ID-BEGINNING,…]`. A bug of a design
+ * counts only if an entry of the very mode in which it is planted raises an alarm, and a bug of the engine only if the suite's
+ * exploration of the engine does.
+ */
+import { briefCrashJobs } from "../cli/crash/crash-jobs.ts";
+import { runCrashJob } from "../cli/crash/run-crash-job.ts";
+import { NodeDrain } from "../host/nodejs/drain.ts";
+import { drawPlan } from "../runs/draw-plan.ts";
+import { runPlanOn } from "../runs/run.ts";
+import { drawSeeds, modesOf, type Suite, type SuiteMode } from "../runs/suite.ts";
+import { isUnexpected } from "../runs/tally.ts";
+import { plantedBugs, plantedDesignBugs } from "../scenarios/bugs/catalogue.ts";
+import type { PlantedDesignBug } from "../scenarios/bugs/planted-bug.ts";
+import { scenarios } from "../scenarios/catalogue.ts";
+import { suites } from "../scenarios/suites.ts";
+import { processorSeconds } from "./measure.ts";
+
+/** Returns what catches a bug of the engine; undefined if nothing does. */
+async function inEngine(suite: Suite, id: string): Promise<string | undefined> {
+  for (const job of suite.exploresEngine === true ? briefCrashJobs(1, id) : []) {
+    const { failures } = await runCrashJob(job, () => false);
+    if (failures.length > 0) return `${job.workload} (${job.kind})`;
+  }
+  return undefined;
+}
+
+/** Returns the seed that catches a bug of a design; undefined if none does. */
+async function inDesign(suite: Suite, { topology, hunt }: PlantedDesignBug): Promise<string | undefined> {
+  const [id] = topology.id.split("+");
+  const modes = modesOf(suite, scenarios).filter((mode) => mode.topology === id);
+  const isLikely = ({ scenario }: SuiteMode): boolean => scenario.name === hunt.scenario;
+  // The order does not change the result, but the scenario that is known to catch the bug saves time.
+  for (const group of [modes.filter(isLikely), modes.filter((mode) => !isLikely(mode))]) {
+    for (const { mode, seed } of drawSeeds(
+      group.map(({ seeds }) => seeds),
+      1,
+      undefined,
+    )) {
+      const { scenario, expectation } = group[mode] as SuiteMode;
+      const options = { drain: new NodeDrain(), unmeasured: true, untilBroken: true };
+      const report = await runPlanOn(topology, drawPlan(scenario, topology.id, seed), options);
+      if (isUnexpected(report, expectation)) return `${scenario.name}, seed ${seed}`;
+    }
+  }
+  return undefined;
+}
+
+const [name = "ci", only = ""] = process.argv.slice(2);
+const suite = suites.get(name);
+if (suite === undefined) throw new Error(`no suite ${name}`);
+const ids = [...plantedBugs.keys(), ...plantedDesignBugs.keys()].filter((id) =>
+  only.split(",").some((beginning) => id.startsWith(beginning)),
+);
+const missed: string[] = [];
+for (const id of ids) {
+  const before = processorSeconds();
+  const bug = plantedDesignBugs.get(id);
+  const found = bug === undefined ? await inEngine(suite, id) : await inDesign(suite, bug);
+  if (found === undefined) missed.push(id);
+  console.log(`  ${id.padEnd(6)} ${(processorSeconds() - before).toFixed(1).padStart(5)} s  ${found ?? "missed"}`);
+}
+const caught = ids.length - missed.length;
+console.log(`suite ${name} catches ${caught} of ${ids.length} (${Math.floor((100 * caught) / ids.length)} %)`);
+if (missed.length > 0) console.log(`missed: ${missed.join(" ")}`);

@@ -1,0 +1,42 @@
+import type { EngineExploration } from "../../report/suite-report.ts";
+import { replayCommand } from "../crash/crash-failure.ts";
+import { briefCrashJobs } from "../crash/crash-jobs.ts";
+import type { CrashJobResult } from "../crash/crash-messages.ts";
+import { CrashPool } from "../crash/crash-pool.ts";
+import { crashWorkerProgram } from "../workers/worker-program.ts";
+
+/** More would only repeat the same bug. */
+const MAX_FAILURES = 3;
+
+/**
+ * Explores the engine for a few seconds, as a part of a suite. Scenarios use only some of its calls, and crash it at few of them.
+ *
+ * @throws CrashWorkerError
+ */
+export async function exploreEngine(
+  seed: number,
+  workers: number,
+  interrupted: AbortSignal,
+): Promise<EngineExploration> {
+  const jobs = [...briefCrashJobs(seed)];
+  const results = new Map<string, CrashJobResult>();
+  const pool = new CrashPool({ workers, program: crashWorkerProgram, interrupted });
+  await pool.run(jobs.values(), {
+    result: (result) => results.set(JSON.stringify(result.job), result),
+    progress: () => undefined,
+  });
+  // In the order of the jobs, so that the report is the same on any number of workers.
+  const ordered = jobs.flatMap((job) => results.get(JSON.stringify(job)) ?? []);
+  const sum = (count: "runs" | "states" | "errors" | "bits"): number =>
+    ordered.reduce((total, result) => total + result[count], 0);
+  return {
+    workloads: sum("runs"),
+    states: sum("states"),
+    errors: sum("errors"),
+    bits: sum("bits"),
+    failures: ordered
+      .flatMap(({ failures }) => failures.slice(0, 1))
+      .slice(0, MAX_FAILURES)
+      .map((failure) => ({ problem: failure.problem, command: replayCommand(failure) })),
+  };
+}
