@@ -12,9 +12,10 @@ import { StepLog } from "../../sim/step-log.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import { bundled } from "../cli/support/faultline.ts";
 import { workerProgram } from "../cli/support/worker-program.ts";
+import { plansToTry } from "../support/thorough.ts";
 
-/** One scenario on six designs. More seeds run in other JavaScript engines, see test:browser and test:node-versions. */
-const SEEDS = 6;
+/** test:browser and test:node-versions run the same seeds in other JavaScript engines. */
+const SEEDS = plansToTry(6, 200);
 
 beforeAll(bundled, 120_000);
 

@@ -1,2 +1,11 @@
 /** Whether the tests run at their full size, as in the gate: `npm run test:thorough`. */
 export const THOROUGH = process.env["MODE"] === "thorough";
+
+/** Returns how many plans a property test of whole clusters tries. FAULTLINE_PLANS sets any other number. */
+export function plansToTry(usually: number, thoroughly: number): number {
+  const wanted = process.env["FAULTLINE_PLANS"] ?? "";
+  if (wanted === "") return THOROUGH ? thoroughly : usually;
+  if (!/^[1-9]\d*$/.test(wanted))
+    throw new RangeError(`FAULTLINE_PLANS must be a whole number above 0, not '${wanted}'`);
+  return Number(wanted);
+}

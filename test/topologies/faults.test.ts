@@ -13,6 +13,7 @@ import type { Plan } from "../../runs/plan.ts";
 import { isForeseen, type Expectation, type Scenario } from "../../runs/scenario.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import { plansToTry } from "../support/thorough.ts";
 
 const race = scenarios.get("compaction-race") as Scenario;
 const stale = scenarios.get("stale-manifest") as Scenario;
@@ -88,18 +89,15 @@ function expectationOf(scenario: Scenario, id: string): Expectation {
 const RUNS_WITH_FAULTS = 6;
 
 /** Each topology has a seed of its own, so that together they face all kinds of faults. */
-const numbered = [...topologies.keys()].map((id, index) => [id, index] as const);
+const firstSeed = fc.readConfigureGlobal().seed;
+const numbered = [...topologies.keys()].map(
+  (id, index) => [id, firstSeed === undefined ? {} : { seed: firstSeed - 1 + index }] as const,
+);
 
-/**
- * The baseline, and the modes on a shared disk, where a node depends on files that another one deletes or writes. For the others,
- * these situations are like the scenarios that test/cli/commands/start.test.ts runs in every mode, and suite ci with many seeds.
- */
-const onShared = numbered.filter(([id]) => {
-  const { sharedDisk } = (topologies.get(id) as Topology).place({ replicas: 2, engine: {} });
-  return id === "single" || sharedDisk !== undefined;
-});
+/** hazards.test.ts has the careful modes of the four designs. These two show what the same situations do without their care. */
+const withoutCare = numbered.filter(([id]) => id === "single" || id === "shared-disk:as-written");
 
-describe.each(onShared)("%s", (id, seed) => {
+describe.each(withoutCare)("%s", (id, seeded) => {
   test.each([COMPACTION, MANIFESTS].map((scenario) => [scenario.name, scenario] as const))(
     "breaks nothing but what is foreseen: %s",
     async (_name, scenario) => {
@@ -115,7 +113,7 @@ describe.each(onShared)("%s", (id, seed) => {
           expect(unforeseen).toEqual([]);
           expect(["holds", "violated"], remarks.join("; ")).toContain(verdict);
         }),
-        { numRuns: id === "single" ? RUNS_WITH_FAULTS : 1, seed },
+        { numRuns: plansToTry(RUNS_WITH_FAULTS, 12), ...seeded },
       );
       // The baseline tolerates nearly all of these faults, so they do occur. Faults that a mode does not tolerate are
       // withheld.
@@ -124,10 +122,10 @@ describe.each(onShared)("%s", (id, seed) => {
   );
 });
 
-test.each(numbered)("%s never returns a value that nobody wrote, whatever fails", async (id, seed) => {
+test.each(numbered)("%s never returns a value that nobody wrote, whatever fails", async (id, seeded) => {
   // Raft tolerates nearly all of these faults, with one group or many.
   const tolerant = id.startsWith("raft:") || id.startsWith("sharded:");
-  const plans = fc.sample(planArbitrary(BEYOND, id), { numRuns: tolerant ? 1 : RUNS_WITH_FAULTS, seed });
+  const plans = fc.sample(planArbitrary(BEYOND, id), { numRuns: tolerant ? 1 : RUNS_WITH_FAULTS, ...seeded });
   let beyond = false;
   for (const plan of plans) {
     const { findings, failure, faults } = await runInFull(plan, { drain: new NodeDrain() });

@@ -6,10 +6,10 @@ import { drawFaults } from "../../../runs/faults/draw-faults.ts";
 import { type DrawnKind } from "../../../topologies/fault-model.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { planArbitrary, runPlan } from "../../../cli/library/index.ts";
+import { plansToTry } from "../../support/thorough.ts";
 
 const chaos = scenarios.get("raft-chaos") as Scenario;
 const membership = scenarios.get("membership") as Scenario;
-const race = scenarios.get("compaction-race") as Scenario;
 
 /**
  * Settings for logs so short that a returning node needs a snapshot, and compaction or a newer snapshot can interfere.
@@ -38,18 +38,10 @@ function during(scenario: Scenario, name: string, classes: readonly DrawnKind[],
   };
 }
 
-/** Each situation with one of the two modes. Suite ci runs random faults of all kinds in both. */
+/** Raft's own situations, each in one of the two modes. ../hazards.test.ts has those of all designs. */
 const SITUATIONS: readonly (readonly [mode: string, scenario: Scenario])[] = [
-  ["raft:read-index", during(race, "compaction races with readers", ["pause"], SHORT_LOG)],
-  [
-    "raft:lease",
-    during(race, "copies of all data grow stale on their way", ["kill", "pause", "clog", "disk-slow"], SHORT_LOG),
-  ],
-  [
-    "raft:read-index",
-    during(chaos, "partitions", ["partition", "swizzle-clog", "packet-loss", "duplication", "reordering"]),
-  ],
-  ["raft:read-index", during(chaos, "crashes", ["kill", "power-loss", "disk-stall"])],
+  ["raft:read-index", during(chaos, "unreliable links", ["swizzle-clog", "packet-loss", "duplication", "reordering"])],
+  ["raft:read-index", during(chaos, "stalled disks", ["disk-stall", "disk-slow", "kill"])],
   ["raft:lease", during(chaos, "lost disks", ["wipe", "power-loss"], SHORT_LOG)],
   ["raft:read-index", { ...membership, name: "members-come-and-go" }],
   ["raft:lease", during(chaos, "clocks", ["clock-drift", "pause", "partition"])],
@@ -58,12 +50,13 @@ const SITUATIONS: readonly (readonly [mode: string, scenario: Scenario])[] = [
 test.each(SITUATIONS.map(([id, scenario]) => [id, scenario.name, scenario] as const))(
   "%s keeps its promises: %s",
   async (id, _name, scenario) => {
-    // The suites run many more seeds, so one run in which faults occurred is enough here.
-    for (const plan of fc.sample(planArbitrary(scenario, id), { numRuns: 3, seed: 11 })) {
+    let fired = 0;
+    const property = fc.asyncProperty(planArbitrary(scenario, id), async (plan) => {
       const { verdict, findings, faults } = await runPlan(plan);
-      expect({ verdict, findings }, `seed ${plan.seed}`).toEqual({ verdict: "holds", findings: [] });
-      if (faults.some(({ fired }) => fired > 0)) return;
-    }
-    expect.fail("no fault occurred");
+      expect({ verdict, findings }).toEqual({ verdict: "holds", findings: [] });
+      fired += faults.filter((each) => each.fired > 0).length;
+    });
+    await fc.assert(property, { numRuns: plansToTry(3, 12) });
+    expect(fired).toBeGreaterThan(0);
   },
 );

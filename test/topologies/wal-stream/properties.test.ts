@@ -18,9 +18,10 @@ import type { ClientOperation } from "../../../topologies/operation.ts";
 import type { ClientReply, RequestTerms } from "../../../topologies/protocol.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "../../../topologies/wal-stream/parts.ts";
 import { walStream, walStreamAsync, walStreamFull, walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
+import { plansToTry } from "../../support/thorough.ts";
 
 const MODES = [walStreamAsync, walStreamSemi, walStreamFull] as const;
-const RUNS = { numRuns: 4 };
+const RUNS = { numRuns: plansToTry(4, 12) };
 
 const mode = fc.constantFrom(...MODES.map(({ id }) => id));
 const moment = fc.integer({ min: 0, max: 300 }).map((milliseconds) => milliseconds * MILLISECOND);
@@ -79,26 +80,18 @@ function planOf(topology: string, seed: number, faults: readonly PlannedFault[])
 
 const run = (plan: Plan): Promise<RunReport> => runPlan(plan, { drain: new NodeDrain() });
 
-/** Checks that a mode keeps its promises under random faults of one kind. */
-async function holdsUnder(fault: fc.Arbitrary<Fault>): Promise<void> {
-  const property = fc.asyncProperty(mode, fc.nat(1000), struck(fault), async (topology, seed, faults) => {
-    const { verdict, findings } = await run(planOf(topology, seed, faults));
-    expect({ verdict, findings }).toEqual({ verdict: "holds", findings: [] });
-  });
+// ../hazards.test.ts has crashes and partitions.
+test("every mode keeps its promises if one disk is lost", async () => {
+  const property = fc.asyncProperty(
+    mode,
+    fc.nat(1000),
+    struck(fc.constant({ kind: "wipe" })),
+    async (topology, seed, faults) => {
+      const { verdict, findings } = await run(planOf(topology, seed, faults));
+      expect({ verdict, findings }).toEqual({ verdict: "holds", findings: [] });
+    },
+  );
   await fc.assert(property, RUNS);
-}
-
-describe("every mode keeps its promises", () => {
-  test("under crashes", () => holdsUnder(fc.constantFrom({ kind: "kill" }, { kind: "power-loss" })));
-
-  test("under partitions", () =>
-    holdsUnder(
-      fc
-        .constantFrom("isolate" as const, "from-nodes" as const, "from-clients" as const, "incoming" as const)
-        .map((shape) => ({ kind: "partition", shape }) as const),
-    ));
-
-  test("if one disk is lost", () => holdsUnder(fc.constant({ kind: "wipe" })));
 });
 
 /** The file operations of a node on its own disk and on those of others. */
