@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { computeBuildHash } from "./tooling/build-hash.js";
+import { BUNDLED_FOLDERS } from "./tooling/source-folders.js";
 
 export default defineConfig({
   define: { __FAULTLINE_BUILD__: JSON.stringify(computeBuildHash(import.meta.dirname)) },
@@ -30,6 +31,11 @@ export default defineConfig({
     maxWorkers: "100%",
     // Keep transformed modules in node_modules, which halves the time until the first test of the next run.
     experimental: { fsModuleCache: true },
+    coverage: {
+      // Files that no test loads count too.
+      include: [`{${[...BUNDLED_FOLDERS, "node-api", "programs", "report-ui"].join(",")}}/**/*.{ts,tsx}`],
+      reporter: ["text-summary", "html"],
+    },
     // Generous, because a busy machine can be many times slower. A test that hangs still ends.
     testTimeout: 300_000,
     hookTimeout: 300_000,
