@@ -42,7 +42,7 @@ export interface Suite {
   readonly judgesClaims?: boolean;
   /** The marks that its runs must reach. Default none. */
   readonly marks?: MarkNeeds;
-  /** Whether a few seconds of the engine's random workloads follow the seeds, unless topologies are chosen. Default false. */
+  /** Whether a few seconds of the engine's random workloads follow the last seed, unless topologies are chosen. Default false. */
   readonly exploresEngine?: boolean;
 }
 

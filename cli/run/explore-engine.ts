@@ -1,7 +1,6 @@
 import type { EngineExploration } from "../../report/suite-report.ts";
 import { replayCommand } from "../crash/crash-failure.ts";
-import { briefCrashJobs } from "../crash/crash-jobs.ts";
-import type { CrashJobResult } from "../crash/crash-messages.ts";
+import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
 import { CrashPool } from "../crash/crash-pool.ts";
 import { crashWorkerProgram } from "../workers/worker-program.ts";
 
@@ -14,11 +13,10 @@ const MAX_FAILURES = 3;
  * @throws CrashWorkerError
  */
 export async function exploreEngine(
-  seed: number,
+  jobs: readonly CrashJob[],
   workers: number,
   interrupted: AbortSignal,
 ): Promise<EngineExploration> {
-  const jobs = [...briefCrashJobs(seed)];
   const results = new Map<string, CrashJobResult>();
   const pool = new CrashPool({ workers, program: crashWorkerProgram, interrupted });
   await pool.run(jobs.values(), {
@@ -35,8 +33,9 @@ export async function exploreEngine(
     errors: sum("errors"),
     bits: sum("bits"),
     failures: ordered
-      .flatMap(({ failures }) => failures.slice(0, 1))
-      .slice(0, MAX_FAILURES)
-      .map((failure) => ({ problem: failure.problem, command: replayCommand(failure) })),
+      .flatMap(({ job, failures: [first] }) =>
+        first === undefined ? [] : [{ problem: first.problem, command: replayCommand(first, job.bug) }],
+      )
+      .slice(0, MAX_FAILURES),
   };
 }

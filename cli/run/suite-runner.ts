@@ -11,6 +11,7 @@ import type { MarkNeeds } from "../../runs/marks.ts";
 import { belongsTo, drawSeeds, type Shard, type SuiteCase, type SuiteMode } from "../../runs/suite.ts";
 import { build } from "../build.ts";
 import { currentCommit } from "../commit.ts";
+import { briefCrashJobs } from "../crash/crash-jobs.ts";
 import { exploreEngine } from "./explore-engine.ts";
 import { OtherRunError, otherRun, placeOf } from "./other-run.ts";
 import type { Outcome, SavedRun } from "./saved-run.ts";
@@ -142,8 +143,8 @@ export class SuiteRun {
     const seeds: Iterator<OwnedJob, undefined> = { next: () => this.handOut() };
     await pool.runAll([seeds]);
     const { shard, exploresEngine = false, options, workers } = this.request;
-    if (exploresEngine && belongsTo(shard, 0) && this.ended !== "bail" && !interrupted.aborted) {
-      this.engine = await exploreEngine(options.firstSeed, workers, interrupted);
+    if (exploresEngine && belongsTo(shard, 0) && this.ended === "complete" && !interrupted.aborted) {
+      this.engine = await exploreEngine([...briefCrashJobs(options.firstSeed)], workers, interrupted);
       this.lasted = this.seconds;
     }
     if (interrupted.aborted) this.ended = "interrupted";

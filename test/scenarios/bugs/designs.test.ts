@@ -113,3 +113,13 @@ describe("published bugs of sharded clusters", () => {
 
   it.each(withOwnHunt(shardBugs))("the sound design raises no alarm where $id is hunted", expectNoAlarm);
 });
+
+it("a hunt ends a run at its first broken invariant, which the whole run finds at the same time", async () => {
+  const { topology, hunt } = plantedDesignBugs.get("PB-9") as PlantedDesignBug;
+  const plan = drawPlan(scenarios.get(hunt.scenario) as Scenario, topology.id, 1);
+  const whole = await runPlanOn(topology, plan, { drain: new NodeDrain() });
+  const short = await runPlanOn(topology, plan, { drain: new NodeDrain(), untilBroken: true });
+  expect(short.verdict).toBe("violated");
+  expect(short.findings[0]).toEqual(whole.findings.find(({ kind }) => kind === "invariant-broken"));
+  expect(short.events).toBeLessThan(whole.events);
+});
