@@ -1,7 +1,7 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import type { Configuration } from "../core/configuration.ts";
 import type { PlacedConfiguration } from "../core/configuration-history.ts";
-import { type CoreInvariant, eachCore } from "./core-invariant.ts";
+import { type CoreInvariant, type Cores, eachCore } from "./core-invariant.ts";
 import type { CoreInspection } from "../core/inspection.ts";
 import {
   copiesAreNeeded,
@@ -340,13 +340,23 @@ export const candidatesBeginTerms: CoreInvariant = {
   name: "candidates-begin-terms",
   watch() {
     let latest = 0;
-    return eachCore("", ({ id: host, incarnation, term, vote }, before) => {
+    let visible: Cores = [];
+    const watch = eachCore("", ({ id: host, incarnation, term, vote, configuration }, before) => {
       if (term <= latest) return undefined;
       latest = term;
       // A member may start with a term from its disk.
-      const isRaised = before?.incarnation === incarnation;
-      return isRaised && vote !== host ? { kind: "invariant-term-without-candidate", host, term } : undefined;
+      if (before?.incarnation !== incarnation || vote === host) return undefined;
+      // A node of a sharded cluster shows its groups only when it has opened all, and the first may campaign before.
+      const { voters } = configuration.configuration;
+      const seesAll = voters.length > 0 && voters.every((voter) => visible.some(({ id }) => id === voter));
+      return seesAll ? { kind: "invariant-term-without-candidate", host, term } : undefined;
     }).watch();
+    return {
+      check(cores) {
+        visible = cores;
+        return watch.check(cores);
+      },
+    };
   },
 };
 

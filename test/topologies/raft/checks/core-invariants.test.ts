@@ -183,11 +183,14 @@ test("a member is sent a copy of all data only if the log does not have what it 
 });
 
 test("only its candidate begins a term", () => {
-  const entered = (vote: string | undefined, incarnation = 1): unknown => {
+  const entered = (vote: string | undefined, incarnation = 1, voters = ["a"]): unknown => {
+    const configuration = { index: 0, configuration: { voters, learners: [], removed: [] } };
     const watch = coreInvariants.find(({ name }) => name === "candidates-begin-terms")?.watch();
     watch?.check([core("a", 1, { incarnation: 1 })]);
-    return watch?.check([core("a", 1, { term: 2, vote, incarnation })]);
+    return watch?.check([core("a", 1, { term: 2, vote, incarnation, configuration })]);
   };
   expect([entered("a"), entered(undefined, 2)]).toEqual([undefined, undefined]);
+  // Seed 20261226027 of ranked-failover on sharded:lease: the candidate's node was still opening its other groups.
+  expect(entered("b", 1, ["a", "b"])).toBeUndefined();
   expect(entered(undefined)).toEqual({ kind: "invariant-term-without-candidate", host: "a", term: 2 });
 });
