@@ -5,7 +5,7 @@ import { DEFAULT_SYSTEM, type System } from "./system.ts";
 
 /**
  * The modes to choose from: those that promise as much as each design can, and those that many systems use. Of two that
- * cannot be told apart, the earlier is recommended, because there is less to build or less to assume.
+ * cannot be told apart and are equally complex, the earlier is recommended, because there is less to assume.
  */
 export const MAIN_DESIGNS: readonly Topology[] = [
   "single",

@@ -60,13 +60,21 @@ function weightOf(needs: readonly Need[]): number {
   return Math.max(0, ...needs.map((need) => NEEDS.length - NEEDS.indexOf(need)));
 }
 
-/** Differences too small to matter leave the given order, so that chance does not decide. */
+/** Whether there is less to build and to operate. False if one of the two was never counted. */
+function isSimpler({ topology: one }: Candidate, { topology: other }: Candidate): boolean {
+  const partsOf = ({ complexity: parts }: Topology): number =>
+    parts === undefined ? NaN : parts.messages + parts.states + parts.settings + parts.steps;
+  return partsOf(one) < partsOf(other);
+}
+
+/** Differences too small to matter leave the simpler design first, and else the given order, so that chance does not decide. */
 function ranked(candidates: readonly Candidate[]): Candidate[] {
   const nearBest = (some: readonly Candidate[], valueOf: (candidate: Candidate) => number): Candidate[] => {
     const best = Math.min(...some.map(valueOf));
     return some.filter((candidate) => valueOf(candidate) <= best * FACTOR_THAT_MATTERS);
   };
   const cheapest = nearBest(candidates, ({ cost }) => cost.value);
-  const [first] = nearBest(cheapest, ({ latency }) => latency);
+  const fastest = nearBest(cheapest, ({ latency }) => latency);
+  const first = fastest.find((candidate) => !fastest.some((other) => isSimpler(other, candidate)));
   return first === undefined ? [] : [first, ...ranked(candidates.filter((candidate) => candidate !== first))];
 }

@@ -33,6 +33,11 @@ describe("a choice", () => {
     ]);
   });
 
+  test("between equals goes to the simpler one: a supervisor needs WAL streaming and a whole Raft group", () => {
+    const SUPERVISED = "wal-stream:semi:supervised";
+    expect(choose({ [SUPERVISED]: {}, [RAFT]: {} }).ids).toEqual([RAFT, SUPERVISED]);
+  });
+
   test.each([{ assumed: 1 }, { person: 1 }])("never calls an assumed time a proof: %o", (flag) => {
     const { missed } = choose({ [SEMI]: { diskFull: { down: 15 * MINUTE, ...flag } } });
     expect(missed).toMatchObject([[{ need: "writesBackWithin", failure: "diskFull", proven: false }]]);
