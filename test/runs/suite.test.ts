@@ -28,12 +28,12 @@ test("suite ci runs every general scenario on every topology, with enough seeds 
   const modes = modesOf(ci, scenarios);
   // Ranked scenarios repeat others for long hunts.
   const general = [...scenarios.values()].filter(
-    (scenario) => !OF_ONE_DESIGN.has(scenario.name) && !rankedScenarios.includes(scenario),
+    (scenario) => !OF_ONE_DESIGN.has(scenario.name) && !rankedScenarios.some(({ name }) => name === scenario.name),
   );
   const all = general.flatMap((scenario) =>
     [...scenario.expectations.keys()].map((topology) => `${scenario.name} ${topology}`),
   );
-  const run = modes.filter(({ scenario }) => !OF_ONE_DESIGN.has(scenario.name));
+  const run = modes.filter(({ scenario }) => general.includes(scenario));
   expect(run.map(({ scenario, topology }) => `${scenario.name} ${topology}`)).toEqual(all);
   for (const { expectation, seeds } of modes) {
     if (expectation.kind === "violates") expect(seeds).toBeGreaterThanOrEqual(expectation.withinSeeds);

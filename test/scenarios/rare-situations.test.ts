@@ -1,11 +1,14 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
-import { scenarios } from "../../scenarios/catalogue.ts";
+import { plainScenarios, scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { lateRenewals } from "../../scenarios/wal-stream/late-renewals.ts";
 import { restartedPrimary } from "../../scenarios/wal-stream/restarted-primary.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
+
+/** A seed that once found a bug must keep its plan, whatever share of plans is lean or has a schedule. */
+const plain = (name: string) => plainScenarios.find((scenario) => scenario.name === name);
 
 function run(scenario: string, topology: string, seed: number) {
   return runPlan(drawPlan(scenarios.get(scenario), topology, seed), { drain: new NodeDrain() });
@@ -67,7 +70,7 @@ test("a primary that is cut off does not count as restarted", async () => {
 
 test("a copy that has rotted on its sender's disk is no message that its receiver cannot read", async () => {
   const trace = new RetainedTrace();
-  const plan = drawPlan(scenarios.get("ranked-raft-chaos"), "raft:read-index", 20_261_225_158);
+  const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", 20_261_225_158);
   const { verdict } = await runPlan(plan, { drain: new NodeDrain(), trace });
   expect(trace.records.some(({ data }) => data["reason"] === "unusable-copy")).toBe(true);
   expect(verdict).toBe("holds");
@@ -79,7 +82,8 @@ test("a short lease outlasts a split vote in the group that stores it", async ()
 });
 
 test("a node that waits for a slow disk before it trims its log does not count as one that never trims", async () => {
-  expect((await run("ranked-failover", "wal-stream:full", 20_261_225_187)).findings).toEqual([]);
+  const plan = drawPlan(plain("ranked-failover"), "wal-stream:full", 20_261_225_187);
+  expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
 });
 
 test("nor does one whose disk takes long for a deletion, while it completes later writes", async () => {
@@ -88,7 +92,7 @@ test("nor does one whose disk takes long for a deletion, while it completes late
 
 test("a follower that late entries have brought as far as its snapshot continues from the log", async () => {
   const trace = new RetainedTrace();
-  const plan = drawPlan(scenarios.get("ranked-raft-chaos"), "raft:read-index", 30_000_225);
+  const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", 30_000_225);
   const { findings } = await runPlan(plan, { drain: new NodeDrain(), trace });
   expect(trace.records.some(({ data }) => data.kind === "full-sync-sent" && data["taken"] === false)).toBe(true);
   expect(findings).toEqual([]);

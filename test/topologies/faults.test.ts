@@ -12,7 +12,6 @@ import { drawFaults } from "../../runs/faults/draw-faults.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { isForeseen, type Expectation, type Scenario } from "../../runs/scenario.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
-import type { Topology } from "../../topologies/topology.ts";
 import { plansToTry } from "../support/thorough.ts";
 
 const race = scenarios.get("compaction-race") as Scenario;

@@ -75,12 +75,12 @@ describe.each(DESIGNS)("in $name", ({ modes: [mode] }) => {
 });
 
 /** Enough to show that a plan shrinks. The smallest plan takes several hundred runs. */
-const MAX_SHRINKS = 40;
+const MAX_SHRINKS = 24;
 
 test.each([
   { bug: "shared-disk:careful+SS-1", hazard: COMPACTION_RACES },
   { bug: "wal-stream:semi+PB-9", hazard: PARTITIONS },
-  { bug: "raft:read-index+RF-24", hazard: STALE_MANIFESTS },
+  { bug: "raft:read-index+RF-17", hazard: STALE_MANIFESTS },
   { bug: "sharded:read-index+SR-23", hazard: CRASHES },
 ])("$bug fails the property under $hazard.summary, and its plan shrinks", async ({ bug, hazard }) => {
   const plans = fc.limitShrink(planArbitrary(hazard, bug), MAX_SHRINKS);

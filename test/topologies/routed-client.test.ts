@@ -91,12 +91,15 @@ describe("a client of a cluster whose primary changes", () => {
     expect(outcomes).toEqual(["replication-timeout", "ok"]);
   });
 
-  test("does not try other nodes after any other refusal", async () => {
+  test.each([
+    ["asks the next node after one had a full disk, which may have been replaced", "disk-full", "node-2"],
+    ["does not try other nodes after any other refusal", "overdrawn", "node-1"],
+  ])("%s", async (_name, code, next) => {
     const { asked } = await carriedOut(
-      () => ({ ok: false, outcome: "failed", code: "disk-full", message: "" }),
+      () => ({ ok: false, outcome: "failed", code, message: "" }),
       [[write("k", "a")], [write("k", "b")]],
     );
-    expect(asked).toEqual(["node-1 write", "node-1 write"]);
+    expect(asked).toEqual(["node-1 write", `${next} write`]);
   });
 
   test("sends replicas its session's positions or its limit on staleness", async () => {

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { Message } from "../../../checkers/message.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import { movingAccounts } from "../../../scenarios/sharded/moving-accounts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import type { StepWatch, Topology } from "../../../topologies/topology.ts";
@@ -50,7 +52,7 @@ describe("a value that is wrong", () => {
   });
 
   test("stayed with the former owner of a range", async () => {
-    const found = await told(planOf("moving-accounts", "sharded:read-index+SR-1", 1), "wrong-total");
+    const found = await told(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1), "wrong-total");
     expect(found.story.why.id).toBe("story-why-copy-early");
     expect(kindsOf(found)).toContain("shard-hand-over");
   });

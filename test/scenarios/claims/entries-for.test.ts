@@ -47,11 +47,12 @@ describe("the runs that claims need", () => {
       "compaction-race shared-disk:careful 60",
       "compaction-race wal-stream:async 60",
       "compaction-race raft:read-index 60",
+      "compaction-race sharded:read-index 60",
       "compaction-race raft:as-written 60",
       "register single 500",
       `stale-manifest ${SHARED} 50`,
     ]);
-    expect(entries[6]?.expectation).toEqual({ kind: "holds" });
+    expect(entries[7]?.expectation).toEqual({ kind: "holds" });
   });
 
   test("determine which claims a set of modes covers", () => {
