@@ -1,6 +1,6 @@
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { RecordedOperation } from "../operation-log.ts";
-import type { Finding } from "../scenario.ts";
+import type { Finding, FindingKind } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingFrom } from "./findings.ts";
 import { boundsAsked, epochsBegun, keptPromises } from "./views.ts";
@@ -31,27 +31,26 @@ export function laggingAnswers({ topology, operations, observed }: Evidence): Fi
         each.outcome === "ok" && each.position !== undefined && !reused.has(epochOf(each.position)),
     );
   const answers = answersIn(operations);
-  const lags: (Lag | undefined)[] = [];
+  const lags: [FindingKind, Lag | undefined][] = [];
   for (const promise of promises) {
     if (promise.property === "linearizable") {
       const covered = answers.filter(
         ({ readOnly, role }) => promise.of !== "primary" || !readOnly || role === "primary",
       );
-      lags.push(firstLag(covered, covered, 0));
+      lags.push(["nonlinearizable", firstLag(covered, covered, 0)]);
     } else if (promise.property === "session-reads") {
       const reads = answers.filter(({ readOnly, fresh }) => readOnly && fresh === "session");
-      lags.push(firstLag(reads, answers, 0, ({ process }) => process));
+      lags.push(["session-broken", firstLag(reads, answers, 0, ({ process }) => process)]);
     } else if (promise.property === "fresh-as-asked") {
       for (const bound of boundsAsked(operations)) {
         const kept = answersIn(keptPromises(operations, epochsBegun(observed), { except: "unreplicated-tail" }));
         const reads = answers.filter(({ readOnly, fresh }) => readOnly && fresh === bound);
         const changes = kept.filter(({ readOnly }) => !readOnly);
-        lags.push(firstLag(reads, changes, bound));
+        lags.push(["stale-read", firstLag(reads, changes, bound)]);
       }
     }
   }
-  const lag = lags.find((each) => each !== undefined);
-  return lag === undefined ? [] : [findingAbout(lag, operations)];
+  return lags.flatMap(([kind, lag]) => (lag === undefined ? [] : [findingAbout(kind, lag, operations)])).slice(0, 1);
 }
 
 /**
@@ -87,10 +86,15 @@ function reusedEpochs(observed: Evidence["observed"]): ReadonlySet<unknown> {
   return new Set(epochs.filter((epoch, at) => epochs.indexOf(epoch) < at));
 }
 
-function findingAbout({ answer, earlier }: Lag, operations: readonly RecordedOperation[]): Finding {
+/** @param broken the kind that other violations of the same promise have */
+function findingAbout(
+  broken: FindingKind,
+  { answer, earlier }: Lag,
+  operations: readonly RecordedOperation[],
+): Finding {
   const { process, invoked: time, node = "", position } = answer;
   const params = { process, time, node, place: placeOf(position), seen: placeOf(earlier.position) };
   const message = { id: "anomaly-position-lags", params: { ...params, age: time - earlier.completed } };
   const kind = "contradicted-position";
-  return findingFrom("stale-read", { kind, operations: [answer.index, earlier.index], message }, operations);
+  return findingFrom(broken, { kind, operations: [answer.index, earlier.index], message }, operations);
 }
