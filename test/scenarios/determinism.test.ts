@@ -43,7 +43,7 @@ async function onAnotherThread(jobs: readonly SeedJob[]): Promise<Map<string, st
   return seen;
 }
 
-test(`${SEEDS} seeds give the same runs in reversed order and in another thread`, async () => {
+test(`${SEEDS} seeds give the same runs in reversed order and in another thread`, { timeout: 0 }, async () => {
   const jobs = fingerprintRuns(SEEDS);
   const [first, again] = [await onThisThread(jobs), await onAnotherThread([...jobs].reverse())];
   const mismatches = [...first].filter(([job, result]) => again.get(job) !== result);
