@@ -192,6 +192,8 @@ function notArrived(miss: StoredMiss): Trail {
       why: told("why-former-leader", { ...params, successor: successor.host }),
     };
   }
+  // A node that stored the change before all others has lagged behind nobody.
+  if (arrival?.record === first && since < at.time) return { clues: obstacles, why: undefined };
   if (arrival !== undefined && (arrival.how === "stored" || since < at.time)) {
     // Replicas are compared at the same entry, so there it is the order that differs, and not the time.
     const why = since === at.time ? "why-other-order" : "why-lagged";

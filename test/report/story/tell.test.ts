@@ -51,6 +51,12 @@ describe("a value that is wrong", () => {
     expect(story.why.id).toBe("story-why-former-leader");
   });
 
+  test("is not blamed on the lag of the node that stored the change first", async () => {
+    const { story } = await told(planOf("cut-transfers", "sharded:read-index+SR-33", 9));
+    expect(story.why.id).not.toBe("story-why-lagged");
+    expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
+  });
+
   test("stayed with the former owner of a range", async () => {
     const found = await told(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1), "wrong-total");
     expect(found.story.why.id).toBe("story-why-copy-early");
