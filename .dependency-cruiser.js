@@ -15,13 +15,15 @@ export const LAYERS = {
   checkers: [],
   runs: ["checkers", "topologies", "engine", "sim", "host"],
   crash: ["checkers", "engine", "sim", "host"],
-  "node-api": ["crash", "engine", "sim", "host"],
+  "library/engine": ["crash", "engine", "sim", "host"],
+  "library/abstract-level": ["library/engine", "engine"],
   scenarios: ["runs", "crash", "checkers", "topologies", "engine", "sim", "host"],
   evaluation: ["scenarios", "runs", "crash", "checkers", "topologies", "engine", "sim", "host"],
   report: BELOW_REPORT,
   cli: ["report", ...BELOW_REPORT],
   "report-ui": ["report", ...BELOW_REPORT],
-  programs: ["cli", "report", ...BELOW_REPORT],
+  "library/node": ["cli", "report", ...BELOW_REPORT],
+  "library/test": ["cli", "report", ...BELOW_REPORT],
 };
 
 /** The parts of the engine, lowest first. Each may import from earlier parts; files directly in engine/ may import from all. */
@@ -40,8 +42,8 @@ const DESIGN_DEFINITIONS = [
 
 /** Folders whose code runs on one platform only, and the folders that may import from them. */
 const PLATFORMS = [
-  { path: "host/nodejs", importers: ["host/nodejs", "node-api", "cli", "test", "bench"] },
-  { path: "crash/library", importers: ["crash/library", "cli", "programs", "test", "bench"] },
+  { path: "host/nodejs", importers: ["host/nodejs", "library/engine", "library/test", "cli", "test", "bench"] },
+  { path: "crash/library", importers: ["crash/library", "cli", "library/node", "test", "bench"] },
   { path: "host/browser", importers: ["host/browser", "report-ui", "test", "bench"] },
 ];
 
@@ -63,7 +65,7 @@ const anyOf = (folders) => `^(${folders.join("|")})/`;
 
 /** @type {import("dependency-cruiser").IForbiddenRuleType[]} */
 const walls = Object.entries(LAYERS).map(([folder, below]) => ({
-  name: `layer-${folder}`,
+  name: `layer-${folder.replace("/", "-")}`,
   comment: `${folder}/ may import from ${below.length === 0 ? "no other folder" : below.map((name) => `${name}/`).join(", ")}`,
   severity: "error",
   // Exclude the launcher: it runs before the bundle exists, so it is not part of the command line's code.
@@ -160,7 +162,7 @@ export default {
         path: anyOf(Object.keys(LAYERS)),
         // The adapter for abstract-level is of use only to programs that have installed that package.
         // The same goes for rolldown, which only programs in ES modules or TypeScript need.
-        pathNot: "^(cli/faultline\\.js$|node-api/abstract-level/|programs/loader/toolkit\\.ts$)",
+        pathNot: "^(cli/faultline\\.js$|library/abstract-level/|library/node/loader/toolkit\\.ts$)",
       },
       to: {
         dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown", "npm-optional", "npm-peer"],

@@ -34,7 +34,7 @@ export default defineConfig({
     experimental: { fsModuleCache: true },
     coverage: {
       // Files that no test loads count too.
-      include: [`{${[...BUNDLED_FOLDERS, "node-api", "programs", "report-ui"].join(",")}}/**/*.{ts,tsx}`],
+      include: [`{${[...BUNDLED_FOLDERS, "library", "report-ui"].join(",")}}/**/*.{ts,tsx}`],
       reporter: ["text-summary", "html"],
     },
     // Generous, because a busy machine can be many times slower. A test that hangs still ends.

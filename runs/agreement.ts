@@ -1,7 +1,8 @@
+import type { FaultActivation } from "./faults/fault-report.ts";
 import { gapsOf, type Gap } from "./gaps.ts";
 import { isForeseen, type Expectation, type FindingKind } from "./scenario.ts";
 import { ALMOST_CERTAIN, shareInterval } from "./metrics/interval.ts";
-import type { Counts, FaultActivation } from "./tally.ts";
+import type { Counts } from "./tally.ts";
 import { total } from "./tested.ts";
 
 /** Whether runs went as expected. "undecided": there is not enough evidence. */

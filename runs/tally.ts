@@ -1,13 +1,7 @@
+import type { FaultActivation } from "./faults/fault-report.ts";
 import type { Verdict } from "./run.ts";
 import { selectFinding, isForeseen, type Expectation, type FindingKind } from "./scenario.ts";
 import { addTested, NOTHING_TESTED, type Tested } from "./tested.ts";
-
-/** How many faults of a class were planned, and how many made a difference. */
-export interface FaultActivation {
-  readonly class: string;
-  readonly planned: number;
-  readonly fired: number;
-}
 
 /** The result of one seed, as far as it is counted. */
 export interface CountedRun {

@@ -56,13 +56,13 @@ const PAGES = [
   {
     path: "docs/api-test.md",
     module: "faultline/test",
-    entry: "cli/library/index.ts",
+    entry: "library/test/index.ts",
     guide: "[Testing](testing.md)",
     sections: [
       {
         title: "Running scenarios and plans",
         from: /./,
-        reached: { "cli/library/failure.ts": ["FailureOptions"], "runs/run.ts": ["Verdict"] },
+        reached: { "library/test/failure.ts": ["FailureOptions"], "runs/run.ts": ["Verdict"] },
       },
     ],
   },

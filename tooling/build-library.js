@@ -20,10 +20,10 @@ const ENTRIES = {
 
 /** The same for modules that need Node. */
 const NODE_ENTRIES = {
-  "abstract-level": "node-api/abstract-level/faultline-level.ts",
-  engine: "node-api/engine.ts",
-  node: "programs/index.ts",
-  test: "cli/library/index.ts",
+  "abstract-level": "library/abstract-level/faultline-level.ts",
+  engine: "library/engine/index.ts",
+  node: "library/node/index.ts",
+  test: "library/test/index.ts",
 };
 
 /**

@@ -4,7 +4,7 @@ import type { FindingKind } from "../../runs/scenario.ts";
 import type { RunFailure, Verdict } from "../../runs/run.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import type { FromThread } from "./watched-thread.ts";
-import type { FaultActivation } from "../../runs/tally.ts";
+import type { FaultActivation } from "../../runs/faults/fault-report.ts";
 import type { Tested } from "../../runs/tested.ts";
 
 /** A job that runs one seed. */

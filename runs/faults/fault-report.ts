@@ -1,4 +1,3 @@
-import type { FaultActivation } from "../tally.ts";
 import type { PlannedFault } from "./fault.ts";
 
 /**
@@ -30,6 +29,13 @@ export interface FaultReport {
   readonly strike: StrikeReport | undefined;
   /** Whether it struck beyond the fault model. */
   readonly beyond: boolean;
+}
+
+/** How many faults of a class were planned, and how many made a difference. */
+export interface FaultActivation {
+  readonly class: string;
+  readonly planned: number;
+  readonly fired: number;
 }
 
 /**

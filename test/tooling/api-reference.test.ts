@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import * as testing from "../../cli/library/index.ts";
+import * as testing from "../../library/test/index.ts";
 import * as scenarios from "../../scenarios/index.ts";
 import { apiReference } from "../../tooling/api-reference.js";
 import * as topologies from "../../topologies/index.ts";

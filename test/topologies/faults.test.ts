@@ -1,6 +1,6 @@
 import { total } from "../../runs/tested.ts";
 import { runPlan as runInFull } from "../../scenarios/run-plan.ts";
-import { planArbitrary, runPlan } from "../../cli/library/index.ts";
+import { planArbitrary, runPlan } from "../../library/test/index.ts";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";

@@ -1,7 +1,7 @@
 /** Shows that hazards.test.ts tests something: each hazard occurs in each design, and its property can fail. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { planArbitrary } from "../../cli/library/index.ts";
+import { planArbitrary } from "../../library/test/index.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";

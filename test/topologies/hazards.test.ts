@@ -6,7 +6,7 @@
  */
 import fc from "fast-check";
 import { describe, test } from "vitest";
-import { planArbitrary } from "../../cli/library/index.ts";
+import { planArbitrary } from "../../library/test/index.ts";
 import { plansToTry } from "../support/thorough.ts";
 import { DESIGNS, HAZARDS, keepsItsPromises } from "./support/hazards.ts";
 

@@ -5,7 +5,7 @@ import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawFaults } from "../../../runs/faults/draw-faults.ts";
 import { type DrawnKind } from "../../../topologies/fault-model.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
-import { planArbitrary, runPlan } from "../../../cli/library/index.ts";
+import { planArbitrary, runPlan } from "../../../library/test/index.ts";
 import { plansToTry } from "../../support/thorough.ts";
 
 const chaos = scenarios.get("raft-chaos") as Scenario;

@@ -1,6 +1,6 @@
 /** The designs, the hazards and the property of hazards.test.ts. */
 import { expect } from "vitest";
-import { runPlan } from "../../../cli/library/index.ts";
+import { runPlan } from "../../../library/test/index.ts";
 import type { RandomStream } from "../../../host/random.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { drawFaults } from "../../../runs/faults/draw-faults.ts";

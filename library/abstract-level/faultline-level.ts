@@ -1,0 +1,251 @@
+import { mkdirSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import {
+  AbstractLevel,
+  type AbstractBatchOperation,
+  type AbstractBatchOptions,
+  type AbstractChainedBatch,
+  type AbstractDatabaseOptions,
+  type AbstractDelOptions,
+  type AbstractIteratorOptions,
+  type AbstractOpenOptions,
+  type AbstractPutOptions,
+  type AbstractSnapshot,
+} from "abstract-level";
+import {
+  type Database,
+  DatabaseExistenceError,
+  DatabaseLockedError,
+  DEFAULT_OPTIONS,
+  type EngineOptions,
+  InvalidOptionError,
+  meantBy,
+  openDatabase,
+  type ReadOptions,
+  WriteBatch,
+  type WriteOptions,
+} from "../../engine/index.ts";
+import { onDisk, type DatabasePlace } from "../engine/on-disk.ts";
+import { type EncodedRange, engineRange, LevelIterator } from "./level-iterator.ts";
+import { LevelSnapshot } from "./level-snapshot.ts";
+
+export interface FaultlineLevelOptions<K, V> extends AbstractDatabaseOptions<K, V> {
+  /** Options of the engine, such as the size of its caches. */
+  readonly engine?: Partial<EngineOptions>;
+}
+
+/** An operation of a batch, with encoded key and value. */
+type EncodedOperation =
+  | { readonly type: "put"; readonly key: Uint8Array; readonly value: Uint8Array }
+  | { readonly type: "del"; readonly key: Uint8Array };
+
+interface EncodedReadOptions {
+  readonly snapshot?: AbstractSnapshot;
+}
+
+/** The number of keys that clear() deletes with one write if it cannot delete the whole range at once. */
+const KEYS_PER_DELETION = 1_000;
+
+const ALSO_OF_CLASSIC_LEVEL = new Set(["createIfMissing", "errorIfExists", "compression", "blockRestartInterval"]);
+
+/**
+ * A database with the interface of `abstract-level`, so that it can replace `classic-level` or `level`. Like there, a write is
+ * durable when its promise resolves only with the option `sync`.
+ */
+export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8Array, K, V> {
+  private readonly location: string | DatabasePlace;
+  private opened: Database | undefined;
+
+  /**
+   * @param location a directory of this machine, created if necessary; or the place of a database, for example on a simulated
+   * machine
+   * @throws TypeError without a location, for example if it comes from a variable that is not set
+   */
+  constructor(location: string | DatabasePlace, options: FaultlineLevelOptions<K, V> = {}) {
+    if ((location as unknown) === undefined || location === "") throw new TypeError("a level needs a path");
+    super(
+      {
+        encodings: { view: true },
+        seek: true,
+        has: true,
+        createIfMissing: true,
+        errorIfExists: true,
+        explicitSnapshots: true,
+      },
+      options,
+    );
+    this.location = location;
+  }
+
+  /**
+   * The engine's database, for what `abstract-level` has no method for, such as checkpoint() and verify().
+   *
+   * @throws Error if this level is not open
+   */
+  get database(): Database {
+    if (this.opened === undefined) throw new Error("the level is not open: await open() first");
+    return this.opened;
+  }
+
+  // These methods only add the option `sync` to the types.
+
+  override put(key: K, value: V): Promise<void>;
+  override put<K2 = K, V2 = V>(key: K2, value: V2, options: AbstractPutOptions<K2, V2> & WriteOptions): Promise<void>;
+  override put(key: K, value: V, options: AbstractPutOptions<K, V> = {}): Promise<void> {
+    return super.put(key, value, options);
+  }
+
+  override del(key: K): Promise<void>;
+  override del<K2 = K>(key: K2, options: AbstractDelOptions<K2> & WriteOptions): Promise<void>;
+  override del(key: K, options: AbstractDelOptions<K> = {}): Promise<void> {
+    return super.del(key, options);
+  }
+
+  override batch(operations: AbstractBatchOperation<this, K, V>[]): Promise<void>;
+  override batch<K2 = K, V2 = V>(
+    operations: AbstractBatchOperation<this, K2, V2>[],
+    options: AbstractBatchOptions<K2, V2> & WriteOptions,
+  ): Promise<void>;
+  override batch(): AbstractChainedBatch<this, K, V>;
+  override batch(
+    ...given: [operations?: AbstractBatchOperation<this, K, V>[], options?: AbstractBatchOptions<K, V>]
+  ): Promise<void> | AbstractChainedBatch<this, K, V> {
+    const [operations, options = {}] = given;
+    // Without arguments, it begins a chained batch; an argument that is undefined is an error.
+    return given.length === 0
+      ? super.batch()
+      : super.batch(operations as AbstractBatchOperation<this, K, V>[], options);
+  }
+
+  // What abstract-level calls, with keys and values as bytes.
+
+  async _open(options: AbstractOpenOptions & FaultlineLevelOptions<K, V>): Promise<void> {
+    const { createIfMissing = true, errorIfExists = false, engine } = options;
+    const { location } = this;
+    const place = typeof location === "string" ? onDisk(location) : location;
+    refuseMisplaced(options);
+    if (typeof location === "string" && createIfMissing) mkdirSync(dirname(resolve(location)), { recursive: true });
+    try {
+      this.opened = await openDatabase({ ...place, options: { ...engine, createIfMissing, errorIfExists } });
+    } catch (error) {
+      throw withLevelCode(error);
+    }
+  }
+
+  async _close(): Promise<void> {
+    const { opened } = this;
+    // If closing fails, everything was released nevertheless. abstract-level then expects another call, which must succeed.
+    this.opened = undefined;
+    await opened?.close();
+  }
+
+  _get(key: Uint8Array, options: EncodedReadOptions): Promise<Uint8Array | undefined> {
+    return this.database.get(key, readOptions(options));
+  }
+
+  _getMany(keys: readonly Uint8Array[], options: EncodedReadOptions): Promise<(Uint8Array | undefined)[]> {
+    // All reads begin now, so they see the same content.
+    return Promise.all(keys.map((key) => this._get(key, options)));
+  }
+
+  async _has(key: Uint8Array, options: EncodedReadOptions): Promise<boolean> {
+    return (await this._get(key, options)) !== undefined;
+  }
+
+  _hasMany(keys: readonly Uint8Array[], options: EncodedReadOptions): Promise<boolean[]> {
+    return Promise.all(keys.map((key) => this._has(key, options)));
+  }
+
+  _put(key: Uint8Array, value: Uint8Array, options: WriteOptions): Promise<void> {
+    return this.database.put(key, value, writeOptions(options));
+  }
+
+  _del(key: Uint8Array, options: WriteOptions): Promise<void> {
+    return this.database.delete(key, writeOptions(options));
+  }
+
+  async _batch(operations: readonly EncodedOperation[], options: WriteOptions): Promise<void> {
+    const batch = new WriteBatch();
+    for (const operation of operations) {
+      if (operation.type === "put") batch.put(operation.key, operation.value);
+      else batch.delete(operation.key);
+    }
+    await this.database.write(batch, writeOptions(options));
+  }
+
+  async _clear(options: EncodedRange & WriteOptions): Promise<void> {
+    const { database } = this;
+    const iterator = database.iterator(engineRange(options));
+    try {
+      if (options.limit === -1 && options.snapshot === undefined) {
+        if (!(await iterator.first())) return;
+        const first = iterator.key;
+        if (await iterator.last()) await database.deleteRange(first, successor(iterator.key), writeOptions(options));
+        return;
+      }
+      for (let left = options.limit === -1 ? Infinity : options.limit; left > 0;) {
+        const entries = await iterator.take(Math.min(left, KEYS_PER_DELETION));
+        if (entries.length === 0) return;
+        left -= entries.length;
+        await this._batch(
+          entries.map(([key]) => ({ type: "del", key })),
+          options,
+        );
+      }
+    } finally {
+      iterator.close();
+    }
+  }
+
+  _iterator(options: AbstractIteratorOptions<K, V> & EncodedRange): LevelIterator<this, K, V> {
+    return new LevelIterator(this, this.database, options);
+  }
+
+  _snapshot(options: object): LevelSnapshot {
+    return new LevelSnapshot(this.database.snapshot(), options);
+  }
+}
+
+/** Picks the engine's part of the options. abstract-level passes on its own too, and those of plugins. */
+function writeOptions(options: WriteOptions): WriteOptions | undefined {
+  const { sync } = options;
+  if (sync === undefined) refuseMisspelt(options, "sync");
+  return sync === undefined ? undefined : { sync };
+}
+
+/** Refuses options of the engine outside `engine`. Other names may be those of classic-level or of a plugin. */
+function refuseMisplaced(options: object): void {
+  const name = Object.keys(options).find(
+    (key) => Object.hasOwn(DEFAULT_OPTIONS, key) && !ALSO_OF_CLASSIC_LEVEL.has(key),
+  );
+  if (name !== undefined) throw InvalidOptionError.unknown(name, `not in this place; write { engine: { ${name}: … } }`);
+  refuseMisspelt(options, "engine");
+}
+
+function refuseMisspelt(options: object, option: string): void {
+  for (const name in options) {
+    // Most names are those of abstract-level, and far too long to be meant.
+    if (name === option || name.length > option.length + 2 || meantBy(name, { [option]: 0 }) === undefined) continue;
+    throw InvalidOptionError.unknown(name, `did you mean ${option}?`);
+  }
+}
+
+function readOptions({ snapshot }: EncodedReadOptions): ReadOptions | undefined {
+  return snapshot instanceof LevelSnapshot ? { snapshot: snapshot.content } : undefined;
+}
+
+/** The smallest key after `key`. */
+function successor(key: Uint8Array): Uint8Array {
+  const next = new Uint8Array(key.length + 1);
+  next.set(key);
+  return next;
+}
+
+/** Changes an error of open() into what programs for `classic-level` look for. */
+function withLevelCode(error: unknown): unknown {
+  if (error instanceof DatabaseLockedError) return Object.assign(error, { code: "LEVEL_LOCKED" });
+  if (error instanceof DatabaseExistenceError) {
+    return new Error(`the database ${error.exists ? "exists" : "does not exist"}: ${error.message}`, { cause: error });
+  }
+  return error;
+}

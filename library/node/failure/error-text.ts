@@ -1,0 +1,34 @@
+import { inspect } from "node:util";
+import { placesOf } from "../../../crash/library/node-fs/call-site.ts";
+import { originalPlaces } from "../loader/source-maps.ts";
+import { isOwnPlace, shownPath } from "../process/refusal.ts";
+import type { Failure } from "../world.ts";
+
+const MAX_PLACES = 4;
+
+/** Returns the lines of programs and tests in the stack of an error, as `FILE:LINE`. */
+function placesIn({ stack = "" }: Error): string[] {
+  // The message may name places too.
+  const frames = stack.split("\n").filter((line) => /^\s+at /.test(line));
+  return placesOf({ stack: frames.join("\n") }).filter((place) => place.startsWith("/") && !isOwnPlace(place));
+}
+
+/** Returns the line that an error is blamed on: the innermost of the user's own, or else of a package. */
+export function errorPlace(error: Error): string | undefined {
+  const places = placesIn(error);
+  return places.find((place) => !place.includes("/node_modules/")) ?? places[0];
+}
+
+/** Says why a run has failed: a sentence, and the lines of code below it. */
+export function failureText({ kind, node, error }: Failure): string {
+  if (!(error instanceof Error)) return `${node} threw ${inspect(error)}`;
+  if (kind === "refusal" || kind === "stuck" || kind === "exit") return error.message;
+  const name = /^(Assertion|Check|)Error$/.test(error.name) ? "" : `${error.name}: `;
+  // "fetch failed" says nothing without it.
+  const cause = error.cause instanceof Error ? ` (${error.cause.message})` : "";
+  const sentence = `${kind === "crash" ? `${node} crashed: ` : ""}${name}${error.message.trimEnd()}${cause}`;
+  // The test runner has mapped the test's own lines already.
+  const places =
+    kind === "crash" ? placesIn(error).slice(0, MAX_PLACES).map(originalPlaces) : [errorPlace(error) ?? []].flat();
+  return [sentence, ...places.map(shownPath)].join("\n    at ");
+}

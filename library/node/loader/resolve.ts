@@ -1,0 +1,70 @@
+import { createRequire, isBuiltin } from "node:module";
+import { fileURLToPath } from "node:url";
+import { nodeError } from "../../../crash/library/disk/system-error.ts";
+import { outside } from "../process/current.ts";
+import { oncePerFile } from "./file-cache.ts";
+import { MissingToolkitError, toolkit, type Toolkit } from "./toolkit.ts";
+
+/** How a module asks for another. Packages may export different files for the two. */
+export type Request = "require" | "import";
+
+export const TYPESCRIPT = /\.[cm]?tsx?$/;
+
+const resolvers = new Map<string, InstanceType<Toolkit["Resolver"]>>();
+
+/** For each file, what its specifiers have led to. */
+const resolved = oncePerFile(() => new Map<string, string>());
+
+/**
+ * Returns the file that a specifier means, or "node:NAME".
+ *
+ * @throws Error with Node's code if there is none
+ */
+export function resolveModule(specifier: string, from: string, request: Request): string {
+  if (isBuiltin(specifier)) return specifier.startsWith("node:") ? specifier : `node:${specifier}`;
+  const known = resolved(from);
+  const key = `${request} ${specifier}`;
+  const file = known.get(key) ?? outside(() => search(specifier, from, request));
+  known.set(key, file);
+  return file;
+}
+
+function search(specifier: string, from: string, request: Request): string {
+  const wanted = specifier.startsWith("file:") ? fileURLToPath(specifier) : specifier;
+  const byNode = (): string => createRequire(from).resolve(wanted);
+  const isTyped = TYPESCRIPT.test(from);
+  if (request === "require" && !isTyped) return byNode();
+  // Node has no public way to resolve an import for another file.
+  let resolver;
+  try {
+    resolver = resolverFor(request, isTyped);
+  } catch (error) {
+    if (error instanceof MissingToolkitError) return byNode();
+    throw error;
+  }
+  const { path, builtin } = resolver.resolveFileSync(from, wanted);
+  const found = builtin?.resolved ?? path?.replace(/\?.*$/, "");
+  if (found !== undefined) return found;
+  const code = request === "import" ? "ERR_MODULE_NOT_FOUND" : "MODULE_NOT_FOUND";
+  throw nodeError(code, `Cannot find module '${specifier}' imported from ${from}`);
+}
+
+function resolverFor(request: Request, isTyped: boolean): InstanceType<Toolkit["Resolver"]> {
+  const key = `${request} ${isTyped}`;
+  const resolver =
+    resolvers.get(key) ??
+    new (toolkit().Resolver)({
+      conditionNames: ["node", request, "module-sync"],
+      builtinModules: true,
+      extensions: [".js", ".json", ".ts", ".tsx", ".node"],
+      extensionAlias: { ".js": [".js", ".ts", ".tsx"], ".mjs": [".mjs", ".mts"], ".cjs": [".cjs", ".cts"] },
+      ...(isTyped ? { tsconfig: "auto" } : {}),
+    });
+  resolvers.set(key, resolver);
+  return resolver;
+}
+
+/** Forgets which files exist. */
+export function forgetResolutions(): void {
+  resolvers.clear();
+}

@@ -1,0 +1,95 @@
+import process from "node:process";
+import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
+import { currentProcess } from "../process/current.ts";
+import type { NodeProcess } from "../process/node-process.ts";
+import type { Patches, RealFunction } from "./patches.ts";
+
+// Fake timers put a class of their own there.
+const { DateTimeFormat } = Intl;
+
+/** What `Date.now()` returns. */
+function now(node: NodeProcess): number {
+  return Math.floor(node.readClock().wall() / 1_000);
+}
+
+function uptime(node: NodeProcess): Duration {
+  return node.readClock().monotonic() - node.started;
+}
+
+export function patchClocks(patches: Patches): void {
+  patchDate(patches);
+  patchTemporal(patches);
+  patches.replace(performance, "now", (node) => uptime(node) / MILLISECOND);
+  patches.perProcess(performance, "timeOrigin", (node) =>
+    Math.round(node.readClock().wall() / 1_000 - uptime(node) / MILLISECOND),
+  );
+  patches.replace(performance, "mark", (node, [name, options]: [string, object?], real) =>
+    real.call(performance, name, { startTime: uptime(node) / MILLISECOND, ...options }),
+  );
+  patches.replace(performance, "measure", (node, [name, start, end]: unknown[], real) => {
+    const given = typeof start === "object" ? start : { start: start ?? 0, ...(end === undefined ? {} : { end }) };
+    const isComplete = given !== null && "start" in given && "duration" in given;
+    return real.call(performance, name, isComplete ? given : { end: uptime(node) / MILLISECOND, ...given });
+  });
+  // fetch reports each request here. Node keeps a limited number for the whole process, and warns by a real immediate.
+  patches.replace(performance, "markResourceTiming", () => undefined);
+  patches.replace(performance, "eventLoopUtilization", () => ({ idle: 0, active: 0, utilization: 0 }));
+  patches.replace(process, "uptime", (node) => uptime(node) / SECOND);
+  patches.replace(process.hrtime, "bigint", (node) => BigInt(node.readClock().monotonic()));
+  patches.replace(process, "hrtime", (node, [[seconds, rest] = [0, 0]]: [[number, number]?]) => {
+    const passed = node.readClock().monotonic() - seconds * SECOND - rest;
+    return [Math.floor(passed / SECOND), passed % SECOND];
+  });
+}
+
+function patchDate(patches: Patches): void {
+  const RealDate = Date;
+  patches.replace(RealDate, "now", now);
+  const SimulatedDate: DateConstructor = new Proxy(RealDate, {
+    construct(_, args: unknown[], created) {
+      const node = args.length === 0 ? currentProcess() : undefined;
+      return Reflect.construct(
+        RealDate,
+        node === undefined ? args : [now(node)],
+        created === SimulatedDate ? RealDate : created,
+      ) as Date;
+    },
+    apply: () => String(new SimulatedDate()),
+  });
+  patches.set(globalThis, "Date", SimulatedDate);
+  patches.set(RealDate.prototype, "constructor", SimulatedDate);
+
+  // Without a date, these format the present moment.
+  const { prototype } = DateTimeFormat;
+  patches.replace(prototype, "formatToParts", function (this: unknown, node, [date]: unknown[], real) {
+    return real.call(this, date ?? now(node));
+  });
+  const { get: realFormat } = Object.getOwnPropertyDescriptor(prototype, "format") as { readonly get: RealFunction };
+  patches.define(prototype, "format", {
+    get(this: unknown) {
+      const format = realFormat.call(this) as RealFunction;
+      return (date: unknown = Date.now()) => format(date);
+    },
+  });
+}
+
+interface Temporal {
+  readonly Now: { timeZoneId(): string };
+  readonly Instant: {
+    fromEpochMilliseconds(time: number): { toZonedDateTimeISO(zone: unknown): Record<string, () => unknown> };
+  };
+}
+
+/** Since Node 26. */
+function patchTemporal(patches: Patches): void {
+  const { Temporal } = globalThis as { readonly Temporal?: Temporal };
+  if (Temporal === undefined) return;
+  const { Now, Instant } = Temporal;
+  const zoned = (node: NodeProcess, [zone = Now.timeZoneId()]: unknown[]) =>
+    Instant.fromEpochMilliseconds(now(node)).toZonedDateTimeISO(zone);
+  patches.replace(Now, "instant", (node) => Instant.fromEpochMilliseconds(now(node)));
+  patches.replace(Now, "zonedDateTimeISO", zoned);
+  for (const part of ["DateTime", "Date", "Time"]) {
+    patches.replace(Now, `plain${part}ISO`, (node, args: unknown[]) => zoned(node, args)[`toPlain${part}`]?.());
+  }
+}

@@ -1,0 +1,187 @@
+import { AsyncResource } from "node:async_hooks";
+import { Agent } from "node:http";
+import type { SimulatedProcess } from "../../../crash/library/node-fs/scope.ts";
+import type { Host } from "../../../host/host.ts";
+import type { RandomStream } from "../../../host/random.ts";
+import { MICROSECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
+import { Loader } from "../loader/loader.ts";
+import type { SimulatedNode } from "../simulated-node.ts";
+import type { World } from "../world.ts";
+import { outside } from "./current.ts";
+import type { Unhandled } from "./drain.ts";
+import { globalObjectFor } from "./global-object.ts";
+import { consoleFor, processObjectFor } from "./process-object.ts";
+import { NotSimulatedError } from "./refusal.ts";
+import { TimerQueue } from "./timers.ts";
+
+/** How long work on Node's thread pool takes. */
+const BACKGROUND = { min: 20 * MICROSECOND, max: 500 * MICROSECOND } as const;
+
+/** Time stands still during a job. A program that reads the clock this often in one is waiting for it to move. */
+const MAX_CLOCK_READS = 1_000_000;
+
+/** Node's exit code if the top-level await of the main module can never end. */
+const UNSETTLED_AWAIT = 13;
+
+/** One start of a node's program: everything that a real process would have for itself. */
+export class NodeProcess {
+  readonly node: SimulatedNode;
+  readonly world: World;
+  readonly host: Host;
+  readonly started: MonotonicTime;
+  readonly random: RandomStream;
+  readonly timers: TimerQueue = new TimerQueue(this);
+  readonly loader: Loader = new Loader(this);
+  /** What the program sees as `process`, `globalThis` and `http.globalAgent`. */
+  readonly process: NodeJS.Process;
+  readonly global: object = globalObjectFor(this);
+  agent: Agent = new Agent({ keepAlive: true, scheduling: "lifo", timeout: 5_000 });
+  /** Its side of the simulated `node:fs`. */
+  readonly files: SimulatedProcess;
+  /** The ports on which it listens, each with whether other machines reach it. */
+  readonly ports = new Map<number, boolean>();
+  /** The targets of its weak references. Whether they are collected would differ from run to run. */
+  readonly kept: unknown[] = [];
+  /** Whether its main module has not run to its end yet. */
+  isLoading = true;
+  private knownConsole: Console | undefined;
+  /** What keeps it from exiting: timers, sockets, and work in the background. */
+  private readonly busyWith = new Set<object>();
+  private hasEmittedBeforeExit = false;
+  private isExiting = false;
+  private clockReads = 0;
+
+  constructor(node: SimulatedNode, host: Host) {
+    this.node = node;
+    this.world = node.world;
+    this.host = host;
+    this.started = host.clock.monotonic();
+    this.random = host.random("program");
+    this.process = processObjectFor(this);
+    this.files = node.disk.attach(this);
+  }
+
+  get name(): string {
+    return this.node.name;
+  }
+
+  get isAlive(): boolean {
+    return this.node.process === this && !this.world.isOver;
+  }
+
+  get console(): Console {
+    return (this.knownConsole ??= consoleFor(this));
+  }
+
+  /** Runs code of the program before the next event. This is the only way into it. */
+  job(run: () => void): void {
+    this.world.drain.add(this, run);
+  }
+
+  /** Returns a function that runs with the values that each `AsyncLocalStorage` has now. */
+  inThisContext<Args extends unknown[]>(run: (...args: Args) => void): (...args: Args) => void {
+    const context = new AsyncResource("Simulated");
+    return (...args) => context.runInAsyncScope(run, undefined, ...args);
+  }
+
+  /** Passes the result of a call of the host to the program. */
+  after<T>(promise: Promise<T>, resolved: (value: T) => void, rejected: (error: unknown) => void): void {
+    const resume = this.inThisContext((run: () => void) => run());
+    promise.then(
+      (value) => this.job(() => resume(() => resolved(value))),
+      (error: unknown) => this.job(() => resume(() => rejected(error))),
+    );
+  }
+
+  /** Calls back when work outside the main thread would be done. */
+  background(
+    run: () => void,
+    delay: Duration = this.host.random("pool").between(BACKGROUND.min, BACKGROUND.max),
+  ): void {
+    const done = this.inThisContext(() => {
+      this.keepAliveFor(done, false);
+      run();
+    });
+    this.keepAliveFor(done, true);
+    this.host.clock.timer(delay, () => this.job(done));
+  }
+
+  keepAliveFor(reason: object, keeps: boolean): void {
+    if (keeps) this.busyWith.add(reason);
+    else this.busyWith.delete(reason);
+    if (keeps) this.hasEmittedBeforeExit = false;
+  }
+
+  /** Returns the host's clocks for the program to read. */
+  readClock(): Host["clock"] {
+    if (++this.clockReads > MAX_CLOCK_READS) {
+      this.refuse("waits for the clock in a loop", "but simulated time passes only between callbacks");
+    }
+    return this.host.clock;
+  }
+
+  /** Called after each job and all that it has caused. A program with nothing left to wait for exits. */
+  becameQuiet(): void {
+    this.clockReads = 0;
+    this.world.endJob();
+    this.timers.arm();
+    if (this.busyWith.size > 0 || this.node.isTest) return;
+    this.job(() => {
+      if (this.busyWith.size > 0) return;
+      if (this.hasEmittedBeforeExit) {
+        this.exit(this.process.exitCode ?? (this.isLoading ? UNSETTLED_AWAIT : 0));
+        return;
+      }
+      this.hasEmittedBeforeExit = true;
+      this.process.emit("beforeExit", Number(this.process.exitCode ?? 0));
+    });
+  }
+
+  exit(code: number | string): void {
+    if (!this.isAlive) return;
+    this.process.exitCode = code;
+    if (!this.isExiting) {
+      this.isExiting = true;
+      this.process.emit("exit", Number(code));
+    }
+    this.node.exited(this, Number(this.process.exitCode));
+  }
+
+  /** Delivers a signal. Without a listener, the process ends. */
+  signal(name: NodeJS.Signals): void {
+    this.background(() => {
+      if (!this.process.emit(name, name)) this.node.terminated(this, name);
+    });
+  }
+
+  /** Treats an error that nobody has caught as Node does: the program's listeners get it, or else it crashes. */
+  unhandled(event: Unhandled, error: unknown, promise?: unknown): void {
+    if (!this.isAlive) return;
+    const emitter: NodeJS.EventEmitter = this.process;
+    try {
+      if (event === "unhandledRejection" && emitter.emit(event, error, promise)) return;
+      emitter.emit("uncaughtExceptionMonitor", error, event);
+      if (!emitter.emit("uncaughtException", error, event)) this.node.crashed(this, error);
+    } catch (inListener) {
+      this.node.crashed(this, inListener);
+    }
+  }
+
+  /**
+   * Fails the test, even if the program catches the error.
+   *
+   * @param deed what the program did: "called child_process.spawn()"
+   * @param reason continues the sentence
+   */
+  refuse(deed: string, reason?: string): never {
+    const error = outside(() => new NotSimulatedError(this.name, deed, reason));
+    if (this.isAlive) this.world.fail({ kind: "refusal", node: this.name, error });
+    throw error;
+  }
+
+  /** Called if its code runs although the simulation has not woken it. */
+  wokeByItself(): void {
+    const remedy = "such as an import() or a promise from before simulate(): wait for that first, or use sim.import()";
+    this.world.escaped(new NotSimulatedError(this.name, "went on after waiting for something real", remedy));
+  }
+}

@@ -1,0 +1,35 @@
+import { dirname, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { callersNow } from "../../../crash/library/node-fs/call-site.ts";
+import { originalPlaces } from "../loader/source-maps.ts";
+
+/** The folder of this module's files. In the package, they are one bundle. */
+const OWN_FOLDER = `${dirname(fileURLToPath(import.meta.url)).replace(/\/process$/, "")}/`;
+
+export function isOwnPlace(place: string): boolean {
+  return place.startsWith(OWN_FOLDER);
+}
+
+/** Returns the lines that have led to the current call as `FILE:LINE`, innermost first, without Node's and our own. */
+export function callers(): string[] {
+  return callersNow()().filter((place) => !isOwnPlace(place));
+}
+
+/** Returns a path or a place as it is shown to people: from the working directory, if it lies below that. */
+export function shownPath(path: string): string {
+  const short = relative(process.cwd(), path);
+  return short.startsWith("..") ? path : short;
+}
+
+/** A program did something that the simulation cannot repeat or contain. The message says what, and in which line. */
+export class NotSimulatedError extends Error {
+  override readonly name = "NotSimulatedError";
+
+  constructor(node: string, deed: string, reason = "which is not simulated") {
+    const places = callers();
+    // The module that did it, and the line of the user's own code that led there.
+    const shown = new Set([places[0], places.find((place) => !place.includes("/node_modules/"))]);
+    const lines = [...shown].flatMap((place) => (place === undefined ? [] : shownPath(originalPlaces(place))));
+    super([`${node} ${deed}, ${reason}`, ...lines].join("\n    at "));
+  }
+}

@@ -1,0 +1,90 @@
+import { constants } from "node:os";
+import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import { NamedStream } from "../../sim/random.ts";
+import type { Sim } from "./api.ts";
+import type { Faults } from "./faults/faults.ts";
+import { scheduleRandomFaults } from "./faults/random-faults.ts";
+import type { History } from "./history.ts";
+import { demand, MAX_MILLISECONDS } from "./options.ts";
+import { sleep } from "./patches/timers.ts";
+import { outside } from "./process/current.ts";
+import type { NodeProcess } from "./process/node-process.ts";
+
+/** How long the test waits for a program to listen. Some never do. */
+const START_TIMEOUT = SECOND;
+
+/** Resolves when nodes that have just started are ready for clients. */
+export function whenReady(test: NodeProcess, names: readonly string[]): Promise<void> {
+  const { world } = test;
+  return world.until(test, () => names.every((name) => world.node(name).isReady), START_TIMEOUT);
+}
+
+/** Returns the argument of the test's function. */
+export function createSim(test: NodeProcess, faults: Faults, history: History, seed: number): Sim {
+  const { world } = test;
+  const faultChance = new NamedStream(`${seed}/faults`);
+  const some = (names: readonly string[]): readonly string[] => {
+    demand(names.length > 0, "the arguments", "names of nodes", names);
+    return names;
+  };
+  return {
+    seed,
+    random: new NamedStream(`${seed}/test`),
+    get history() {
+      return history.handOver();
+    },
+    kill(name, signal = "SIGKILL") {
+      demand(signal in constants.signals, "the signal", 'a name such as "SIGTERM"', signal);
+      demand(
+        signal !== "SIGSTOP" && signal !== "SIGCONT",
+        "the signal",
+        "one that ends a process (see pause and resume)",
+        signal,
+      );
+      if (signal === "SIGKILL") faults.kill(name);
+      else faults.signal(name, signal as NodeJS.Signals);
+    },
+    powerLoss: (...names) => some(names).forEach((name) => faults.powerLoss(name)),
+    restart(...names) {
+      for (const name of some(names)) faults.restart(name);
+      return whenReady(test, names);
+    },
+    pause: (name) => void faults.pause(name),
+    resume: (name) => faults.resume(name),
+    partition: (...groups) => void faults.partition(groups.map((group) => [group].flat())),
+    drop: (from, to) => void faults.drop(from, to),
+    heal: () => faults.heal(),
+    resetConnections: (name) => void faults.resetConnections(name),
+    stepClock: (name, by) => faults.stepClock(name, Math.sign(by) * durationOf(Math.abs(by))),
+    async randomFaults(options) {
+      const names = scheduleRandomFaults(world, faults, faultChance, options);
+      faults.schedules++;
+      await sleep(test, durationOf(options.duration));
+      faults.schedules--;
+      await whenReady(test, names);
+    },
+    sleep: async (duration) => void (await sleep(test, durationOf(duration))),
+    listening(name, port) {
+      const node = world.node(name);
+      return world.until(test, () => [...(node.process?.ports.keys() ?? [])].some((each) => each === (port ?? each)));
+    },
+    async exited(name) {
+      const node = world.node(name);
+      await world.until(test, () => !node.machine.running);
+      return node.exitCode;
+    },
+    output(name) {
+      world.node(name);
+      return world.journal.entries.flatMap(({ kind, who, text }) => (kind === "output" && who === name ? text : []));
+    },
+    import: <Module>(specifier: string) => test.loader.import(specifier, world.settings.test.file) as Promise<Module>,
+    record: (operation, action) => history.record(operation, action),
+    check: (model, options) => outside(() => history.check(model, options)),
+  };
+}
+
+function durationOf(milliseconds: number): Duration {
+  const isValid = typeof milliseconds === "number" && milliseconds >= 0 && milliseconds <= MAX_MILLISECONDS;
+  demand(isValid, "the time", `milliseconds from 0 to ${MAX_MILLISECONDS}`, milliseconds);
+  return Math.round(milliseconds * MILLISECOND);
+}

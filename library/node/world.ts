@@ -1,0 +1,94 @@
+import type { Duration } from "../../host/time.ts";
+import { SimulatedNetwork } from "../../sim/network/network.ts";
+import { Simulation } from "../../sim/simulation.ts";
+import type { TraceSink } from "../../sim/trace.ts";
+import { Journal } from "./journal.ts";
+import { nameMessage } from "./net/http-lines.ts";
+import type { Settings } from "./options.ts";
+import { JobDrain } from "./process/drain.ts";
+import type { NodeProcess } from "./process/node-process.ts";
+import { Timeout } from "./process/timers.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
+
+/** Why a run has failed. */
+export interface Failure {
+  /** "test": the test's function threw. "stuck": it did not end. "refusal": something is not simulated. */
+  readonly kind: "test" | "crash" | "exit" | "stuck" | "refusal";
+  readonly node: string;
+  readonly error: unknown;
+}
+
+/** Everything that exists in one run of one seed. */
+export class World {
+  readonly settings: Settings;
+  readonly simulation: Simulation<SimulatedNetwork>;
+  readonly drain = new JobDrain();
+  readonly journal: Journal;
+  /** The user's nodes in their order, and then the machine of the test. */
+  readonly nodes = new Map<string, SimulatedNode>();
+  /** What to do about the real things that the current job has started. */
+  readonly afterJob: (() => void)[] = [];
+  /** What to do after the run, so that Node lets go of its objects. */
+  readonly cleanUps: (() => void)[] = [];
+  failure: Failure | undefined;
+  isOver = false;
+  crashes = 0;
+  private readonly watchers = new Set<() => void>();
+
+  constructor(settings: Settings, seed: string, trace: TraceSink | undefined) {
+    this.settings = settings;
+    this.simulation = new Simulation({
+      seed,
+      // Programs do use Date and Math.random. They get simulated ones.
+      strict: false,
+      trace,
+      network: (kernel) => new SimulatedNetwork(kernel, { profile: settings.network, nameMessage }),
+    });
+    this.journal = new Journal(this.simulation.kernel);
+  }
+
+  /** @throws RangeError if there is no such machine */
+  node(name: string): SimulatedNode {
+    const node = this.nodes.get(name);
+    if (node !== undefined) return node;
+    throw new RangeError(`there is no node ${JSON.stringify(name)}, only ${[...this.nodes.keys()].join(", ")}`);
+  }
+
+  /** Ends the run with a failure, unless it has ended already. */
+  fail(failure: Failure): void {
+    if (!this.isOver) this.failure = failure;
+    this.isOver = true;
+  }
+
+  /** Reports code that runs outside the simulation. That also explains a run in which the test seemed to hang. */
+  escaped(error: Error): void {
+    if (!this.isOver || this.failure?.kind === "stuck") this.failure = { kind: "refusal", node: "", error };
+    this.isOver = true;
+  }
+
+  endJob(): void {
+    for (const action of this.afterJob.splice(0)) action();
+  }
+
+  /** Lets a process wait until a condition on the nodes holds, or until the time is up. */
+  until(waiting: NodeProcess, holds: () => boolean, timeout?: Duration): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        timer?.close();
+        this.watchers.delete(check);
+        waiting.job(resolve);
+      };
+      const check = (): void => {
+        if (holds()) wake();
+      };
+      const timer = timeout === undefined ? undefined : new Timeout(waiting, timeout, wake);
+      this.watchers.add(check);
+      check();
+    });
+  }
+
+  /** Called when a node begins to listen, or ends. */
+  changed(): void {
+    for (const check of this.watchers) check();
+  }
+}

@@ -1,0 +1,87 @@
+import { join } from "node:path";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { fileReplay } from "../../report/replay-command.ts";
+import { storyOfRun } from "../../report/story/story-of-run.ts";
+import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { runPlanOn, type RunReport } from "../../runs/run.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import { planSize } from "../../runs/shrink/items.ts";
+import { shrinkViolation } from "../../runs/shrink/shrink-violation.ts";
+import { RetainedTrace } from "../../sim/trace.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { caseFileName, writeCase } from "../../cli/files/case-file.ts";
+import { OutputError } from "../../cli/files/output-file.ts";
+import { printStory } from "../../cli/reporters/print-story.ts";
+import { textTerminal } from "../../cli/terminal/terminal.ts";
+import { wordFor } from "./subjects.ts";
+
+export interface FailureOptions {
+  /** The folder in which a failing plan is saved. Default: out/cases. */
+  readonly cases?: string;
+  /** The maximum number of runs for shrinking a failing plan. Default: 300. */
+  readonly tries?: number;
+}
+
+const runner = { drain: new NodeDrain(), databases: new PreparedDatabases() };
+
+/** Runs a plan as `faultline run` does when nobody reads the metrics. */
+export function runQuickly(design: Topology, plan: Plan, maxEvents?: number): Promise<RunReport> {
+  return runPlanOn(design, plan, { ...runner, unmeasured: true, ...(maxEvents === undefined ? {} : { maxEvents }) });
+}
+
+/**
+ * Shrinks a failing plan, and tells its story.
+ *
+ * @returns a function that saves the plan, and returns the story with the command that replays it
+ */
+export async function describeFailure(
+  design: Topology,
+  plan: Plan,
+  report: RunReport,
+  options: FailureOptions,
+): Promise<() => string> {
+  const head = `${plan.scenario} on ${plan.topology}, seed ${plan.seed}`;
+  const [first] = report.findings;
+  if (first === undefined) return () => `${head} could not be judged: ${report.failure?.message ?? ""}`;
+  const failing = report.shownBy ?? plan;
+  const small = await smallest(design, failing, report, first, options.tries ?? 300);
+  const trace = new RetainedTrace();
+  const traced = await runPlanOn(design, small, { ...runner, unmeasured: true, trace });
+  const finding = traced.findings.find(({ kind }) => kind === first.kind);
+  if (finding === undefined)
+    return () =>
+      `${head} broke a promise, but not when it was repeated: the design is not deterministic. faultline run finds where the runs part.`;
+  const out = textTerminal();
+  const sizes =
+    small === failing ? "" : `, shrunk from ${planSize(failing)} operations and faults to ${planSize(small)}`;
+  out.write(`${head}${sizes}\n`);
+  const story = await storyOfRun({ topology: design, plan: small, report: traced, trace }, finding, runner);
+  if (story !== undefined) printStory(out, story);
+  const { fingerprint } = traced;
+  return () => `${out.text}\n${replayHint(small, fingerprint, finding, options.cases ?? join("out", "cases"))}`;
+}
+
+async function smallest(
+  design: Topology,
+  plan: Plan,
+  report: RunReport,
+  finding: Finding,
+  budget: number,
+): Promise<Plan> {
+  if (budget === 0) return plan;
+  const run = (candidate: Plan, maxEvents: number): Promise<RunReport> => runQuickly(design, candidate, maxEvents);
+  return (await shrinkViolation(plan, report, finding, { run, budget })).plan;
+}
+
+function replayHint(plan: Plan, fingerprint: string, finding: Finding, folder: string): string {
+  const word = wordFor(plan.topology);
+  const path = join(folder, caseFileName(plan));
+  try {
+    writeCase(path, finding, { fingerprint, plan: { ...plan, topology: word ?? plan.topology } });
+  } catch (error) {
+    if (error instanceof OutputError) return `The plan could not be saved: ${error.message}`;
+    throw error;
+  }
+  return `Replay it: ${fileReplay(path)}${word === undefined ? " --topology FILE-OF-YOUR-DESIGN" : ""}`;
+}

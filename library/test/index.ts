@@ -1,0 +1,190 @@
+/** The public module "faultline/test": runs scenarios and plans from a test of vitest, node:test or jest. */
+import * as fc from "fast-check";
+import { gapMessage } from "../../report/describe-tested.ts";
+import { render } from "../../report/messages/render.ts";
+import { judgeCounts } from "../../runs/agreement.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import { activationsOf, type FaultActivation } from "../../runs/faults/fault-report.ts";
+import { conclusionOf } from "../../runs/gaps.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { parsePlan } from "../../runs/plan-schema.ts";
+import type { Verdict } from "../../runs/run.ts";
+import type { FindingKind } from "../../runs/scenario.ts";
+import { planArbitrary as plansOf } from "../../runs/shrink/plan-arbitrary.ts";
+import { Tally } from "../../runs/tally.ts";
+import type { ScenarioFile } from "../../scenarios/complete-scenario.ts";
+import type { Design } from "../../topologies/design.ts";
+import { checkOperations, checkPlans } from "../../cli/files/check-fit.ts";
+import { problemText } from "../../cli/reporters/wording.ts";
+import { UsageError, wordsOf } from "../../cli/terminal/usage-error.ts";
+import { describeFailure, runQuickly, type FailureOptions } from "./failure.ts";
+import { designNamed, registered, scenarioOf, scenarioAtOnce } from "./subjects.ts";
+
+export type { Design, FindingKind, Plan, ScenarioFile, Verdict };
+
+/** A scenario of Faultline by its name, or your own as an object or by the path of its file. */
+export type ScenarioGiven = string | ScenarioFile;
+/** A design of Faultline by its name, or your own as an object or by the path of its file. */
+export type DesignGiven = string | Design;
+
+export interface AssertOptions extends FailureOptions {
+  /** Default: all of which the scenario expects that they hold. */
+  readonly topology?: DesignGiven;
+  /** The number of seeds. Default: 100. */
+  readonly seeds?: number;
+  /** Default: 1. */
+  readonly firstSeed?: number;
+}
+
+/** A design has broken a promise, the runs have tested nothing, or a scenario or design is invalid. */
+export class FaultlineError extends Error {
+  override readonly name = "FaultlineError";
+}
+
+/**
+ * Runs seeds of a scenario, and resolves if the design has kept all its promises.
+ *
+ * @throws FaultlineError at the first seed that breaks one, with the story of its shrunk plan; also if the runs tested nothing
+ */
+export function assertHolds(given: ScenarioGiven, options: AssertOptions = {}): Promise<void> {
+  return assertSeeds(given, options).catch(withHints);
+}
+
+/** A test runner prints only the message of an error, so that must contain the remedies. */
+function withHints(error: unknown): never {
+  if (!(error instanceof UsageError)) throw error;
+  throw new FaultlineError([error.message, ...error.hints.map((hint) => wordsOf(hint, "en"))].join("\n"));
+}
+
+async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promise<void> {
+  const { seeds = 100, firstSeed = 1, topology } = options;
+  checkCount("seeds", seeds, 1);
+  checkCount("firstSeed", firstSeed, 0);
+  const own = topology === undefined ? undefined : registered(topology);
+  const scenario = await scenarioOf(given);
+  const holding = [...scenario.expectations].flatMap(([id, { kind }]) => (kind === "holds" ? id : []));
+  const ids = own === undefined ? holding : [own];
+  if (ids.length === 0)
+    throw new FaultlineError(`${scenario.name} expects no design to hold; name one as \`topology\``);
+  for (const id of ids) {
+    const design = await designNamed(id);
+    if (typeof given !== "string") checkPlans(scenario.name, scenario, [design]);
+    checkOperations(scenario.name, scenario, design);
+    const tally = new Tally();
+    for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+      const plan = drawPlan(scenario, id, seed);
+      const report = await runQuickly(design, plan);
+      if (report.verdict === "violated" || report.verdict === "failed")
+        throw new FaultlineError((await describeFailure(design, plan, report, options))());
+      tally.add({ ...report, seed, faults: activationsOf(report.faults) });
+    }
+    const { problems } = judgeCounts(tally.counts, { expectation: { kind: "holds" }, firstSeed, whole: true });
+    if (problems.length === 0) continue;
+    const reasons = problems.map((problem) => problemText(problem)).join("; ");
+    throw new FaultlineError(`${scenario.name} on ${id} is undecided: ${reasons}`);
+  }
+}
+
+function checkCount(name: string, value: number, min: number): void {
+  if (!Number.isSafeInteger(value) || value < min)
+    throw new RangeError(`${name} must be a whole number of at least ${min}, got ${String(value)}`);
+}
+
+/** How one run went. */
+export interface PlanResult {
+  /** "unknown" also if no operation succeeded or no promise applied. "failed": the run could not be judged. */
+  readonly verdict: Verdict;
+  readonly findings: readonly { readonly kind: FindingKind; readonly text: string }[];
+  /** Why the run proves less than it was meant to, for example because none of its faults struck. */
+  readonly remarks: readonly string[];
+  /** How many faults of each class were planned, and how many struck. */
+  readonly faults: readonly FaultActivation[];
+  /** What clients did and saw, in order of invocation. */
+  readonly operations: readonly RecordedOperation[];
+  /** The names of the dangerous situations that the run has reached. */
+  readonly marks: readonly string[];
+  readonly fingerprint: string;
+}
+
+/** The plans that come from {@link planArbitrary}, and whether fast-check has got each by shrinking another. */
+const drawn = new WeakMap<Plan, { readonly isShrunk: boolean; readonly options: FailureOptions }>();
+
+/**
+ * Runs one plan and judges it.
+ *
+ * @param options.topology a design to run instead of the one that the plan names
+ */
+export async function runPlan(plan: Plan, options: { readonly topology?: DesignGiven } = {}): Promise<PlanResult> {
+  const id = options.topology === undefined ? plan.topology : registered(options.topology);
+  const design = await designNamed(id).catch(withHints);
+  const origin = drawn.get(plan);
+  const checked = { ...(origin === undefined ? parsePlan(plan) : plan), topology: id };
+  const report = await runQuickly(design, checked);
+  if (origin !== undefined && (report.verdict === "violated" || report.verdict === "failed")) {
+    // fast-check does not wait for the text of a counterexample, so every plan that may become one needs it now.
+    const describe = await describeFailure(design, checked, report, { ...origin.options, tries: 0 });
+    Object.defineProperty(plan, fc.toStringMethod, { value: () => `\n${describe()}\n`, configurable: true });
+  }
+  const { gaps } = conclusionOf(report);
+  // By chance, no fault strikes in some plans. And if an empty plan failed a property, every failure would shrink to it.
+  const isEmpty = origin?.isShrunk !== true && gaps.some(({ kind }) => kind !== "fault-never-fired");
+  const remarks = [...report.undecided, ...gaps.map(gapMessage)].map((message) => render(message));
+  return {
+    verdict: isEmpty ? "unknown" : report.verdict,
+    findings: report.findings.map(({ kind, message }) => ({ kind, text: render(message) })),
+    remarks: report.failure === undefined ? remarks : [report.failure.message],
+    faults: activationsOf(report.faults),
+    operations: report.operations,
+    marks: report.marks,
+    fingerprint: report.fingerprint,
+  };
+}
+
+/**
+ * Creates an arbitrary of fast-check for a scenario's plans. It shrinks by leaving out operations and faults. If
+ * {@link runPlan} has found a violation in the counterexample, fast-check prints its story, with the command that replays it.
+ *
+ * @param given a name or an object
+ */
+export function planArbitrary(
+  given: ScenarioGiven,
+  topology: DesignGiven,
+  options: Pick<FailureOptions, "cases"> = {},
+): fc.Arbitrary<Plan> {
+  try {
+    const scenario = scenarioAtOnce(given);
+    if (typeof given !== "string") checkPlans(scenario.name, scenario, []);
+    return new KnownPlans(plansOf(scenario, registered(topology)), options);
+  } catch (error) {
+    return withHints(error);
+  }
+}
+
+class KnownPlans extends fc.Arbitrary<Plan> {
+  private readonly plans: fc.Arbitrary<Plan>;
+  private readonly options: FailureOptions;
+
+  constructor(plans: fc.Arbitrary<Plan>, options: FailureOptions) {
+    super();
+    this.plans = plans;
+    this.options = options;
+  }
+
+  override generate(random: fc.Random, bias: number | undefined): fc.Value<Plan> {
+    return this.known(this.plans.generate(random, bias), false);
+  }
+
+  override canShrinkWithoutContext(value: unknown): value is Plan {
+    return this.plans.canShrinkWithoutContext(value);
+  }
+
+  override shrink(plan: Plan, context: unknown): ReturnType<fc.Arbitrary<Plan>["shrink"]> {
+    return this.plans.shrink(plan, context).map((smaller) => this.known(smaller, true));
+  }
+
+  private known(plan: fc.Value<Plan>, isShrunk: boolean): fc.Value<Plan> {
+    drawn.set(plan.value, { isShrunk, options: this.options });
+    return plan;
+  }
+}

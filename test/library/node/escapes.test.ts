@@ -1,0 +1,217 @@
+// Everything that these programs aim at is a server on 127.0.0.1 or a temporary file of the test itself.
+import childProcess from "node:child_process";
+import crypto from "node:crypto";
+import dgram from "node:dgram";
+import dns from "node:dns";
+import { EventEmitter, once } from "node:events";
+import fs from "node:fs";
+import net, { type AddressInfo } from "node:net";
+import { join } from "node:path";
+import threads from "node:worker_threads";
+import { expect, onTestFinished, test } from "vitest";
+import { crashTest } from "../../../crash/library/index.ts";
+import { originalOf, type AnyFunction } from "../../../crash/library/node-fs/replace.ts";
+import { simulate } from "../../../library/node/index.ts";
+import { whyUnsupported } from "../../../library/node/supported.ts";
+import { failureOf, folderWith, outputOf, script, valueIn } from "./support/programs.ts";
+
+/** Starts a real server, and returns its port and a function that says how many others have connected to it. */
+async function realServer() {
+  let connections = 0;
+  const server = net.createServer((socket) => socket.end(String(connections++))).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  return { port, visitors: async () => Number((await net.connect(port, "127.0.0.1").toArray()).join("")) };
+}
+
+test.each([
+  [`require("./addon.node")`, "addon.node, a native addon"],
+  [`require("node:child_process").spawnSync("touch", [target])`, "called child_process.spawnSync()"],
+  [
+    `require("node:util").promisify(require("node:child_process").execFile)("touch", [target]).catch(() => {})`,
+    "child processes",
+  ],
+  [`new (require("node:worker_threads").Worker)("", { eval: true })`, "created a worker_threads.Worker"],
+  [`new BroadcastChannel("a")`, "created a BroadcastChannel"],
+  [`require("node:dgram").createSocket("udp4")`, "UDP is not simulated"],
+  [`fetch("https://a/").catch(() => {})`, "TLS is not simulated"],
+  [`require("node:http2").connect("http://a")`, "HTTP/2 is not simulated"],
+  [`require("node:net").createServer().listen(target)`, "listened on the Unix socket"],
+  [`require("node:fs").writeFileSync(target, "")`, "tried to change"],
+  [`require("node:fs").promises.rm(__filename).catch(() => {})`, "tried to change"],
+  [`require("node:fs").watch(__dirname)`, "called fs.watch()"],
+  [`require("node:crypto").generateKeyPairSync("ed25519")`, "random numbers come from OpenSSL"],
+  [`new (require("node:inspector").Session)()`, "used Session of node:inspector"],
+  [`require("node:perf_hooks").monitorEventLoopDelay()`, "a real resource of the type ELDHISTOGRAM"],
+  [`new PerformanceObserver(() => {}).observe({ type: "gc" })`, "called PerformanceObserver.observe()"],
+  [`require("node:fs").openAsBlob(__filename)`, "called fs.openAsBlob()"],
+  [`process.setUncaughtExceptionCaptureCallback(() => {})`, "called process.setUncaughtException"],
+  [`require("node:domain").create()`, "used create of node:domain"],
+  [`for (const end = Date.now() + 1; Date.now() < end; );`, "waits for the clock in a loop"],
+])("%s fails the test with its line, although the program catches the error", async (code, reason) => {
+  const folder = folderWith({
+    "main.cjs": `const target = __dirname + "/target";\ntry { ${code} } catch {}`,
+    "addon.node": "",
+  });
+  const { message } = await failureOf(outputOf({ file: join(folder, "main.cjs") }));
+  expect(message).toContain(reason);
+  expect(message).toContain(`at ${folder}/main.cjs:2\n`);
+  expect(fs.readdirSync(folder).sort()).toEqual(["addon.node", "main.cjs"]);
+});
+
+test("a refusal names the package that is to blame, and the line that called it", async () => {
+  const folder = folderWith({
+    "main.mjs": `import { connect } from "driver";\n\nconnect();`,
+    "node_modules/driver/index.js": `exports.connect = () =>\n  require("node:dgram").createSocket("udp4");`,
+  });
+  const { message } = await failureOf(outputOf({ file: join(folder, "main.mjs") }));
+  expect(message).toContain(`at ${folder}/node_modules/driver/index.js:2\n    at ${folder}/main.mjs:3\n`);
+});
+
+test("no real server is reached: 127.0.0.1 is the simulated machine, and other hosts are refused", async () => {
+  const { port, visitors } = await realServer();
+  const [error] = (await valueIn(() => once(net.connect(port, "127.0.0.1"), "error"))) as [{ code: string }];
+  expect(error.code).toBe("ECONNREFUSED");
+  // For the system, this is the same loopback address. The simulation knows no machine by it.
+  const mapped = "::ffff:127.0.0.1";
+  for (const reach of [
+    () => net.connect(port, mapped),
+    () => fetch(`http://[${mapped}]:${port}/`).catch(() => undefined),
+  ]) {
+    const { message } = await failureOf(valueIn(reach));
+    expect(message).toMatch(
+      /real hosts are out of reach; the simulated ones are test\n +at test\/library\/node\/escapes.test.ts:\d+/,
+    );
+  }
+  expect(await visitors()).toBe(0);
+});
+
+test("a simulated server takes no real port", async () => {
+  const { port, visitors } = await realServer();
+  expect(await valueIn(() => once(net.createServer().listen(port, "127.0.0.1"), "listening"))).toEqual([]);
+  expect(await visitors()).toBe(0);
+});
+
+test("functions of Node that were kept before the test are stopped too", async () => {
+  const folder = folderWith({ kept: "old" });
+  const [kept, target] = [join(folder, "kept"), join(folder, "target")];
+  const [writeFileSync, writeSync, unlinkSync] = [
+    originalOf(fs.writeFileSync),
+    originalOf(fs.writeSync),
+    originalOf(fs.unlinkSync),
+  ];
+  const appendFile = originalOf(fs.promises.appendFile);
+  const [{ spawnSync }, { Worker }, { createSocket }, { lookup }] = [childProcess, threads, dgram, dns];
+  const realTimeout = setTimeout;
+  const { randomBytes } = crypto;
+  const fd = fs.openSync(kept, "r+");
+  const { port } = await realServer();
+  const socket = net.connect(port, "127.0.0.1");
+  onTestFinished(() => {
+    fs.closeSync(fd);
+    socket.destroy();
+  });
+  const uses: [() => unknown, string][] = [
+    [() => writeFileSync(target, ""), "tried to change the real file"],
+    [() => writeSync(fd, "new"), "tried to change the real file"],
+    [() => appendFile(kept, "new"), "tried to change the real file"],
+    [() => unlinkSync(kept), "tried to change the real file"],
+    [() => spawnSync("touch", [target]), "child processes are not simulated"],
+    [
+      () => new Worker(`require("node:fs").writeFileSync(${JSON.stringify(target)}, "")`, { eval: true }),
+      "worker thread",
+    ],
+    [() => (Reflect.get(net, "_createServerHandle") as AnyFunction)("127.0.0.1", 0, 4), "the type TCPSERVERWRAP"],
+    [() => createSocket("udp4").bind(0, "127.0.0.1"), "UDP is not simulated"],
+    [() => lookup("localhost", () => undefined), "sim.import()"],
+    [() => new Promise((done) => realTimeout(done, 0)).then(() => writeFileSync(target, "")), "the real file"],
+    [() => randomBytes(1), "used a real source of random bytes"],
+    [() => socket.write("x"), "a socket from outside this run"],
+  ];
+  for (const [use, reason] of uses) {
+    const caught = async () =>
+      Promise.resolve()
+        .then(use)
+        .catch(() => undefined);
+    await expect(valueIn(caught)).rejects.toThrow(reason);
+  }
+  expect([fs.readdirSync(folder), fs.readFileSync(kept, "utf8"), socket.bytesWritten]).toEqual([["kept"], "old", 0]);
+});
+
+test("a test that waits for something real is told so, and does not go on in the real world", async () => {
+  const { port, visitors } = await realServer();
+  let wake = (): void => undefined;
+  const real = setInterval(() => wake(), 1);
+  onTestFinished(() => clearInterval(real));
+  const goesOn = () => new Promise<void>((resolve) => (wake = resolve)).then(() => net.connect(port, "127.0.0.1"));
+  const { message } = await failureOf(valueIn(goesOn));
+  expect(message).toContain("went on after waiting for something real");
+  expect(await visitors()).toBe(0);
+});
+
+test("the first seed runs twice, and a difference is shown although the test passes", async () => {
+  let runs = 0;
+  const { message } = await failureOf(simulate({ nodes: {} }, () => console.log(`run number ${++runs}`)));
+  expect(message).toMatch(/^Seed 1 does not repeat[^]*first run: .*run number 1[^]*second run: .*run number 2/);
+});
+
+test("globals are restored after a test, also those that a program has changed", async () => {
+  const objects = [
+    globalThis,
+    Date,
+    Math,
+    Array.prototype,
+    process,
+    performance,
+    fs,
+    fs.promises,
+    net.Socket.prototype,
+    dns,
+  ];
+  const look = () => [
+    ...objects.flatMap((object) =>
+      Object.getOwnPropertyNames(object).flatMap((name): unknown[] => [
+        name,
+        Object.getOwnPropertyDescriptor(object, name)?.value,
+      ]),
+    ),
+    ...process.listeners("uncaughtException"),
+    EventEmitter.defaultMaxListeners,
+  ];
+  const node = script(
+    `console.log([].extra); Array.prototype.extra = leaked = globalThis.fetch = globalThis.own = 1; Math.random = null;
+    require("node:events").defaultMaxListeners = 3;`,
+  );
+  // Node fills in some globals when they are first read.
+  await outputOf(script(""));
+  const before = look();
+  expect(await outputOf(node, { seeds: 2 })).toEqual(["undefined"]);
+  await failureOf(valueIn(() => expect.fail()));
+  expect(look().filter((value, at) => !Object.is(value, before[at]))).toEqual([]);
+});
+
+test("crash tests still work after a simulation", async () => {
+  await valueIn(() => fs.writeFileSync("/data/a", ""));
+  const careless = crashTest({
+    workload: ({ folder, saved }) => {
+      fs.writeFileSync(join(folder, "a"), "text");
+      saved("text");
+    },
+    check: ({ folder }) => fs.readFileSync(join(folder, "a"), "utf8"),
+  });
+  await expect(careless).rejects.toThrow("data is damaged");
+});
+
+test.each([
+  ["20.18.3", false],
+  ["20.19.0", true],
+  ["23.1.0", false],
+  ["26.0.0", true],
+  ["28.0.0", false],
+])("Node %s is supported: %s", (node, isSupported) => {
+  const reason = whyUnsupported({ versions: { node }, platform: "linux", isSandboxed: false });
+  expect(reason?.includes(`does not support Node ${node}; use Node 20 from 20.19`)).toBe(
+    isSupported ? undefined : true,
+  );
+});

@@ -1,0 +1,110 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterAll, describe, expect, test } from "vitest";
+import { assertHolds, planArbitrary, runPlan } from "../../../library/test/index.ts";
+import { parseCase } from "../../../runs/case.ts";
+import { single } from "../../../topologies/single/single.ts";
+import { answer } from "../../cli/support/faultline.ts";
+import forgetful from "./forgetful.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-test-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const messageOf = (failing: Promise<unknown>): Promise<string> =>
+  failing.then(
+    () => "it did not fail",
+    (error: unknown) => (error as Error).message,
+  );
+
+describe("assertHolds", () => {
+  test("resolves for a scenario and a design by name, and for both as objects", async () => {
+    await expect(assertHolds("hot-key", { topology: "single", seeds: 3 })).resolves.toBeUndefined();
+    const scenario = { plan: { faults: [{ fault: "kill" as const }] } };
+    await expect(assertHolds(scenario, { topology: { ...single }, seeds: 3 })).resolves.toBeUndefined();
+  });
+
+  test("shrinks a failure, tells its story, and names a command that replays it", async () => {
+    const cases = join(folder, "named");
+    const message = await messageOf(assertHolds("register", { topology: "raft:as-written", cases, tries: 60 }));
+    const [, from, to] = /shrunk from (\d+) operations and faults to (\d+)/.exec(message);
+    expect(Number(to)).toBeLessThan(Number(from));
+    const [, why] = /(Why: .*)/.exec(message);
+    const replayed = await answer(/Replay it: npx faultline (.*)/.exec(message)[1]);
+    expect(replayed.code).toBe(1);
+    expect(replayed.out).toContain(why);
+  });
+
+  test("finds the file of a design that the test has imported, and asks for that of any other", async () => {
+    const cases = join(folder, "own");
+    const message = await messageOf(assertHolds({}, { topology: forgetful, cases }));
+    expect(message).toContain("but no node ever stored it");
+    expect(message).not.toContain("--topology");
+    const saved = parseCase(JSON.parse(readFileSync(join(cases, readdirSync(cases)[0]), "utf8")));
+    expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");
+    const copy = { ...forgetful };
+    expect(await messageOf(assertHolds({}, { topology: copy, cases, tries: 0 }))).toMatch(
+      /--topology FILE-OF-YOUR-DESIGN$/,
+    );
+  });
+
+  test("still tells the story if the plan cannot be saved", async () => {
+    const cases = join(folder, "file");
+    writeFileSync(cases, "");
+    expect(await messageOf(assertHolds({}, { topology: forgetful, cases, tries: 0 }))).toMatch(
+      /Why: [^]*could not be saved/,
+    );
+  });
+
+  test("fails if the runs tested nothing", async () => {
+    const scenario = { plan: { faults: [{ fault: "kill" as const, on: "replica" as const }] } };
+    expect(await messageOf(assertHolds(scenario, { topology: "single", seeds: 2 }))).toMatch(/undecided: .*kill/);
+  });
+
+  test.each([
+    ["hotkey", { topology: "single" }, /did you mean 'hot-key'/i],
+    ["hot-key", { topology: "raft:leese" }, /raft:lease/],
+    ["hot-key", { topology: { summary: "no node" } }, /serve|startNode/],
+    ["hot-key", { topology: "single", seeds: 0 }, /seeds must be a whole number/],
+    [{ plan: { fault: [] } }, { topology: "single" }, /fault/],
+  ])("says what is wrong with %o and %o", async (scenario, options, expected) => {
+    expect(await messageOf(assertHolds(scenario, options))).toMatch(expected);
+  });
+});
+
+describe("runPlan", () => {
+  const holds = async (plan: Parameters<typeof runPlan>[0]): Promise<boolean> =>
+    (await runPlan(plan)).verdict === "holds";
+
+  test("gives the verdict and the fingerprint that the command line gives", async () => {
+    const [plan] = fc.sample(planArbitrary({}, "single"), 1);
+    const { verdict, fingerprint } = await runPlan(JSON.parse(JSON.stringify(plan)) as typeof plan);
+    const file = join(folder, "plan.json");
+    writeFileSync(file, JSON.stringify(plan));
+    const { out } = await answer(`replay ${file}`);
+    expect(out).toContain(`verdict ${verdict} · fingerprint ${fingerprint}`);
+  });
+
+  test("lets a property pass for a sound design", async () => {
+    await expect(
+      fc.assert(fc.asyncProperty(planArbitrary({}, "single"), holds), { numRuns: 5 }),
+    ).resolves.toBeUndefined();
+  });
+
+  test("makes fast-check shrink to a plan that still fails, and print its story", async () => {
+    const cases = join(folder, "property");
+    const message = await messageOf(fc.assert(fc.asyncProperty(planArbitrary({}, forgetful, { cases }), holds)));
+    expect(message).toMatch(/Why: [^]*Replay it: npx faultline replay /);
+    const [file, ...others] = readdirSync(cases);
+    const { plan } = parseCase(JSON.parse(readFileSync(join(cases, file), "utf8")));
+    expect(others).toEqual([]);
+    expect(plan.clients.flatMap(({ steps }) => steps).length).toBeLessThanOrEqual(6);
+  });
+
+  test("does not say that a plan holds in which nothing succeeded", async () => {
+    const [plan] = fc.sample(planArbitrary({}, "single"), 1);
+    const result = await runPlan({ ...plan, clients: plan.clients.map((client) => ({ ...client, steps: [] })) });
+    expect(result).toMatchObject({ verdict: "unknown", remarks: [expect.any(String) as string] });
+  });
+});
