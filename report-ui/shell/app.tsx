@@ -5,7 +5,6 @@ import { LessonScreen } from "../lesson/lesson-screen.tsx";
 import { PairScreen } from "../pair/pair-screen.tsx";
 import { PlaygroundScreen } from "../playground/playground-screen.tsx";
 import { RunScreenFrame } from "../run/run-screen-frame.tsx";
-import { ScenarioScreen } from "../scenario/scenario-screen.tsx";
 import { VerdictsScreen } from "../verdicts/verdicts-screen.tsx";
 import { AskAnotherRun } from "./ask-another-run.tsx";
 import { Header } from "./header.tsx";
@@ -55,8 +54,6 @@ function Screen() {
       return <DocumentScreen report={report} />;
     case "verdicts":
       return report === undefined ? <NoReport /> : <VerdictsScreen report={report} />;
-    case "scenario":
-      return report === undefined ? <NoReport /> : <ScenarioScreen report={report} />;
     case "pair":
       return <PairScreen />;
     case "playground":

@@ -52,11 +52,7 @@ export function Header() {
       </a>
       <nav class="page-nav" aria-label={page.say("page-screens")}>
         {SCREENS.map((screen) => (
-          <a
-            key={screen}
-            href={page.linkTo(screen)}
-            aria-current={(at === "scenario" ? "verdicts" : at) === screen ? "page" : undefined}
-          >
+          <a key={screen} href={page.linkTo(screen)} aria-current={at === screen ? "page" : undefined}>
             {page.say(`screen-${screen}`)}
           </a>
         ))}

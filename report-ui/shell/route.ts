@@ -11,8 +11,8 @@ import { formatPlanAddress, parsePlanAddress, type PlanAddress } from "./plan-ad
 /** The screens about the whole report. */
 export const SCREENS = ["comparison", "playground", "lesson", "document", "verdicts"] as const;
 
-/** "pair" shows two runs, and is reached from one of them. "scenario" is reached from the verdicts. */
-export type ScreenName = (typeof SCREENS)[number] | "pair" | "scenario";
+/** "pair" shows two runs, and is reached from one of them. */
+export type ScreenName = (typeof SCREENS)[number] | "pair";
 
 /** What the reader has chosen on a screen, by name. */
 export type Settings = Readonly<Record<string, string>>;
@@ -32,12 +32,12 @@ export function parseRoute(fragment: string): Route {
   const text = fragment.replace(/^#/, "");
   const [name = "", settings = ""] = text.split("?", 2);
   if (text === "") return { at: "comparison", settings: {} };
-  if (isScreen(name)) {
-    const given = Object.fromEntries(new URLSearchParams(settings));
-    // In older addresses, the table of a scenario is part of the comparison.
-    const isAboutScenario = name === "comparison" && ("scenario" in given || "sort" in given);
-    return { at: isAboutScenario ? "scenario" : name, settings: given };
+  const given = Object.fromEntries(new URLSearchParams(settings));
+  // Older pages had a screen for each scenario, at first as a part of the comparison. The verdicts list the same runs.
+  if (name === "scenario" || (name === "comparison" && ("scenario" in given || "sort" in given))) {
+    return { at: "verdicts", settings: given["scenario"] === undefined ? {} : { text: given["scenario"] } };
   }
+  if (isScreen(name)) return { at: name, settings: given };
   const screen = runScreenNamed(/^run\/(.*)$/.exec(name)?.[1] ?? "");
   try {
     if (screen !== undefined) return { at: "open-run", screen, run: parsePlanAddress(settings) };
@@ -65,5 +65,5 @@ function withSettings(name: string, settings: string): string {
 }
 
 function isScreen(text: string): text is ScreenName {
-  return text === "pair" || text === "scenario" || (SCREENS as readonly string[]).includes(text);
+  return text === "pair" || (SCREENS as readonly string[]).includes(text);
 }

@@ -19,7 +19,6 @@ import { keptCases } from "../../scenarios/kept-cases.ts";
 import type { OpenedRun } from "../run/run-session.ts";
 import { keptRun, knownRunOf } from "../shell/known-runs.ts";
 import { usePage, type Page } from "../shell/page.ts";
-import { formatRoute } from "../shell/route.ts";
 import { ModeName, TopologyName } from "../shell/topology-name.tsx";
 import { ScenarioList } from "./scenario-list.tsx";
 import { ShortFailures } from "./short-failures.tsx";
@@ -174,16 +173,14 @@ function Turned({
   );
 }
 
-/** Names a case without its folder. A scenario is described, and leads to the details of its runs. */
+/** Names a case without its folder. A scenario is also described. */
 function Title({ row: { name, isCase } }: { readonly row: MatrixRow }) {
   const page = usePage();
   if (isCase) return <>{name.slice(name.lastIndexOf("/") + 1)}</>;
   const summary = scenarios.get(name)?.summary;
   return (
     <>
-      <a href={formatRoute({ at: "scenario", settings: { scenario: name } })} title={page.say("matrix-details")}>
-        {name}
-      </a>
+      {name}
       {summary !== undefined && (
         <span class="matrix-summary">{scenarioSummary(name, summary, page.language.value)}</span>
       )}

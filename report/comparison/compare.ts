@@ -2,8 +2,7 @@ import type { Message } from "../../checkers/message.ts";
 import { worstFinding } from "../../runs/tally.ts";
 import { judgedConsistency } from "../judged-consistency.ts";
 import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";
-import { COLUMNS, evaluate, type Column, type ColumnId, type MetricSource } from "./columns.ts";
-import { exposuresOf, type Exposure } from "./exposure.ts";
+import { COLUMNS, evaluate, type Column, type MetricSource } from "./columns.ts";
 import { spreadOf, type Spread } from "./spread.ts";
 
 /** The value of a seed in a column. */
@@ -39,7 +38,6 @@ export interface ComparedMode {
   readonly topology: string;
   readonly entry: SuiteReportEntry;
   readonly consistency: Consistency;
-  readonly exposure: Exposure;
   /** The smallest seed with a violation, if any. */
   readonly smallestSeed: number | undefined;
   readonly cells: readonly Cell[];
@@ -63,19 +61,11 @@ export function comparisonsOf({ entries }: Pick<SuiteReport, "entries">): Compar
     else known.push(entry);
   }
   return [...scenarios]
-    .map(([scenario, of]) => {
-      const exposures = exposuresOf(of);
-      return { scenario, modes: of.map((entry, place) => compareMode(entry, exposures[place] as Exposure)) };
-    })
+    .map(([scenario, of]) => ({ scenario, modes: of.map(compareMode) }))
     .sort((a, b) => b.modes.length - a.modes.length);
 }
 
-/** Returns the value of a mode in a column. */
-export function cellValue({ cells }: ComparedMode, id: ColumnId): number | undefined {
-  return cells.find(({ column }) => column.id === id)?.value;
-}
-
-function compareMode(entry: SuiteReportEntry, exposure: Exposure): ComparedMode {
+function compareMode(entry: SuiteReportEntry): ComparedMode {
   const { topology, counts, metrics, runs = [] } = entry;
   const byName = new Map(metrics.map((metric) => [metric.name, metric]));
   const source: MetricSource = {
@@ -92,7 +82,6 @@ function compareMode(entry: SuiteReportEntry, exposure: Exposure): ComparedMode 
     topology,
     entry,
     consistency: consistencyOf(entry),
-    exposure,
     smallestSeed: violating.length === 0 ? undefined : Math.min(...violating),
     cells: COLUMNS.map((column) => {
       const seeds = runs.flatMap(({ seed, values }) => {

@@ -6,7 +6,7 @@ import { KIBIBYTE, type ColumnId } from "./columns.ts";
 const IN_MILLISECONDS: ReadonlySet<ColumnId> = new Set(["write-p50", "write-p99", "read-p50", "read-p99"]);
 
 /** Returns the unit that all values of a column share, or "" if they have none in common. */
-export function unitOfColumn(column: ColumnId): string {
+function unitOfColumn(column: ColumnId): string {
   return IN_MILLISECONDS.has(column) ? "ms" : "";
 }
 

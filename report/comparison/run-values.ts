@@ -4,7 +4,7 @@ import { COLUMNS, evaluate, type ColumnId } from "./columns.ts";
 /** The values of one run by column. Columns without a value are missing. */
 export type RunValues = Partial<Record<ColumnId, number>>;
 
-/** Values of one run, for a dot in a chart. */
+/** Returns the values of one run, from which `faultline why` names the worst seeds. */
 export function runValues(metrics: RunMetrics): RunValues {
   const byName = new Map(metrics.map(({ name, values }) => [name, values]));
   const source = { runs: 1, distributionOf: (name: string) => byName.get(name) };

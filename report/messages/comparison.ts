@@ -12,14 +12,11 @@ export const comparisonEnglish = {
   "column-bytes-per-operation": "bytes per operation",
   "column-operator-steps": "manual steps",
   "column-parts": "declared parts",
-  "column-exposure": "kinds of faults that struck",
   "hunt-figures": "These are figures of runs with faults, made to find bugs. They do not compare designs.",
   "hunt-figures-instead": "For that, run faultline compare.",
 
   "define-consistency":
     "the consistency the design promises, if every run kept all its promises; otherwise what it violated, and in what share of the runs",
-  "define-exposure":
-    "kinds of faults that struck in the runs; faults that a mode does not claim to tolerate are withheld",
   "define-lost-writes": "writes that were acknowledged, not overwritten, and missing at the end; total of all runs",
   "define-answered-in-faults":
     "share of the operations sent during faults that were answered; those declined because of what is stored, such as a failed compare-and-set, count as answered",
@@ -71,12 +68,10 @@ export const comparisonChinese: Readonly<Record<keyof typeof comparisonEnglish, 
   "column-bytes-per-operation": "每次操作的字节数",
   "column-operator-steps": "人工操作步骤",
   "column-parts": "实现项数",
-  "column-exposure": "实际触发的故障种类",
   "hunt-figures": "这些数值来自为查找缺陷而注入故障的运行，不能用于比较各方案。",
   "hunt-figures-instead": "比较设计请用 faultline compare。",
 
   "define-consistency": "没有违例时，为该模式保证的一致性；否则列出违例及其在运行中的占比",
-  "define-exposure": "各次运行中实际触发的故障种类数；不注入该模式容错范围之外的故障",
   "define-lost-writes": "已确认、未被覆盖、最终却不存在的写入；所有运行合计",
   "define-answered-in-faults":
     "故障期间发起的操作中得到响应的比例；因当前数据不满足条件而被拒绝的操作（如 CAS 不匹配）也算得到响应",

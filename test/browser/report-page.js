@@ -136,7 +136,7 @@ async function violationOf(report) {
   const seed = Math.min(...counts.findings.map((/** @type {any} */ { smallestSeed }) => smallestSeed));
   const replay = await faultline(["replay", scenario, "--topology", topology, "--seed", String(seed)], [1]);
   const [, fingerprint = ""] = /fingerprint ([0-9a-f ]+)/.exec(replay) ?? [];
-  return { topology, seed, fingerprint: fingerprint.trim() };
+  return { scenario, topology, seed, fingerprint: fingerprint.trim() };
 }
 
 /**
@@ -144,7 +144,7 @@ async function violationOf(report) {
  * @param {string} address
  * @param {Awaited<ReturnType<typeof violationOf>>} violation
  */
-async function walk(page, address, { topology, seed, fingerprint }) {
+async function walk(page, address, { scenario, topology, seed, fingerprint }) {
   await page.goto(address);
   for (const { name, lang, back } of LANGUAGES) {
     await page.getByText(name, { exact: true }).click();
@@ -178,12 +178,11 @@ async function walk(page, address, { topology, seed, fingerprint }) {
     await takeLessons(page, address, { name, check, checkAccess });
   }
   await page.getByText("English", { exact: true }).click();
-  await page.click('a[href="#verdicts"]');
-  await page.click('a[href="#scenario?scenario=failover"]');
-  const caution = await page.locator(".scenario-caution").textContent();
-  check("a scenario says that its figures do not compare designs", caution?.includes(textOf("hunt-figures")) === true);
-  await checkAccess(page, "the details of a scenario");
-  await page.locator(`.compare-table a[title="Run seed ${seed} of ${topology}"]`).click();
+  await page.goto(`${address}#scenario?scenario=${scenario}`);
+  await page
+    .locator(".matrix tr", { hasText: topology })
+    .locator(".matrix-cell", { hasText: `#${seed}` })
+    .click();
   await waitForRun(page);
   const shown = await page.locator(".run-facts .mono").textContent();
   check("a violating seed has the same fingerprint as in Node", shown === fingerprint, shown);
@@ -472,7 +471,7 @@ async function visitSmall(browser, address) {
     viewport: { width: 390, height: 844 },
   });
   const { page } = await openPage(dark);
-  for (const screen of ["comparison", "document", "verdicts", "scenario", "playground", "lesson"]) {
+  for (const screen of ["comparison", "document", "verdicts", "playground", "lesson"]) {
     await page.goto(`${address}#${screen}`);
     await page.waitForSelector("h1");
     await checkSmall(page, screen);

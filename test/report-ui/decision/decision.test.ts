@@ -106,7 +106,9 @@ describe("an address", () => {
     });
   });
 
-  test("of an older page that names a scenario opens its details", () => {
-    expect(parseRoute("#comparison?scenario=failover")).toEqual({ at: "scenario", settings: { scenario: "failover" } });
+  test("of an older page that names a scenario opens its verdicts", () => {
+    for (const hash of ["#comparison?scenario=failover", "#scenario?scenario=failover&sort=-write-p50"]) {
+      expect(parseRoute(hash)).toEqual({ at: "verdicts", settings: { text: "failover" } });
+    }
   });
 });
