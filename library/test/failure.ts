@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { render } from "../../report/messages/render.ts";
 import { fileReplay } from "../../report/replay-command.ts";
 import { storyOfRun } from "../../report/story/story-of-run.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
@@ -41,9 +42,9 @@ export async function describeFailure(
   report: RunReport,
   options: FailureOptions,
 ): Promise<() => string> {
-  const head = `${plan.scenario} on ${plan.topology}, seed ${plan.seed}`;
+  const head = headOf(plan);
   const [first] = report.findings;
-  if (first === undefined) return () => `${head} could not be judged: ${report.failure?.message ?? ""}`;
+  if (first === undefined) return describeBriefly(plan, report, options);
   const failing = report.shownBy ?? plan;
   const small = await smallest(design, failing, report, first, options.tries ?? 300);
   const trace = new RetainedTrace();
@@ -59,7 +60,19 @@ export async function describeFailure(
   const story = await storyOfRun({ topology: design, plan: small, report: traced, trace }, finding, runner);
   if (story !== undefined) printStory(out, story);
   const { fingerprint } = traced;
-  return () => `${out.text}\n${replayHint(small, fingerprint, finding, options.cases ?? join("out", "cases"))}`;
+  return () => `${out.text}\n${replayHint(small, fingerprint, finding, options)}`;
+}
+
+/** Like {@link describeFailure}, but without further runs: it names the finding, and leaves the story to the replay. */
+export function describeBriefly(plan: Plan, report: RunReport, options: FailureOptions): () => string {
+  const { fingerprint, failure } = report;
+  const [finding] = report.findings;
+  if (finding === undefined) return () => `${headOf(plan)} could not be judged: ${failure?.message ?? ""}`;
+  return () => `${headOf(plan)}\n${render(finding.message)}\n${replayHint(plan, fingerprint, finding, options)}`;
+}
+
+function headOf({ scenario, topology, seed }: Plan): string {
+  return `${scenario} on ${topology}, seed ${seed}`;
 }
 
 async function smallest(
@@ -74,9 +87,9 @@ async function smallest(
   return (await shrinkViolation(plan, report, finding, { run, budget })).plan;
 }
 
-function replayHint(plan: Plan, fingerprint: string, finding: Finding, folder: string): string {
+function replayHint(plan: Plan, fingerprint: string, finding: Finding, options: FailureOptions): string {
   const word = wordFor(plan.topology);
-  const path = join(folder, caseFileName(plan));
+  const path = join(options.cases ?? join("out", "cases"), caseFileName(plan));
   try {
     writeCase(path, finding, { fingerprint, plan: { ...plan, topology: word ?? plan.topology } });
   } catch (error) {

@@ -18,7 +18,8 @@ import type { Design } from "../../topologies/design.ts";
 import { checkOperations, checkPlans } from "../../cli/files/check-fit.ts";
 import { problemText } from "../../cli/reporters/wording.ts";
 import { UsageError, wordsOf } from "../../cli/terminal/usage-error.ts";
-import { describeFailure, runQuickly, type FailureOptions } from "./failure.ts";
+import { describeBriefly, describeFailure, runQuickly, type FailureOptions } from "./failure.ts";
+import { KnownPlans, originOf } from "./known-plans.ts";
 import { designNamed, registered, scenarioOf, scenarioAtOnce } from "./subjects.ts";
 
 export type { Design, FindingKind, Plan, ScenarioFile, Verdict };
@@ -107,9 +108,6 @@ export interface PlanResult {
   readonly fingerprint: string;
 }
 
-/** The plans that come from {@link planArbitrary}, and whether fast-check has got each by shrinking another. */
-const drawn = new WeakMap<Plan, { readonly isShrunk: boolean; readonly options: FailureOptions }>();
-
 /**
  * Runs one plan and judges it.
  *
@@ -118,17 +116,23 @@ const drawn = new WeakMap<Plan, { readonly isShrunk: boolean; readonly options: 
 export async function runPlan(plan: Plan, options: { readonly topology?: DesignGiven } = {}): Promise<PlanResult> {
   const id = options.topology === undefined ? plan.topology : registered(options.topology);
   const design = await designNamed(id).catch(withHints);
-  const origin = drawn.get(plan);
+  const origin = originOf(plan);
   const checked = { ...(origin === undefined ? parsePlan(plan) : plan), topology: id };
   const report = await runQuickly(design, checked);
   if (origin !== undefined && (report.verdict === "violated" || report.verdict === "failed")) {
-    // fast-check does not wait for the text of a counterexample, so every plan that may become one needs it now.
-    const describe = await describeFailure(design, checked, report, { ...origin.options, tries: 0 });
+    // A story costs several runs, so only the plans get one with which fast-check usually ends: the minimal one, and
+    // the first that fails, in case it does not shrink.
+    const { kind, search } = origin;
+    const describe =
+      kind === "minimal" || !search.hasFailed
+        ? await describeFailure(design, checked, report, { ...search.options, tries: 0 })
+        : describeBriefly(checked, report, search.options);
+    search.hasFailed = true;
     Object.defineProperty(plan, fc.toStringMethod, { value: () => `\n${describe()}\n`, configurable: true });
   }
   const { gaps } = conclusionOf(report);
   // By chance, no fault strikes in some plans. And if an empty plan failed a property, every failure would shrink to it.
-  const isEmpty = origin?.isShrunk !== true && gaps.some(({ kind }) => kind !== "fault-never-fired");
+  const isEmpty = (origin?.kind ?? "drawn") === "drawn" && gaps.some(({ kind }) => kind !== "fault-never-fired");
   const remarks = [...report.undecided, ...gaps.map(gapMessage)].map((message) => render(message));
   return {
     verdict: isEmpty ? "unknown" : report.verdict,
@@ -158,33 +162,5 @@ export function planArbitrary(
     return new KnownPlans(plansOf(scenario, registered(topology)), options);
   } catch (error) {
     return withHints(error);
-  }
-}
-
-class KnownPlans extends fc.Arbitrary<Plan> {
-  private readonly plans: fc.Arbitrary<Plan>;
-  private readonly options: FailureOptions;
-
-  constructor(plans: fc.Arbitrary<Plan>, options: FailureOptions) {
-    super();
-    this.plans = plans;
-    this.options = options;
-  }
-
-  override generate(random: fc.Random, bias: number | undefined): fc.Value<Plan> {
-    return this.known(this.plans.generate(random, bias), false);
-  }
-
-  override canShrinkWithoutContext(value: unknown): value is Plan {
-    return this.plans.canShrinkWithoutContext(value);
-  }
-
-  override shrink(plan: Plan, context: unknown): ReturnType<fc.Arbitrary<Plan>["shrink"]> {
-    return this.plans.shrink(plan, context).map((smaller) => this.known(smaller, true));
-  }
-
-  private known(plan: fc.Value<Plan>, isShrunk: boolean): fc.Value<Plan> {
-    drawn.set(plan.value, { isShrunk, options: this.options });
-    return plan;
   }
 }

@@ -37,10 +37,13 @@ class PlanArbitrary extends fc.Arbitrary<Plan> {
   }
 
   override shrink(plan: Plan): fc.Stream<fc.Value<Plan>> {
-    const values = valuesOf(smallerPlans(plan));
-    // The user chooses the version of fast-check. Version 5 has no Stream, and takes the iterator itself.
-    return Object.hasOwn(fc, "Stream") ? new fc.Stream(values) : (values as unknown as fc.Stream<fc.Value<Plan>>);
+    return streamOf(valuesOf(smallerPlans(plan)));
   }
+}
+
+/** The user chooses the version of fast-check. Version 5 has no Stream, and takes the iterator itself. */
+export function streamOf<T>(values: IterableIterator<T>): fc.Stream<T> {
+  return Object.hasOwn(fc, "Stream") ? new fc.Stream(values) : (values as unknown as fc.Stream<T>);
 }
 
 function* valuesOf(plans: Iterable<Plan>): Generator<fc.Value<Plan>> {

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { assertHolds, planArbitrary, runPlan } from "../../../library/test/index.ts";
 import { parseCase } from "../../../runs/case.ts";
 import { single } from "../../../topologies/single/single.ts";
+import type { Topology } from "../../../topologies/topology.ts";
 import { answer } from "../../cli/support/faultline.ts";
 import forgetful from "./forgetful.ts";
 
@@ -100,6 +101,42 @@ describe("runPlan", () => {
     const { plan } = parseCase(JSON.parse(readFileSync(join(cases, file), "utf8")));
     expect(others).toEqual([]);
     expect(plan.clients.flatMap(({ steps }) => steps).length).toBeLessThanOrEqual(6);
+  });
+
+  test(
+    "tells the story of the first and the last failing plan, and runs all between them once",
+    { tags: ["slow"] },
+    async () => {
+      let clients = 0;
+      const counting: Topology = { ...forgetful, connect: (...given) => (clients++, forgetful.connect(...given)) };
+      const repeated: boolean[] = [];
+      const plans = planArbitrary({}, counting, { cases: join(folder, "counted") });
+      const property = fc.asyncProperty(plans, async (plan) => {
+        const start = clients;
+        await runPlan({ ...plan });
+        const once = clients - start;
+        const isHeld = await holds(plan);
+        if (!isHeld) repeated.push(clients - start > 2 * once);
+        return isHeld;
+      });
+      await fc.check(property, { seed: 1 });
+      expect(repeated.length).toBeGreaterThan(2);
+      expect(repeated).toEqual(repeated.map((_, index) => index === 0 || index === repeated.length - 1));
+    },
+  );
+
+  test("tells the story when fast-check repeats a counterexample, and the finding if it is interrupted", async () => {
+    const plans = planArbitrary({}, forgetful, { cases: join(folder, "limited") });
+    const interrupted = await fc.check(fc.asyncProperty(fc.limitShrink(plans, 8), holds), { seed: 1 });
+    expect(interrupted.numShrinks).toBeGreaterThan(0);
+    const brief = fc.defaultReportMessage(interrupted);
+    expect(brief).not.toContain("Why: ");
+    const { findings, fingerprint } = await runPlan({ ...interrupted.counterexample[0] });
+    expect(brief).toContain(findings[0].text);
+    const [, file] = /Replay it: npx faultline replay (\S+)/.exec(brief);
+    expect(JSON.parse(readFileSync(String(file), "utf8"))).toMatchObject({ fingerprint });
+    const again = { seed: 1, path: interrupted.counterexamplePath, endOnFailure: true };
+    expect(await messageOf(fc.assert(fc.asyncProperty(plans, holds), again))).toContain("Why: ");
   });
 
   test("does not say that a plan holds in which nothing succeeded", async () => {
