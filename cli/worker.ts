@@ -1,6 +1,7 @@
 import { setEnvironmentData } from "node:worker_threads";
 import { runPlan } from "../scenarios/run-plan.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
+import { countedData } from "../runs/data-tally.ts";
 import { drawPlan } from "../runs/draw-plan.ts";
 import { activationsOf } from "../runs/faults/fault-report.ts";
 import type { Plan } from "../runs/plan.ts";
@@ -49,6 +50,7 @@ function summary(seed: number, report: RunReport): Omit<SeedResult, "seconds"> {
   return {
     seed,
     verdict,
+    data: countedData(report.data),
     findings,
     faults: activationsOf(report.faults),
     tested: failure === undefined ? report.tested : undefined,

@@ -1,4 +1,6 @@
 import { judgeCounts } from "../runs/agreement.ts";
+import { DataTally, type CountedData } from "../runs/data-tally.ts";
+import { UNJUDGED } from "../runs/judge/data-outcome.ts";
 import { MarksTally } from "../runs/marks.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
@@ -13,6 +15,8 @@ export const LISTED_RUNS = 20;
 
 /** The result of one run, as an entry counts it. */
 export interface RecordedRun extends CountedRun {
+  /** Undefined if the run could not be judged. */
+  readonly data?: CountedData;
   /** Why the run could not be judged. */
   readonly failure: { readonly message: string } | undefined;
   readonly metrics: RunMetrics;
@@ -46,6 +50,7 @@ export class EntryRecord {
   seconds = 0;
   private readonly subject: EntrySubject;
   private readonly tally = new Tally();
+  private readonly data = new DataTally();
   private readonly metrics = new MetricsTally();
   private readonly marks = new MarksTally();
   private unexpected: UnexpectedRun[] = [];
@@ -62,6 +67,7 @@ export class EntryRecord {
   /** @returns whether the run was unexpected */
   add(run: RecordedRun): boolean {
     this.tally.add(run);
+    this.data.add(run.seed, run.fingerprint, run.data ?? UNJUDGED);
     this.metrics.add(run.seed, run.metrics);
     this.marks.add(run.seed, run.marks ?? []);
     const { seed, verdict, findings, fingerprint, failure } = run;
@@ -97,6 +103,7 @@ export class EntryRecord {
   /** Adds the results of another machine for other seeds of the same subject. */
   merge(other: SuiteReportEntry): void {
     this.tally.merge(other.counts);
+    if (other.data !== undefined) this.data.merge(other.data);
     this.metrics.merge(other.metrics);
     this.marks.merge(other.marks ?? []);
     this.listed?.push(...(other.runs ?? []));
@@ -111,6 +118,7 @@ export class EntryRecord {
     const { counts } = this.tally;
     const { seeds, verdicts, findings, faults } = counts;
     const { metrics } = this.metrics;
+    const data = this.data.summary;
     const marks = this.marks.counts;
     const judged = judgeCounts(
       // A saved case shows that one failure is gone, and to refuse its few operations may be the cure. Whether the design
@@ -130,6 +138,7 @@ export class EntryRecord {
       expectation: expectation.kind === "holds" ? expectation : { ...expectation, also: [...expectation.also] },
       firstSeed,
       planned,
+      ...(data === undefined ? {} : { data }),
       counts: { ...counts, findings: [...findings], faults: [...faults] },
       agreement: judged.agreement,
       problems: [...judged.problems],

@@ -3,6 +3,8 @@ import { MessageError } from "./messages/message-error.ts";
 import { measurementsSchema } from "../evaluation/saved/measurements.ts";
 import type { Problem } from "../runs/agreement.ts";
 import { COLUMN_IDS } from "./comparison/columns.ts";
+import type { DataSummary } from "../runs/data-tally.ts";
+import { DATA_STATES, HARMS, UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
 import type { MarkCount } from "../runs/marks.ts";
 import { claimSchema, tableSchema } from "./claims-schema.ts";
 import { checkedBuckets, DistributionError } from "../runs/metrics/distribution.ts";
@@ -68,6 +70,21 @@ const counts = v.strictObject({
   /** Missing if no run was judged, and in reports of builds that did not record it. */
   tested: v.exactOptional(tested),
 });
+
+const dataRuns = { runs: count, smallestSeed: count, fingerprint: v.string() };
+const stateCount = {
+  state: v.picklist(DATA_STATES),
+  reason: v.exactOptional(v.picklist(UNTESTED_REASONS)),
+  ...dataRuns,
+};
+
+/** What happened to the data; see runs/data-tally.ts. */
+const data = v.strictObject({
+  ...stateCount,
+  harm: v.exactOptional(v.picklist(HARMS)),
+  states: rows(stateCount),
+  harms: rows({ harm: v.picklist(HARMS), allowed: v.boolean(), ...dataRuns }),
+}) satisfies v.GenericSchema<unknown, DataSummary>;
 
 const problem = v.variant("kind", [
   v.strictObject({ kind: v.literal("failed-runs"), runs: count }),
@@ -173,6 +190,8 @@ const entry = v.strictObject({
   firstSeed: count,
   /** The number of seeds planned for all shards together; null for as many as the time allows. */
   planned: v.nullable(count),
+  /** Missing without runs, and in reports of builds that did not record it. */
+  data: v.exactOptional(data),
   counts,
   agreement: v.picklist(["met", "undecided", "missed"]),
   problems: v.array(problem),

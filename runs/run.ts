@@ -6,7 +6,7 @@
  *    machine for each client (`client.ts`), one for the verifier (`verifier.ts`), and the nemesis, which strikes with
  *    faults (`faults/`).
  * 3. The simulation runs through its phases (`phases.ts`). Every operation is recorded (`operation-log.ts`).
- * 4. `judge/` compares what was recorded with what the topology promises, and `metrics/` measures it.
+ * 4. `judge/` finds what happened to the data and compares it with what the topology promises; `metrics/` measures it.
  * 5. {@link runPlanOn} returns all this as a {@link RunReport}. `tally.ts` counts the reports of many seeds.
  * 6. `gaps.ts` decides whether the runs tested anything (`tested.ts`), and `agreement.ts` whether they went as expected.
  */
@@ -22,13 +22,16 @@ import type { Cluster } from "./cluster.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import { definitionOf } from "./faults/fault-table.ts";
 import { EffectWatch } from "./effect-watch.ts";
+import { conclusionOf } from "./gaps.ts";
 import { InvariantWatch } from "./invariant-watch.ts";
 import { withNamedClients } from "./judge/client-names.ts";
+import { dataOutcomeOf, UNJUDGED, type DataOutcome } from "./judge/data-outcome.ts";
 import { brokenInvariants, judge, OBSERVED_KINDS } from "./judge/judge.ts";
 import { loneOutage } from "./judge/lone-outage.ts";
 import type { CheckBudget } from "./judge/order.ts";
 import { completionsOf, undisturbedSteps } from "./judge/refused-steps.ts";
 import { hasInvalidStep } from "./judge/unread-messages.ts";
+import { REASON_OF_GAP } from "./judge/untested-data.ts";
 import { fullLoad } from "./load/load.ts";
 import { PreparedDatabases } from "./load/prepared-database.ts";
 import { GLYPH_KINDS, marksReached } from "./marks.ts";
@@ -101,6 +104,9 @@ export interface RunFailure {
 export type Verdict = "holds" | "violated" | "excused" | "unknown" | "failed";
 
 export interface RunReport {
+  /** What happened to the data. */
+  readonly data: DataOutcome;
+  /** Whether the mode kept its own promises. */
   readonly verdict: Verdict;
   /** What is wrong; of an excused run, what is excused. */
   readonly findings: readonly Finding[];
@@ -147,7 +153,15 @@ export async function runPlanOn(topology: Topology, plan: Plan, given: RunPlanOp
   const fair = { ...plan, unbounded: false, faults: plan.faults.filter((fault) => !beyond.has(fault)) };
   // The second run is never shown, so it needs neither trace nor steps.
   const { trace: _trace, steps: _steps, onStep: _onStep, ...rest } = options;
-  const again = await runOnce(topology, fair, rest);
+  const judged = comparedWithFair(report, await runOnce(topology, fair, rest), fair);
+  // A harm that takes those faults is not one that the mode promised to prevent.
+  const isOwn = judged.verdict === "violated" && judged.shownBy === undefined;
+  const harms = report.data.harms.map((harm) => ({ ...harm, allowed: harm.allowed || !isOwn }));
+  return { ...judged, data: dataOutcomeOf(judged.verdict, harms) };
+}
+
+/** Judges a violated run by the run of the same plan without the faults that went beyond the fault model. */
+function comparedWithFair(report: RunReport, again: RunReport, fair: Plan): RunReport {
   if (again.verdict === "holds") return { ...report, verdict: "excused" };
   if (again.verdict !== "violated") {
     const { verdict, failure, undecided } = again;
@@ -219,6 +233,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
     operations,
     marks,
     tested: NOTHING_TESTED,
+    data: UNJUDGED,
   };
   const failure = clientFailure(crashes, cluster) ?? runFailure(result);
   if (failure !== undefined) return { verdict: "failed", findings: [], undecided: [], failure, ...common, metrics: [] };
@@ -229,6 +244,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
       undecided: [],
       failure,
       ...common,
+      data: { state: "broken", harms: [] },
       metrics: [],
     };
   }
@@ -253,7 +269,7 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
       metrics: measureRun(remains, ANSWERS),
     };
   }
-  const { findings, undecided, promises } = judge({
+  const { findings, undecided, promises, harms, blindSpot } = judge({
     topology,
     unbounded: faults.some(({ beyond }) => beyond),
     operations,
@@ -284,7 +300,14 @@ async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions):
   const metrics = options.unmeasured === true ? [] : measureRun(remains);
   const tested = testedBy({ topology, plan, promises, operations, faults });
   const named = withNamedClients(findings, operations, plan);
-  return { verdict, findings: named, undecided, failure, ...common, tested, metrics };
+  const namedHarms = harms.map(({ evidence, ...harm }) => {
+    const [finding = evidence.finding] = withNamedClients([evidence.finding], operations, plan);
+    return { ...harm, evidence: { ...evidence, finding } };
+  });
+  const [gap] = conclusionOf({ verdict, faults, tested }).gaps;
+  const reason = verdict === "holds" ? (blindSpot ?? (gap && REASON_OF_GAP[gap.kind])) : undefined;
+  const data = dataOutcomeOf(verdict, namedHarms, reason);
+  return { verdict, findings: named, undecided, failure, ...common, data, tested, metrics };
 }
 
 /** True time at which the first of these faults struck; Infinity if none did. */

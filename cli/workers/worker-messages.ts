@@ -5,6 +5,7 @@ import type { RunFailure, Verdict } from "../../runs/run.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import type { FromThread } from "./watched-thread.ts";
 import type { FaultActivation } from "../../runs/faults/fault-report.ts";
+import type { CountedData } from "../../runs/data-tally.ts";
 import type { Tested } from "../../runs/tested.ts";
 
 /** A job that runs one seed. */
@@ -31,6 +32,8 @@ export interface SeedJob {
 export interface SeedResult {
   readonly seed: number;
   readonly verdict: Verdict;
+  /** Undefined if the watchdog ended the run. */
+  readonly data?: CountedData;
   /** The findings, one for each kind. */
   readonly findings: readonly { readonly kind: FindingKind; readonly claim: string | undefined }[];
   readonly faults: readonly FaultActivation[];

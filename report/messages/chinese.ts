@@ -11,6 +11,7 @@ import { comparisonChinese } from "./comparison.ts";
 import type { Catalogue } from "./english.ts";
 import { consoleChinese } from "./console.ts";
 import { crashChinese } from "./crash.ts";
+import { dataChinese } from "./data.ts";
 import { decisionChinese } from "./decision.ts";
 import { designsChinese } from "./designs.ts";
 import { diffChinese } from "./diff.ts";
@@ -244,6 +245,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...storedChinese,
   ...storyChinese,
   ...storyScreenChinese,
+  ...dataChinese,
   ...testedChinese,
   ...traceChinese,
   ...tracesChinese,

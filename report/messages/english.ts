@@ -10,6 +10,7 @@ import { claimFactsEnglish } from "./claim-facts.ts";
 import { correctionsEnglish } from "./corrections.ts";
 import { mechanismsEnglish } from "./mechanisms.ts";
 import { crashEnglish } from "./crash.ts";
+import { dataEnglish } from "./data.ts";
 import { decisionEnglish } from "./decision.ts";
 import { designsEnglish } from "./designs.ts";
 import { diffEnglish } from "./diff.ts";
@@ -259,6 +260,7 @@ const messages = {
   ...storedEnglish,
   ...storyEnglish,
   ...storyScreenEnglish,
+  ...dataEnglish,
   ...testedEnglish,
   ...traceEnglish,
   ...tracesEnglish,

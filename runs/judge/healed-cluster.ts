@@ -56,9 +56,9 @@ export function undoneReads(
     }));
 }
 
-/** Finds nodes that hold different data at the same position, or did not converge in time. */
-export function divergence(within: Duration, { healing, time, finished }: Evidence, undecided: Message[]): Finding[] {
-  if (healing?.recovered === undefined || healing.converged !== undefined) return [];
+/** Finds two nodes that hold different data at the same position. */
+export function divergedReplicas({ healing, time }: Evidence): Finding[] {
+  if (healing === undefined || healing.converged !== undefined) return [];
   const { replicas } = healing;
   for (const { node: host, position, digest } of replicas) {
     const other = replicas.find((each) => each.position === position && each.digest !== digest);
@@ -66,6 +66,16 @@ export function divergence(within: Duration, { healing, time, finished }: Eviden
     const params = { host, other: other.node, epoch: epochOf(position), place: placeOf(position) };
     return [findingAt("divergence", host, time, params)];
   }
+  return [];
+}
+
+/** Finds nodes that hold different data at the same position, or did not converge in time. */
+export function divergence(within: Duration, evidence: Evidence, undecided: Message[]): Finding[] {
+  const { healing, time, finished } = evidence;
+  if (healing?.recovered === undefined || healing.converged !== undefined) return [];
+  const diverged = divergedReplicas(evidence);
+  if (diverged.length > 0) return diverged;
+  const { replicas } = healing;
   const since = time - healing.at - healing.recovered;
   if (!finished && since < within) {
     undecided.push({ id: "unknown-cut-short", params: { time: since, within } });

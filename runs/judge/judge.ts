@@ -8,16 +8,15 @@ import { staleVersions, unflushedReads, type DurableVersion } from "../../checke
 import { describeError } from "../../sim/failure.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
-import type { RecordedOperation } from "../operation-log.ts";
-import { WORKLOAD_KINDS } from "../plan.ts";
 import type { Finding } from "../scenario.ts";
 import type { PromiseCount } from "../tested.ts";
-import { disorderedScans } from "./disordered-scans.ts";
+import type { FoundHarm, UntestedReason } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt, findingFrom, findingOf } from "./findings.ts";
 import { answersOfFormerPrimaries, CHANGES_OF_PRIMARY } from "./former-primaries.ts";
 import { divergence, lostChanges, missingRecovery, undoneReads } from "./healed-cluster.ts";
-import { disorderKind, orderOf } from "./order.ts";
+import { findHarms } from "./harms.ts";
+import { OrderSearch } from "./order-search.ts";
 import { givenUpData, GIVING_UP } from "./given-up-data.ts";
 import { laggingAnswers } from "./lagging-answers.ts";
 import { neverCleanedUp } from "./leftovers.ts";
@@ -27,12 +26,11 @@ import { isBinding, promiseStatuses } from "./promise-status.ts";
 import { refusedReads } from "./refused-reads.ts";
 import { incompleteSteps, OPERATORS_EVENTS, refusedSteps } from "./refused-steps.ts";
 import { LEFT_BEHIND, overdueAnswers, unservedWhenCalm } from "./service.ts";
-import { classifyScans, doubtful, registerHistory } from "./registers.ts";
+import { classifyScans, describeChange, doubtful, registerHistory } from "./registers.ts";
 import { UNREADABLE, unreadMessages } from "./unread-messages.ts";
+import { blindSpotOf } from "./untested-data.ts";
 import { untruePositions } from "./untrue-positions.ts";
 import { boundsAsked, epochsBegun, epochsOf, keptPromises, withReads } from "./views.ts";
-import { wronglyOverdrawn } from "../../checkers/workloads/impossible-balances.ts";
-import { wrongRefusals } from "../../checkers/workloads/wrong-refusals.ts";
 
 /** The kinds of trace events that judging needs; a run that keeps no trace keeps at least these. */
 export const OBSERVED_KINDS: readonly string[] = [
@@ -54,6 +52,10 @@ export interface Judgement {
   readonly undecided: readonly Message[];
   /** Which promises were judged, and why the others were not. */
   readonly promises: readonly PromiseCount[];
+  /** What happened to the data, whatever the mode promises. */
+  readonly harms: readonly FoundHarm[];
+  /** Why the history could not have shown harm; undefined if it could. */
+  readonly blindSpot: UntestedReason | undefined;
 }
 
 /**
@@ -65,7 +67,8 @@ export function judge(evidence: Evidence): Judgement {
   const promises = topology.promises.filter((promise) => isBinding(promise, evidence));
   const undecided: Message[] = [];
   const registers = registerHistory(evidence.operations);
-  const findings = promises.flatMap((promise) => brokenPromise(promise, evidence, registers, undecided));
+  const orders = new OrderSearch(evidence);
+  const findings = promises.flatMap((promise) => brokenPromise(promise, evidence, registers, orders, undecided));
   if (!unbounded) {
     // A wrong value says more than the position that goes with it.
     if (findings.length === 0) findings.push(...laggingAnswers(evidence));
@@ -78,7 +81,12 @@ export function judge(evidence: Evidence): Judgement {
     if (!evidence.clientsFinished && !unrecovered) findings.push(unfinished(evidence));
   }
   findings.sort((a, b) => a.time - b.time || (a.operation ?? 0) - (b.operation ?? 0));
-  return { findings, undecided, promises: promiseStatuses(evidence) };
+  // A search that no promise asked for does not change the verdict if it ends without an answer.
+  const unanswered: Message[] = [];
+  const disorder = (): Finding[] => [...orders.disorderOfAll(unanswered), ...incompleteAnswers(evidence)];
+  const harms = findHarms(evidence, { registers, findings, disorder });
+  const blindSpot = unanswered.length > 0 ? "undecided" : blindSpotOf(evidence, registers);
+  return { findings, undecided, promises: promiseStatuses(evidence), harms, blindSpot };
 }
 
 /** Returns a finding for each step invariant that did not hold. */
@@ -109,6 +117,7 @@ function brokenPromise(
   promise: ModePromise,
   evidence: Evidence,
   registers: readonly Operation[],
+  orders: OrderSearch,
   undecided: Message[],
 ): Finding[] {
   const { operations, observed } = evidence;
@@ -121,19 +130,8 @@ function brokenPromise(
       return firstOfEach(foreignValues(doubtful(registers))).map(({ read }) =>
         findingOf("foreign-value", read, operations, { value: describeValue(read.value) }),
       );
-    case "linearizable": {
-      const covered = promise.of === "primary" ? withReads(operations, ({ role }) => role === "primary") : operations;
-      const groups = promise.between === "failovers" ? epochsOf(covered) : [covered];
-      // A refusal has no position that would tell its epoch.
-      const refused =
-        promise.between === undefined ? [...wrongRefusals(operations), ...wronglyOverdrawn(operations)] : [];
-      return [
-        ...groups.flatMap((group) => disorder(group, evidence, undecided)),
-        ...[...refused, ...disorderedScans(covered)].map((violation) =>
-          findingFrom("nonlinearizable", violation, operations),
-        ),
-      ];
-    }
+    case "linearizable":
+      return orders.disorder(promise, undecided);
     case "durable":
       if (evidence.healing === undefined) return [];
       return lostChanges(keptPromises(operations, epochsBegun(observed), promise), evidence);
@@ -202,20 +200,6 @@ function brokenPromise(
   }
 }
 
-/** Finds operations that no order explains as one object, or transactions that no serial order explains. */
-function disorder(covered: readonly RecordedOperation[], evidence: Evidence, undecided: Message[]): Finding[] {
-  const workloads = new Set(covered.map(({ workload }) => workload));
-  return WORKLOAD_KINDS.flatMap((workload) => {
-    if (!workloads.has(workload)) return [];
-    const own = workloads.size === 1 ? covered : covered.filter((operation) => operation.workload === workload);
-    const { violations, unknown } = orderOf(workload, own, evidence.budget);
-    if (unknown !== undefined) undecided.push(unknown);
-    return violations.map((violation) =>
-      findingFrom(disorderKind(workload, violation), violation, evidence.operations),
-    );
-  });
-}
-
 /** Keeps one finding for each operation: a scan may show the same problem in many registers. */
 function firstOfEach<Found extends { readonly read: Operation }>(found: readonly Found[]): Found[] {
   return found.filter(({ read }, at) => found[at - 1]?.read.index !== read.index);
@@ -223,10 +207,6 @@ function firstOfEach<Found extends { readonly read: Operation }>(found: readonly
 
 function describeStale({ read, overwrittenBy, age }: StaleRead): Record<string, string | number> {
   return { value: describeValue(read.value), newer: describeChange(overwrittenBy), age };
-}
-
-function describeChange({ f, value }: Operation): string {
-  return f === "delete" ? "a deletion" : describeValue(value);
 }
 
 function durableVersions(observed: readonly TraceRecord[]): DurableVersion[] {

@@ -6,19 +6,21 @@ import { findingOf } from "./findings.ts";
 import { traceOfRead } from "./operation-trace.ts";
 
 /** Finds reads that a node answered with an error. A read that nobody answered counts against availability instead. */
-export function refusedReads({ operations, observed }: Evidence): Finding[] {
-  return operations
+export function refusedReads(evidence: Evidence): Finding[] {
+  return evidence.operations
     .filter(({ outcome, node, readOnly }) => readOnly && outcome === "fail" && node !== undefined)
-    .map((read) => {
-      const code = read.error ?? "unknown";
-      if (code !== "table-missing" && code !== "table-stale")
-        return findingOf("read-refused", read, operations, { code });
-      // The document predicts only that compaction takes tables away from readers; a table lost otherwise is another finding.
-      if (!wasCompacted(read, observed)) return findingOf("table-missing", read, operations, { code });
-      return code === "table-missing"
-        ? findingOf("table-vanished", read, operations, { code }, "SD-2")
-        : findingOf("table-stale", read, operations, { code }, "SD-25");
-    });
+    .map((read) => refusedRead(read, evidence));
+}
+
+/** Creates the finding for a read that ended with an error. */
+export function refusedRead(read: RecordedOperation, { operations, observed }: Evidence): Finding {
+  const code = read.error ?? "unknown";
+  if (code !== "table-missing" && code !== "table-stale") return findingOf("read-refused", read, operations, { code });
+  // The document predicts only that compaction takes tables away from readers; a table lost otherwise is another finding.
+  if (!wasCompacted(read, observed)) return findingOf("table-missing", read, operations, { code });
+  return code === "table-missing"
+    ? findingOf("table-vanished", read, operations, { code }, "SD-2")
+    : findingOf("table-stale", read, operations, { code }, "SD-25");
 }
 
 /** Whether a version edit had removed the missing table, so that the engine was allowed to delete its file. */

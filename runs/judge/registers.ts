@@ -1,3 +1,4 @@
+import { describeValue } from "../../checkers/describe-value.ts";
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { isAnswer, isChange, leftBy } from "../../checkers/registers.ts";
 import { scansAsReads } from "../../checkers/linearizability/scans.ts";
@@ -56,4 +57,9 @@ export function classifyScans(
     found,
   }));
   return classifySnapshots(registers, reads);
+}
+
+/** Names a change of a register in a finding. */
+export function describeChange(change: Operation): string {
+  return change.f === "delete" ? "a deletion" : describeValue(leftBy(change));
 }

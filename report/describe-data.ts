@@ -1,0 +1,40 @@
+/** The marks and words for what happened to the data, in one run (`DataOutcome`) or in many (`DataSummary`). */
+
+import type { CountedData } from "../runs/data-tally.ts";
+import { mainHarm, type DataState, type JudgedHarm } from "../runs/judge/data-outcome.ts";
+import type { MessageId } from "./messages/english.ts";
+import { render, type Language } from "./messages/render.ts";
+
+/** Only `safe` has a tick, and only it may be green. */
+export const DATA_MARKS: Readonly<Record<DataState, string>> = { safe: "✔", allowed: "~", broken: "✘", untested: "?" };
+
+/** Returns the state to show. An older report has recorded none, which proves as little as an untested run. */
+export function stateOf(data: CountedData | undefined): DataState {
+  return data?.state ?? "untested";
+}
+
+/** Returns the id of two or three words for a cell, such as "safe" or "loses writes". */
+export function dataLabel(data: CountedData | undefined): MessageId {
+  if (data === undefined) return "data-unknown";
+  const main = mainHarm(data);
+  if (main !== undefined) return `harm-${main.harm}`;
+  return data.state === "safe" ? "data-safe" : data.state === "broken" ? "data-broken" : "data-untested";
+}
+
+/** Says the same as {@link dataLabel} with its reason, such as "3 acknowledged writes were lost, which this mode allows". */
+export function describeData(data: CountedData | undefined, language: Language): string {
+  const say = (id: MessageId): string => render({ id, params: {} }, language);
+  if (data === undefined) return say("data-is-unknown");
+  const main = mainHarm(data);
+  if (main !== undefined) return describeHarm(main, language);
+  if (data.state === "safe" || data.state === "broken") return say(`data-is-${data.state}`);
+  return say(`data-is-${data.reason ?? "undecided"}`);
+}
+
+/** Names a harm, and says whether the mode allows it. That of a single run is named with its count. */
+export function describeHarm(found: JudgedHarm & { readonly count?: number }, language: Language): string {
+  const { harm, allowed, count } = found;
+  const id = count === undefined ? `harm-${harm}` : `harm-${harm}-${count === 1 ? "one" : "many"}`;
+  const params = { harm: render({ id, params: { count: count ?? 0 } }, language) };
+  return render({ id: allowed ? "data-harm-allowed" : "data-harm-forbidden", params }, language);
+}

@@ -1,0 +1,96 @@
+/** What happened to the data, in English. The terminal, reports and the page all use these words. */
+export const dataEnglish = {
+  "data-title": "What happened to the data",
+  "data-safe": "safe",
+  "data-untested": "untested",
+  "data-unknown": "not recorded",
+  "data-broken": "breaks a promise",
+
+  "harm-lost-writes": "loses writes",
+  "harm-diverged-replicas": "replicas differ",
+  "harm-wrong-answers": "wrong answers",
+  "harm-failed-reads": "reads fail",
+  "harm-stale-reads": "stale reads",
+
+  "data-means-safe": "safe",
+  "data-means-allowed": "harm that the mode allows",
+  "data-means-broken": "broke a promise",
+  "data-means-untested": "untested",
+
+  "data-is-safe": "safe: no write was lost, and no read was stale, wrong or without its file",
+  "data-is-unknown": "not recorded: an older version of Faultline wrote this report",
+  "data-is-broken": "a promise was broken that is not about harm to data",
+  "data-is-undecided": "untested: no harm showed, but a check could not decide",
+  "data-is-no-reads": "untested: no client read what a client had written before",
+  "data-is-no-final-reads": "untested: the data could not be read at the end",
+  "data-is-no-fault": "untested: none of the planned faults struck",
+  "data-harm-allowed": "{harm}, which this mode allows",
+  "data-harm-forbidden": "{harm}, which this mode promised to prevent",
+
+  "harm-lost-writes-one": "an acknowledged write was lost",
+  "harm-lost-writes-many": "{count:count} acknowledged writes were lost",
+  "harm-diverged-replicas-one": "replicas hold different data",
+  "harm-diverged-replicas-many": "replicas hold different data",
+  "harm-wrong-answers-one": "an answer was wrong",
+  "harm-wrong-answers-many": "{count:count} answers were wrong",
+  "harm-failed-reads-one": "a read failed on a missing or damaged file",
+  "harm-failed-reads-many": "{count:count} reads failed on missing or damaged files",
+  "harm-stale-reads-one": "a read returned old data",
+  "harm-stale-reads-many": "{count:count} reads returned old data",
+
+  "finding-stale-read-seen":
+    "{host} answered {f}({key}) with {value:value}, although a read had returned the newer {newer} {age:duration} earlier",
+  "finding-stale-element":
+    "{host} answered {f}({key}) without {value}, which had been acknowledged {age:duration} earlier",
+  "finding-stale-element-seen":
+    "{host} answered {f}({key}) without {value}, which a read had returned {age:duration} earlier",
+  "finding-stale-sum":
+    "{host} answered {f}({key}) with {value}, which leaves out a change that had been acknowledged or read before",
+} as const;
+
+/** The same in Simplified Chinese. */
+export const dataChinese: Readonly<Record<keyof typeof dataEnglish, string>> = {
+  "data-title": "数据怎么样了",
+  "data-safe": "安全",
+  "data-untested": "未测到",
+  "data-unknown": "未记录",
+  "data-broken": "违反保证",
+
+  "harm-lost-writes": "丢失写入",
+  "harm-diverged-replicas": "副本不一致",
+  "harm-wrong-answers": "结果错误",
+  "harm-failed-reads": "读取失败",
+  "harm-stale-reads": "读到旧值",
+
+  "data-means-safe": "安全",
+  "data-means-allowed": "该模式允许的损害",
+  "data-means-broken": "违反了保证",
+  "data-means-untested": "未测到",
+
+  "data-is-safe": "安全：没有丢失写入，没有读到旧值或错误的值，也没有读取因缺少文件而失败",
+  "data-is-unknown": "未记录：这份报告由旧版本的 Faultline 生成",
+  "data-is-broken": "违反了一项与数据损害无关的保证",
+  "data-is-undecided": "未测到：没有发现损害，但有检查未能得出结论",
+  "data-is-no-reads": "未测到：没有客户端读到此前写入过的键",
+  "data-is-no-final-reads": "未测到：运行结束时读不到数据",
+  "data-is-no-fault": "未测到：计划的故障均未触发",
+  "data-harm-allowed": "{harm}，该模式允许这种情况",
+  "data-harm-forbidden": "{harm}，而该模式保证不会如此",
+
+  "harm-lost-writes-one": "丢失了 1 次已确认的写入",
+  "harm-lost-writes-many": "丢失了 {count:count} 次已确认的写入",
+  "harm-diverged-replicas-one": "各副本的数据不同",
+  "harm-diverged-replicas-many": "各副本的数据不同",
+  "harm-wrong-answers-one": "1 次操作的结果错误",
+  "harm-wrong-answers-many": "{count:count} 次操作的结果错误",
+  "harm-failed-reads-one": "1 次读取因文件缺失或损坏而失败",
+  "harm-failed-reads-many": "{count:count} 次读取因文件缺失或损坏而失败",
+  "harm-stale-reads-one": "1 次读取返回了旧数据",
+  "harm-stale-reads-many": "{count:count} 次读取返回了旧数据",
+
+  "finding-stale-read-seen":
+    "{host} 对 {f}({key}) 返回 {value:value}，而 {age:duration} 之前已有读取返回了更新的 {newer}",
+  "finding-stale-element": "{host} 对 {f}({key}) 的响应缺少 {value}，而它在 {age:duration} 之前已被确认",
+  "finding-stale-element-seen": "{host} 对 {f}({key}) 的响应缺少 {value}，而 {age:duration} 之前已有读取返回了它",
+  "finding-stale-sum": "{host} 对 {f}({key}) 返回 {value}，其中缺少一次此前已确认或已被读到的修改",
+};

@@ -1,0 +1,109 @@
+/**
+ * What happened to the data of a run. The harms come from its history, by the same checks for every design (`harms.ts`).
+ * Only whether a harm is allowed comes from the promises.
+ */
+
+import type { Verdict } from "../run.ts";
+import type { Finding } from "../scenario.ts";
+
+/**
+ * The worst first.
+ *
+ * - `lost-writes`: an acknowledged change is missing when everything is read at the end.
+ * - `diverged-replicas`: two nodes hold different data at the same position.
+ * - `wrong-answers`: a value that nobody wrote or that was taken back, or answers that no order of the operations explains.
+ * - `failed-reads`: a read failed because a file was missing or damaged. A timeout is no harm to data.
+ * - `stale-reads`: a read missed a change that had been acknowledged, or that another read had returned.
+ */
+export const HARMS = ["lost-writes", "diverged-replicas", "wrong-answers", "failed-reads", "stale-reads"] as const;
+
+export type Harm = (typeof HARMS)[number];
+
+/**
+ * The worst first.
+ *
+ * - `broken`: a promise was broken. Usually it is one against a harm, but it may be another, such as that of progress.
+ * - `allowed`: the data came to harm, and the mode does not promise to prevent that.
+ * - `untested`: no harm showed, but that proves nothing; see {@link UNTESTED_REASONS}.
+ * - `safe`: no harm showed, although it could have.
+ */
+export const DATA_STATES = ["broken", "allowed", "untested", "safe"] as const;
+
+export type DataState = (typeof DATA_STATES)[number];
+
+/**
+ * - `undecided`: the run failed, was excused or not judged, or a check ended without an answer.
+ * - `no-reads`: no read followed an acknowledged change of its key, or all reads or all changes of the clients failed.
+ * - `no-final-reads`: the data could not be read after the healing, so a loss would not have shown.
+ * - `no-fault`: faults were planned, and none struck.
+ */
+export const UNTESTED_REASONS = ["undecided", "no-reads", "no-final-reads", "no-fault"] as const;
+
+export type UntestedReason = (typeof UNTESTED_REASONS)[number];
+
+/** One instance of a harm. */
+export interface HarmEvidence {
+  /** Says it in a sentence. */
+  readonly finding: Finding;
+  /** The operation whose answer shows it, by its index. Diverged replicas have none. */
+  readonly read: number | undefined;
+  /** The change that was lost, missed or taken back. Undefined if the history does not say which, as for a counter. */
+  readonly write: number | undefined;
+  readonly key: string | undefined;
+}
+
+/** A harm that a run showed. */
+export interface FoundHarm {
+  readonly harm: Harm;
+  /** False if at least one instance broke a promise. */
+  readonly allowed: boolean;
+  /** How many writes were lost, or how many operations were answered so, at least. */
+  readonly count: number;
+  /** True time of the first answer that shows it. */
+  readonly since: number;
+  /** An instance that broke a promise, if any did; otherwise the clearest. */
+  readonly evidence: HarmEvidence;
+}
+
+export interface DataOutcome {
+  readonly state: DataState;
+  /** Those that are not allowed first, then the worst first. */
+  readonly harms: readonly FoundHarm[];
+  /** Only if the state is `untested`. */
+  readonly reason?: UntestedReason;
+}
+
+/** The outcome of a run that was not judged. */
+export const UNJUDGED: DataOutcome = { state: "untested", harms: [], reason: "undecided" };
+
+/**
+ * Combines the harms of a run with its verdict.
+ *
+ * @param reason why the absence of harm would prove nothing
+ */
+export function dataOutcomeOf(verdict: Verdict, found: readonly FoundHarm[], reason?: UntestedReason): DataOutcome {
+  const harms = [...found].sort(worstFirst);
+  if (verdict === "violated" || harms.some(({ allowed }) => !allowed)) return { state: "broken", harms };
+  if (harms.length > 0) return { state: "allowed", harms };
+  if (reason !== undefined) return { state: "untested", harms, reason };
+  return verdict === "holds" ? { state: "safe", harms } : UNJUDGED;
+}
+
+/** A harm, and whether the mode allows it. */
+export type JudgedHarm = Pick<FoundHarm, "harm" | "allowed">;
+
+/** Orders harms: those that are not allowed first, then the worst first. */
+export function worstFirst(a: JudgedHarm, b: JudgedHarm): number {
+  return Number(a.allowed) - Number(b.allowed) || HARMS.indexOf(a.harm) - HARMS.indexOf(b.harm);
+}
+
+/** Returns the harm that gives one run or many their state. There is none if the broken promise is not about data. */
+export function mainHarm<Found extends JudgedHarm>({
+  state,
+  harms,
+}: {
+  readonly state: DataState;
+  readonly harms: readonly Found[];
+}): Found | undefined {
+  return harms.find(({ allowed }) => allowed === (state !== "broken"));
+}

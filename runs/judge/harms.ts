@@ -1,0 +1,249 @@
+/** Finds what happened to the data of a run, by checks that do not depend on what its mode promises. */
+
+import { describeValue } from "../../checkers/describe-value.ts";
+import { lostWrites } from "../../checkers/final-reads.ts";
+import type { Operation } from "../../checkers/history.ts";
+import { leftBy } from "../../checkers/registers.ts";
+import type { RecordedOperation } from "../operation-log.ts";
+import type { Finding, FindingKind } from "../scenario.ts";
+import { HARMS, type FoundHarm, type Harm } from "./data-outcome.ts";
+import type { Evidence } from "./evidence.ts";
+import { findingOf } from "./findings.ts";
+import { divergedReplicas, lostChanges, undoneReads } from "./healed-cluster.ts";
+import { isBinding } from "./promise-status.ts";
+import { readFlaws, type ReadFlaw } from "./read-flaws.ts";
+import { refusedRead } from "./refused-reads.ts";
+import { describeChange } from "./registers.ts";
+
+/** An instance of a harm. A load may have many thousands, so only the one that is shown becomes a finding. */
+interface Instance {
+  readonly read: number | undefined;
+  readonly write?: number | undefined;
+  readonly key?: string | undefined;
+  readonly finding: () => Finding;
+}
+
+type Instances = Record<Harm, Instance[]>;
+
+/** What the judge has worked out already, or can work out. */
+export interface Judged {
+  /** The register history of all operations. */
+  readonly registers: readonly Operation[];
+  /** The broken promises. */
+  readonly findings: readonly Finding[];
+  /** Searches for one order that explains all operations, and returns those that fit none. */
+  readonly disorder: () => readonly Finding[];
+}
+
+/** The errors with which a node says that its files lack the data. Other errors pass with the fault that causes them. */
+const MISSING_DATA: ReadonlySet<string> = new Set(["table-missing", "table-stale", "manifest-missing", "corruption"]);
+
+/** The harms that no order of the operations explains. */
+const UNORDERED: readonly Harm[] = ["stale-reads", "lost-writes", "wrong-answers"];
+
+/** Finds the harms of a run, the worst first. */
+export function findHarms(evidence: Evidence, { registers, findings, disorder }: Judged): FoundHarm[] {
+  const { operations, time } = evidence;
+  const instances = shownByReads(evidence, registers);
+  const place = placerOf(instances, operations);
+  // If one of these harms has shown, the search would only find it again.
+  if (UNORDERED.every((harm) => instances[harm].length === 0)) disorder().forEach(place);
+  const forbidden = new Map<Harm, Instance>();
+  for (const finding of findings) {
+    const placed = place(finding);
+    if (placed === undefined || forbidden.has(placed.harm)) continue;
+    forbidden.set(placed.harm, { ...placed.instance, finding: () => finding });
+  }
+  // The search stops at the first operation on a key that fits no order, but the promise covers the later ones too.
+  const isOrdered = promisesOrder(evidence, findings);
+  for (const harm of UNORDERED) {
+    const covered = forbidden.get(harm) ?? instances[harm].find(({ read = -1 }) => isOrdered(operations[read]));
+    if (covered !== undefined) forbidden.set(harm, covered);
+  }
+  return HARMS.flatMap((harm) => {
+    const all = instances[harm];
+    const shown = forbidden.get(harm) ?? all[0];
+    if (shown === undefined) return [];
+    const { read, write, key, finding } = shown;
+    return {
+      harm,
+      allowed: !forbidden.has(harm),
+      count: harm === "lost-writes" ? countLost(all, evidence, registers) : new Set(all.map((each) => each.read)).size,
+      since: all.reduce((first, each) => Math.min(first, operations[each.read ?? -1]?.returned?.time ?? time), time),
+      evidence: { finding: finding(), read, write, key },
+    };
+  });
+}
+
+/** Returns whether the mode promises that a read has its place in one order of all operations. */
+function promisesOrder(evidence: Evidence, findings: readonly Finding[]): (read?: RecordedOperation) => boolean {
+  const scopes = evidence.topology.promises.flatMap((promise) =>
+    promise.property === "linearizable" && promise.between === undefined && isBinding(promise, evidence)
+      ? (promise.of ?? "all")
+      : [],
+  );
+  // A read of the primary may be flawed only next to one of a replica, which that promise leaves out.
+  const isPrimaryBroken = scopes.includes("primary") && findings.some(({ kind }) => kind === "nonlinearizable");
+  return (read) => scopes.includes("all") || (isPrimaryBroken && read?.role === "primary");
+}
+
+/** Finds the harms that need no search. The clearest instance of each comes first. */
+function shownByReads(evidence: Evidence, registers: readonly Operation[]): Instances {
+  const { operations } = evidence;
+  const flaws = readFlaws(operations, registers);
+  const foreign = flaws.filter(({ kind }) => kind === "foreign");
+  // Only a flawed read of the verifier can show that something is missing at the end.
+  const isEndFlawed = flaws.some(({ read }) => operations[read.index]?.by === "verifier");
+  // A sum that is too high has a change twice, and has lost nothing.
+  const tooHigh = new Set(foreign.flatMap(({ read, value }) => (typeof value === "number" ? read.index : [])));
+  const lost = (isEndFlawed ? lostChanges(operations, evidence) : [])
+    .filter(({ operation = -1 }) => !tooHigh.has(operation))
+    .map((finding) => instanceOf(finding, operations, finding.related?.[0]));
+  const undone = (isEndFlawed ? undoneReads(registers, "async", evidence) : [])
+    .map((finding) => instanceOf(finding, operations, finding.related?.[0]))
+    .filter(({ write = -1 }) => operations[write]?.outcome !== "ok");
+  const provesLoss = new Set(lost.map(({ read }) => read));
+  const stale = flaws.filter(({ kind, read }) => kind === "stale" && !provesLoss.has(read.index));
+  const ofFlaw = (flaw: ReadFlaw): Instance => ({
+    read: flaw.read.index,
+    write: flaw.missed?.change.index,
+    key: flaw.key,
+    finding: () => findingOfFlaw(flaw, operations),
+  });
+  return {
+    "lost-writes": lost,
+    "diverged-replicas": divergedReplicas(evidence).map((finding) => instanceOf(finding, operations)),
+    "wrong-answers": [...foreign.map(ofFlaw), ...undone],
+    "failed-reads": operations
+      .filter(({ readOnly, outcome, error = "" }) => readOnly && outcome !== "ok" && MISSING_DATA.has(error))
+      .map((read) => ({ read: read.index, key: read.key, finding: () => refusedRead(read, evidence) })),
+    "stale-reads": stale.sort((a, b) => ageOf(b) - ageOf(a)).map(ofFlaw),
+  };
+}
+
+function instanceOf(finding: Finding, operations: readonly RecordedOperation[], write?: number): Instance {
+  const read = finding.operation;
+  return { read, write, key: operations[read ?? -1]?.key, finding: () => finding };
+}
+
+/** How long the missed change had been acknowledged when the read began; negative if it had not been. */
+function ageOf({ read, missed }: ReadFlaw): number {
+  return Math.max(-1, read.invoked - (missed?.change.completed ?? Infinity));
+}
+
+function findingOfFlaw(flaw: ReadFlaw, operations: readonly RecordedOperation[]): Finding {
+  const { kind, read, key, missed } = flaw;
+  const [about, value] = [{ index: read.index, key }, describeValue(flaw.value)];
+  if (kind === "foreign") return findingOf("foreign-value", about, operations, { value });
+  const stale = (id: string, params: Readonly<Record<string, string | number>> = {}): Finding => {
+    const finding = findingOf("stale-read", about, operations, { value, ...params });
+    return { ...finding, message: { ...finding.message, id } };
+  };
+  if (missed === undefined) return stale("finding-stale-sum");
+  const { change, by } = missed;
+  const isAcknowledged = change.end < read.start;
+  const known = isAcknowledged ? change : by;
+  const id = operations[read.index]?.workload === "register" ? "finding-stale-read" : "finding-stale-element";
+  const params = { newer: describeChange(change), age: read.invoked - known.completed };
+  return {
+    ...stale(isAcknowledged ? id : `${id}-seen`, params),
+    related: isAcknowledged ? [change.index] : [change.index, by.index],
+  };
+}
+
+/** A register has one instance however many of its writes are lost; a sum has one for at least one change. */
+function countLost(
+  lost: readonly Instance[],
+  { operations, healing }: Evidence,
+  registers: readonly Operation[],
+): number {
+  const settled = registers.filter(({ index, f }) => f !== "read" || operations[index]?.by === "verifier");
+  const others = lost.filter(({ read = -1 }) => operations[read]?.workload !== "register");
+  const changes = new Set(others.map(({ read, write }) => write ?? read));
+  return lostWrites(settled, { since: healing?.at }).length + changes.size;
+}
+
+const LOSS: readonly Harm[] = ["lost-writes", "wrong-answers"];
+
+/** The harms that a finding may be an instance of. The other kinds of findings are not about data. */
+const HARMS_OF: Partial<Record<FindingKind, readonly Harm[]>> = {
+  "lost-write": LOSS,
+  "resurrected-value": LOSS,
+  "lost-element": LOSS,
+  "lost-transfer": LOSS,
+  divergence: ["diverged-replicas"],
+  "foreign-value": ["wrong-answers"],
+  "dirty-read": ["wrong-answers"],
+  "partial-read": ["wrong-answers"],
+  "mixed-read": ["wrong-answers"],
+  "table-vanished": ["failed-reads"],
+  "table-missing": ["failed-reads"],
+  "table-stale": ["failed-reads"],
+  "read-refused": ["failed-reads"],
+  "stale-read": ["stale-reads", "lost-writes"],
+  "stale-version": ["stale-reads", "lost-writes"],
+  "unflushed-read": ["stale-reads", "lost-writes"],
+  "session-broken": UNORDERED,
+  nonlinearizable: UNORDERED,
+  "wrong-total": UNORDERED,
+  "transaction-anomaly": UNORDERED,
+};
+
+/** Returns the harm of a run that a broken promise is about; undefined if it is about none. */
+export function harmOf({ kind }: Pick<Finding, "kind">, harms: readonly FoundHarm[]): FoundHarm | undefined {
+  const candidates = (HARMS_OF[kind] ?? []).flatMap((harm) => harms.filter((each) => each.harm === harm));
+  return (
+    candidates.find(({ evidence }) => evidence.finding.kind === kind) ?? candidates.find(({ allowed }) => !allowed)
+  );
+}
+
+/** Returns a function that finds the instance that a finding is about. If only the finding proves a harm, it adds one. */
+function placerOf(
+  instances: Instances,
+  operations: readonly RecordedOperation[],
+): (finding: Finding) => { readonly harm: Harm; readonly instance: Instance } | undefined {
+  let byRead: Map<string, Instance> | undefined;
+  return (finding) => {
+    const { kind, operation, related = [] } = finding;
+    byRead ??= new Map(
+      HARMS.flatMap((harm) =>
+        instances[harm].flatMap((each) => [
+          [`${harm} ${each.read}`, each] as const,
+          [`${harm} ${each.read} ${each.write}`, each] as const,
+        ]),
+      ),
+    );
+    // Operations that fit no order together do not say which of them is at fault.
+    const suspects = kind === "nonlinearizable" || kind === "transaction-anomaly" ? related : [];
+    for (const read of [operation, ...suspects]) {
+      for (const harm of HARMS_OF[kind] ?? []) {
+        const instance = byRead.get(`${harm} ${read} ${related[0]}`) ?? byRead.get(`${harm} ${read}`);
+        if (instance !== undefined) return { harm, instance };
+      }
+    }
+    const harm = provenBy(finding, operations);
+    if (harm === undefined) return undefined;
+    const instance = instanceOf(finding, operations);
+    instances[harm].push(instance);
+    return { harm, instance };
+  };
+}
+
+/** Returns the harm that a finding proves although the reads that it concerns have no flaw by themselves. */
+function provenBy(
+  { kind, operation = -1, message }: Finding,
+  operations: readonly RecordedOperation[],
+): Harm | undefined {
+  if (kind === "partial-read" || kind === "mixed-read") return "wrong-answers";
+  if (kind === "wrong-total" || kind === "transaction-anomaly") return "wrong-answers";
+  // An answer whose position lags may still have the right value.
+  if (kind !== "nonlinearizable" || message.id === "anomaly-position-lags") return undefined;
+  const read = operations[operation];
+  if (read?.op !== "read") return "wrong-answers";
+  // The value was written, so reads disagree about which of two overlapping writes is the last, and one has the older value.
+  // But a compare-and-set of unknown outcome may never have had the right to leave its value.
+  const isDoubtful = operations.some(
+    (change) => change.op === "cas" && change.outcome === "info" && leftBy(change) === read.value,
+  );
+  return isDoubtful ? "wrong-answers" : "stale-reads";
+}

@@ -1,0 +1,71 @@
+import { BoundError } from "../../checkers/bound.ts";
+import { HistoryError } from "../../checkers/history.ts";
+import type { Message } from "../../checkers/message.ts";
+import type { CheckResult } from "../../checkers/verdict.ts";
+import { wronglyOverdrawn } from "../../checkers/workloads/impossible-balances.ts";
+import { wrongRefusals } from "../../checkers/workloads/wrong-refusals.ts";
+import type { ModePromise } from "../../topologies/promises.ts";
+import type { RecordedOperation } from "../operation-log.ts";
+import { WORKLOAD_KINDS, type WorkloadKind } from "../plan.ts";
+import type { Finding } from "../scenario.ts";
+import { disorderedScans } from "./disordered-scans.ts";
+import type { Evidence } from "./evidence.ts";
+import { findingFrom } from "./findings.ts";
+import { disorderKind, orderOf } from "./order.ts";
+import { epochsOf, withReads } from "./views.ts";
+
+type Scope = Omit<Extract<ModePromise, { readonly property: "linearizable" }>, "property">;
+
+/** Searches for orders that explain the operations of a run. The promises and the harms share the search through all. */
+export class OrderSearch {
+  private readonly evidence: Evidence;
+  private readonly ofAll = new Map<WorkloadKind, CheckResult>();
+
+  constructor(evidence: Evidence) {
+    this.evidence = evidence;
+  }
+
+  /** Finds the operations in the scope of a promise that no order explains. */
+  disorder({ of, between }: Scope, undecided: Message[]): Finding[] {
+    const { operations } = this.evidence;
+    const covered = of === "primary" ? withReads(operations, ({ role }) => role === "primary") : operations;
+    const groups = between === "failovers" ? epochsOf(covered) : [covered];
+    // A refusal has no position that would tell its epoch.
+    const refused = between === undefined ? [...wrongRefusals(operations), ...wronglyOverdrawn(operations)] : [];
+    return [
+      ...groups.flatMap((group) => this.search(group, undecided)),
+      ...[...refused, ...disorderedScans(covered)].map((violation) =>
+        findingFrom("nonlinearizable", violation, operations),
+      ),
+    ];
+  }
+
+  /** Finds the operations that no order explains, whatever is promised. A history that no checker can read stays undecided. */
+  disorderOfAll(undecided: Message[]): Finding[] {
+    try {
+      return this.disorder({}, undecided);
+    } catch (error) {
+      if (!(error instanceof HistoryError || error instanceof BoundError)) throw error;
+      undecided.push({ id: "data-is-undecided", params: {} });
+      return [];
+    }
+  }
+
+  /** Finds operations that no order explains as one object, or transactions that no serial order explains. */
+  private search(covered: readonly RecordedOperation[], undecided: Message[]): Finding[] {
+    const { operations, budget } = this.evidence;
+    const isAll = covered.length === operations.length && covered.every((each, at) => each === operations[at]);
+    const results = isAll ? this.ofAll : new Map<WorkloadKind, CheckResult>();
+    const workloads = new Set(covered.map(({ workload }) => workload));
+    return WORKLOAD_KINDS.flatMap((workload) => {
+      if (!workloads.has(workload)) return [];
+      const own = workloads.size === 1 ? covered : covered.filter((operation) => operation.workload === workload);
+      const result = results.get(workload) ?? orderOf(workload, own, budget);
+      results.set(workload, result);
+      if (result.unknown !== undefined) undecided.push(result.unknown);
+      return result.violations.map((violation) =>
+        findingFrom(disorderKind(workload, violation), violation, operations),
+      );
+    });
+  }
+}

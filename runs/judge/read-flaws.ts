@@ -1,0 +1,207 @@
+/**
+ * Compares each read with the changes around it, without a search. A flaw that is found here is certain: operations that
+ * overlap, and changes of unknown outcome, always count in the read's favour.
+ */
+
+import type { HistoryValue, Operation } from "../../checkers/history.ts";
+import { identityOf, isList, type Identity } from "../../checkers/identity.ts";
+import { Origins } from "../../checkers/origins.ts";
+import { isAnswer, isChange, readsNewest, registersOf } from "../../checkers/registers.ts";
+import type { RecordedOperation } from "../operation-log.ts";
+
+/** What is wrong with the answer to a read. */
+export interface ReadFlaw {
+  /** `stale`: it lacks a change that had taken effect before the read began. `foreign`: no changes explain it. */
+  readonly kind: "stale" | "foreign";
+  readonly read: Operation;
+  readonly key: string;
+  /** What the read returned for the key. Of a set or a list, the element that it lacks or should not have. */
+  readonly value: HistoryValue | undefined;
+  /** The change that it missed; undefined for a sum, which does not show which. */
+  readonly missed?: Known | undefined;
+}
+
+/** A change that has certainly taken effect. */
+interface Known {
+  readonly change: Operation;
+  /** The operation whose end proves it: the change itself, or a read that returned it. */
+  readonly by: Operation;
+}
+
+/**
+ * Finds the flaws of all reads. A read of several keys may have one for each.
+ *
+ * @param registers the register history of the operations
+ */
+export function readFlaws(operations: readonly RecordedOperation[], registers: readonly Operation[]): ReadFlaw[] {
+  const collections = new Map<string, Access[]>();
+  const sums = new Map<string, Access[]>();
+  for (const operation of operations) {
+    const { workload, outcome, readOnly } = operation;
+    if (workload === "register" || outcome === "fail" || (readOnly && outcome !== "ok")) continue;
+    const byKey = workload === "set" || workload === "list-append" ? collections : sums;
+    for (const [key, isRead, value] of partsOf(operation)) {
+      const accesses = byKey.get(key) ?? [];
+      byKey.set(key, accesses);
+      accesses.push({ operation, isRead, value });
+    }
+  }
+  return [
+    ...[...registersOf(registers)].flatMap(([key, register]) => registerFlaws(key, register)),
+    ...[...collections].flatMap(([key, accesses]) => collectionFlaws(key, accesses)),
+    ...[...sums].flatMap(([key, accesses]) => sumFlaws(key, accesses)),
+  ];
+}
+
+/** What an operation read from one key, or added to it. */
+interface Access {
+  readonly operation: Operation;
+  readonly isRead: boolean;
+  readonly value: HistoryValue;
+}
+
+type Part = readonly [key: string, isRead: boolean, value: HistoryValue];
+
+/** Splits an operation that is not about registers by its keys. A user's design may have answered with anything. */
+export function partsOf({ op, key = "", input = null, value = null, outcome }: RecordedOperation): Part[] {
+  const { keys, from, to, amount } = (input ?? {}) as { keys: string[]; from: string; to: string; amount: number };
+  switch (op) {
+    case "add":
+    case "increment":
+      return [[key, false, input]];
+    case "read-set":
+    case "read-counter":
+      return [[key, true, value]];
+    case "deposit":
+      return [...new Set(keys)].map((account) => [account, false, amount]);
+    case "transfer":
+      return [
+        [from, false, -amount],
+        [to, false, amount],
+      ];
+    case "read-accounts":
+      return Object.entries(value ?? {}).map(([account, balance]) => [account, true, balance as HistoryValue]);
+    case "txn":
+      return (input as readonly (readonly [string, string, HistoryValue])[]).flatMap(
+        ([f, list, element], at): Part[] => {
+          if (f !== "r") return [[list, false, element]];
+          const step = outcome === "ok" && isList(value) ? value[at] : undefined;
+          return isList(step) ? [[list, true, step[2] ?? null]] : [];
+        },
+      );
+    default:
+      return [];
+  }
+}
+
+/** A value is stale if a change began after the value was certainly there, and was known before the read began. */
+function registerFlaws(key: string, register: readonly Operation[]): ReadFlaw[] {
+  if (readsNewest(register)) return [];
+  const origins = new Origins(register);
+  const reads = register.filter(isAnswer).map((read) => ({ read, origin: origins.of(read) }));
+  const waiting: Known[] = [
+    ...register.flatMap((change) => (isChange(change) && change.outcome === "ok" ? { change, by: change } : [])),
+    ...reads.flatMap(({ read, origin }) =>
+      origin?.change !== undefined && read.end < origin.change.end ? { change: origin.change, by: read } : [],
+    ),
+  ].sort((a, b) => b.by.end - a.by.end);
+  /** Each began later than all that were known before it. */
+  const newest: Known[] = [];
+  const flaws: ReadFlaw[] = [];
+  for (const { read, origin } of reads) {
+    while ((waiting.at(-1)?.by.end ?? Infinity) < read.start) {
+      const known = waiting.pop() as Known;
+      if (known.change.start > (newest.at(-1)?.change.start ?? -1)) newest.push(known);
+    }
+    const { value } = read;
+    if (origin === undefined) {
+      flaws.push({ kind: "foreign", read, key, value });
+      continue;
+    }
+    const missed = firstBegunAfter(newest, origin.end);
+    if (missed !== undefined) flaws.push({ kind: "stale", read, key, value, missed });
+  }
+  return flaws;
+}
+
+/** @param changes in order of invocation */
+function firstBegunAfter(changes: readonly Known[], entry: number): Known | undefined {
+  let [from, to] = [0, changes.length];
+  while (from < to) {
+    const middle = (from + to) >>> 1;
+    if ((changes[middle] as Known).change.start > entry) to = middle;
+    else from = middle + 1;
+  }
+  return changes[from];
+}
+
+/** A set or a list must have every element that was known before the read began, and only such as were added. */
+function collectionFlaws(key: string, accesses: readonly Access[]): ReadFlaw[] {
+  const elements = new Map<Identity, { value: HistoryValue; change: Operation; by: Operation }>();
+  for (const { operation, isRead, value } of accesses) {
+    if (isRead) continue;
+    const element = elements.get(identityOf(value));
+    if (element === undefined) elements.set(identityOf(value), { value, change: operation, by: operation });
+    else if (operation.end < element.by.end) element.by = operation;
+  }
+  const flaws: ReadFlaw[] = [];
+  for (const { operation: read, isRead, value } of accesses) {
+    if (!isRead) continue;
+    if (value !== null && !isList(value)) {
+      flaws.push({ kind: "foreign", read, key, value });
+      continue;
+    }
+    const found = new Set<Identity>();
+    for (const each of value ?? []) {
+      found.add(identityOf(each));
+      const element = elements.get(identityOf(each));
+      if (element === undefined || element.change.start > read.end) {
+        flaws.push({ kind: "foreign", read, key, value: each });
+      } else if (read.end < element.by.end) {
+        element.by = read;
+      }
+    }
+    for (const [identity, { value: lacking, change, by }] of elements) {
+      if (by.end > read.start || found.has(identity)) continue;
+      flaws.push({ kind: "stale", read, key, value: lacking, missed: { change, by } });
+      break;
+    }
+  }
+  return flaws;
+}
+
+/**
+ * A counter or a balance is stale if only leaving out known changes explains it, and foreign if not even that does. A read
+ * makes known that at least as much as it returned has been added.
+ */
+function sumFlaws(key: string, accesses: readonly Access[]): ReadFlaw[] {
+  const events = accesses
+    .flatMap((access) => [
+      { access, at: access.operation.start },
+      { access, at: access.operation.end },
+    ])
+    .filter(({ at }) => at !== Infinity)
+    .sort((a, b) => a.at - b.at);
+  const begun = { added: 0, taken: 0 };
+  const known = { added: 0, taken: 0 };
+  const knownAtStart = new Map<Operation, typeof known>();
+  let highest = 0;
+  const flaws: ReadFlaw[] = [];
+  for (const { access, at } of events) {
+    const { operation, isRead, value } = access;
+    const begins = at === operation.start;
+    if (!isRead) {
+      (begins ? begun : known)[(value as number) > 0 ? "added" : "taken"] += Math.abs(value as number);
+    } else if (begins) {
+      knownAtStart.set(operation, { added: Math.max(known.added, highest), taken: known.taken });
+    } else if (typeof value !== "number" || value > begun.added || value < -begun.taken) {
+      flaws.push({ kind: "foreign", read: operation, key, value });
+    } else {
+      const { added, taken } = knownAtStart.get(operation) as typeof known;
+      const isPossible = value >= added - begun.taken && value <= begun.added - taken;
+      if (!isPossible) flaws.push({ kind: "stale", read: operation, key, value });
+      highest = Math.max(highest, value);
+    }
+  }
+  return flaws;
+}

@@ -1,0 +1,44 @@
+import type { Operation } from "../../checkers/history.ts";
+import type { Gap } from "../gaps.ts";
+import type { RecordedOperation } from "../operation-log.ts";
+import type { UntestedReason } from "./data-outcome.ts";
+import type { Evidence } from "./evidence.ts";
+import { partsOf } from "./read-flaws.ts";
+
+/**
+ * Returns why the history of a run could not have shown harm; undefined if it could.
+ *
+ * @param registers the register history of all operations
+ */
+export function blindSpotOf(
+  { operations, healing }: Evidence,
+  registers: readonly Operation[],
+): UntestedReason | undefined {
+  if (!readsAfterChange(operations, registers)) return "no-reads";
+  if (healing === undefined) return undefined;
+  const isRead = operations.some(({ by, readOnly, outcome }) => by === "verifier" && readOnly && outcome === "ok");
+  return isRead && healing.unread === undefined ? undefined : "no-final-reads";
+}
+
+/** What each gap in the test of the promises means for the data. A run that is undecided must not be called safe. */
+export const REASON_OF_GAP: Readonly<Record<Gap["kind"], UntestedReason>> = {
+  "nothing-succeeded": "no-reads",
+  "nothing-judged": "undecided",
+  "never-verified": "no-final-reads",
+  "fault-never-fired": "no-fault",
+};
+
+/** Whether a read could have been stale: it began after a client's change of its key had been acknowledged. */
+function readsAfterChange(operations: readonly RecordedOperation[], registers: readonly Operation[]): boolean {
+  const changed = new Map<string, number>();
+  const follows = ({ index, start, end, outcome }: Operation, key: string, isRead: boolean): boolean => {
+    if (outcome !== "ok") return false;
+    const first = changed.get(key) ?? Infinity;
+    if (!isRead && operations[index]?.by === "client") changed.set(key, Math.min(first, end));
+    return isRead && first < start;
+  };
+  return (
+    registers.some((each) => follows(each, each.key ?? "", each.f === "read")) ||
+    operations.some((each) => partsOf(each).some(([key, isRead]) => follows(each, key, isRead)))
+  );
+}
