@@ -1,9 +1,10 @@
 /** `npm run pictures`: builds the page, and makes the pictures of both READMEs from it. */
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { launchChromium } from "../test/browser/chromium.js";
-import { animatedPng } from "./animated-png.js";
 import { buildPage } from "./build-page.js";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -40,12 +41,33 @@ async function storyFrames(page) {
   const frames = [];
   do {
     await page.clock.runFor(FRAME);
-    frames.push({ png: await page.screenshot({ animations: "disabled" }), milliseconds: FRAME });
+    frames.push(await page.screenshot({ animations: "disabled" }));
     if (frames.length > MAX_FRAMES) throw new Error("the story does not end");
   } while ((await play.textContent()) !== stopped);
   // Begin with the finding as well: some viewers show only the first frame.
-  const finding = { png: await page.screenshot({ animations: "disabled" }), milliseconds: LAST_FRAME / 2 };
-  return [finding, ...frames, finding];
+  const finding = await page.screenshot({ animations: "disabled" });
+  const pause = Array.from({ length: LAST_FRAME / 2 / FRAME }, () => finding);
+  return [...pause, ...frames, ...pause];
+}
+
+/** Joins screenshots to an endless animation with one palette, which keeps it small. @param {Buffer[]} frames */
+function animatedPng(frames) {
+  // ffmpeg writes the number of frames last, so it cannot write to a pipe.
+  const file = join(mkdtempSync(join(tmpdir(), "faultline-pictures-")), "animation.png");
+  const input = ["-f", "image2pipe", "-framerate", String(1_000 / FRAME), "-i", "-"];
+  const palette = ["-filter_complex", "split[a][b];[a]palettegen[p];[b][p]paletteuse=dither=none"];
+  const output = ["-f", "apng", "-plays", "0", "-compression_level", "9", "-pred", "none", file];
+  try {
+    const { error, status } = spawnSync("ffmpeg", ["-loglevel", "error", ...input, ...palette, ...output], {
+      input: Buffer.concat(frames),
+      stdio: ["pipe", "inherit", "inherit"],
+    });
+    if (status !== 0)
+      throw new Error("ffmpeg is missing or has failed; on Debian: apt install ffmpeg", { cause: error });
+    return readFileSync(file);
+  } finally {
+    rmSync(dirname(file), { recursive: true });
+  }
 }
 
 /**
