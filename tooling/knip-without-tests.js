@@ -6,8 +6,7 @@ const first = JSON.parse(readFileSync(new URL("../knip.json", import.meta.url), 
 
 export default {
   ...first,
-  // The programs that compare fingerprints between platforms count as users.
-  entry: [...first.entry.filter((pattern) => !pattern.startsWith("test/")), "test/node-versions/main.ts"],
+  entry: first.entry.filter((pattern) => !pattern.startsWith("test/")),
   project: [...first.project, "!test/**", "!vitest.config.ts"],
   ignore: [],
   include: ["files", "exports"],

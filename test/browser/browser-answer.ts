@@ -4,5 +4,6 @@ export interface BrowserAnswer {
   readonly faults: readonly string[];
   /** Trivial steps per second. */
   readonly stepsPerSecond: number;
-  readonly fingerprints: readonly string[];
+  /** A line for each run of the sample. */
+  readonly runs: readonly string[];
 }

@@ -1,56 +1,33 @@
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { beforeAll, expect, test } from "vitest";
-import type { SeedJob } from "../../cli/workers/worker-messages.ts";
-import { WorkerPool } from "../../cli/workers/worker-pool.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
-import { fingerprintRuns } from "../../scenarios/fingerprint-suite.ts";
 import { firstDivergence } from "../../sim/divergence.ts";
 import { StepLog } from "../../sim/step-log.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import { bundled } from "../cli/support/faultline.ts";
 import { workerProgram } from "../cli/support/worker-program.ts";
-import { plansToTry } from "../support/thorough.ts";
+import { runBackwardsOnWorker } from "../determinism/on-worker.ts";
+import { runHere, samplePlans } from "../determinism/sample.ts";
 
-/** test:browser and test:node-versions run the same seeds in other JavaScript engines. */
-const SEEDS = plansToTry(6, 200);
+beforeAll(bundled);
 
-beforeAll(bundled, 120_000);
+const sample = [...samplePlans()];
 
-const nameOf = ({ scenario, topology, seed }: SeedJob): string => `${scenario} ${topology} ${seed}`;
+test("the sample that platforms compare has every scenario and every topology", () => {
+  expect(new Set(sample.map(({ scenario }) => scenario))).toEqual(new Set(scenarios.keys()));
+  expect(sample.map(({ topology }) => topology)).toEqual(expect.arrayContaining([...topologies.keys()]));
+});
 
-async function onThisThread(jobs: readonly SeedJob[]): Promise<Map<string, string>> {
-  const seen = new Map<string, string>();
-  for (const job of jobs) {
-    const plan = drawPlan(scenarios.get(job.scenario) as Scenario, job.topology, job.seed);
-    const { verdict, fingerprint, nodeDigest } = await runPlan(plan, { drain: new NodeDrain() });
-    seen.set(nameOf(job), `${verdict} ${fingerprint} ${nodeDigest}`);
-  }
-  return seen;
-}
-
-async function onAnotherThread(jobs: readonly SeedJob[]): Promise<Map<string, string>> {
-  const seen = new Map<string, string>();
-  const pool = new WorkerPool({ workers: 1, program: workerProgram });
-  await pool.run(jobs, (result) => {
-    // A single worker runs its jobs in order.
-    const job = jobs[seen.size] as SeedJob;
-    expect(job.seed).toBe(result.seed);
-    seen.set(nameOf(job), `${result.verdict} ${result.fingerprint} ${result.nodeDigest}`);
-  });
-  return seen;
-}
-
-test(`${SEEDS} seeds give the same runs in reversed order and in another thread`, { timeout: 0 }, async () => {
-  const jobs = fingerprintRuns(SEEDS);
-  const [first, again] = [await onThisThread(jobs), await onAnotherThread([...jobs].reverse())];
-  const mismatches = [...first].filter(([job, result]) => again.get(job) !== result);
-  expect(mismatches).toEqual([]);
-  expect(again.size).toBe(SEEDS);
+// `npm run test:determinism` compares the whole sample.
+test("seeds give the same runs in reversed order and in another thread", async () => {
+  const plans = sample.slice(0, 6);
+  const first = await runHere(plans, new NodeDrain());
+  expect(await runBackwardsOnWorker(plans, workerProgram)).toEqual(first);
   // If all seeds gave the same run, the comparison would prove nothing.
-  expect(new Set(first.values()).size).toBe(SEEDS);
+  expect(new Set(first.map((line) => line.split(": ")[1])).size).toBe(plans.length);
 });
 
 test("keeping the trace and a log of steps does not change a run", async () => {

@@ -1,15 +1,15 @@
-/** Runs in a worker of the page: checks the drain, measures its speed, and computes the fingerprints of seeds. */
+/** Runs in a worker of the page: checks the drain, measures its speed, and runs the sample of seeds. */
 import { MessagePortDrain } from "../../../host/browser/message-port-drain.ts";
-import { fingerprints } from "../../../scenarios/fingerprint-suite.ts";
+import { runHere, samplePlans } from "../../determinism/sample.ts";
 import type { BrowserAnswer } from "../browser-answer.ts";
 import { checkDrain, measureDrain } from "./drain-checks.ts";
 
-globalThis.addEventListener("message", (event: MessageEvent<number>) => {
+globalThis.addEventListener("message", () => {
   const drain = new MessagePortDrain();
   const answer = async (): Promise<BrowserAnswer> => ({
     faults: await checkDrain(drain, new MessagePortDrain()),
     stepsPerSecond: await measureDrain(drain),
-    fingerprints: await fingerprints(drain, event.data),
+    runs: await runHere(samplePlans(), drain),
   });
   answer().then(
     (value) => {

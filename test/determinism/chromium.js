@@ -1,24 +1,16 @@
-/** Runs the drain's checks and seeds in headless Chromium, and compares the seeds' fingerprints with Node's. */
-import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { build } from "vite";
 import { computeBuildHash } from "../../tooling/build-hash.js";
-import { bundleForNode } from "../support/bundle-for-node.js";
-import { compareFingerprints } from "../support/compare-fingerprints.js";
-import { launchChromium } from "./chromium.js";
-
-const SEEDS = 200;
+import { launchChromium } from "../browser/chromium.js";
 
 /** Runs the worker in the page. Given as text, because it uses names that exist only in browsers. */
 const RUN_WORKER = `new Promise((resolve, reject) => {
   const worker = new Worker("/worker.js", { type: "module" });
   worker.onerror = (event) => reject(new Error(event.message));
   worker.onmessage = ({ data }) => ("error" in data ? reject(new Error(data.error)) : resolve(data.value));
-  worker.postMessage(${SEEDS});
+  worker.postMessage("start");
 })`;
 
 const root = join(import.meta.dirname, "../..");
@@ -39,7 +31,7 @@ async function bundleWorker(folder) {
       minify: false,
       modulePreload: false,
       rolldownOptions: {
-        input: join(import.meta.dirname, "page/worker.ts"),
+        input: join(root, "test/browser/page/worker.ts"),
         output: { entryFileNames: "worker.js", codeSplitting: false },
       },
     },
@@ -69,42 +61,25 @@ function serve(worker) {
 }
 
 /**
- * @param {string} worker
- * @returns {Promise<import("./browser-answer.ts").BrowserAnswer>}
+ * Runs the checks of the browser's drain, and then the sample, in a worker of headless Chromium.
+ *
+ * @param {string} folder for the bundle
+ * @returns {Promise<{ readonly platform: string, readonly runs: readonly string[] }>}
+ * @throws {Error} if the drain breaks its contract
  */
-async function runInBrowser(worker) {
-  const server = await serve(worker);
+export async function runInChromium(folder) {
+  const server = await serve(await bundleWorker(folder));
   const browser = await launchChromium();
   try {
-    process.stdout.write(`Chromium ${browser.version()}\n`);
     const page = await browser.newPage();
     await page.goto(server.url);
-    return await page.evaluate(RUN_WORKER);
+    /** @type {import("../browser/browser-answer.ts").BrowserAnswer} */
+    const { faults, stepsPerSecond, runs } = await page.evaluate(RUN_WORKER);
+    if (faults.length > 0) throw new Error(`the drain breaks its contract in Chromium: ${faults.join("; ")}`);
+    console.log(`Chromium's drain keeps its contract, at ${(stepsPerSecond / 1e6).toFixed(1)} M steps/s`);
+    return { platform: `Chromium ${browser.version()}`, runs };
   } finally {
     await browser.close();
     server.close();
   }
-}
-
-const folder = mkdtempSync(join(tmpdir(), "faultline-browser-"));
-try {
-  const program = await bundleForNode(join(import.meta.dirname, "../node-versions/main.ts"), folder);
-  const worker = await bundleWorker(folder);
-  const [answer, { stdout }] = await Promise.all([
-    runInBrowser(worker),
-    promisify(execFile)(process.execPath, [program, String(SEEDS)], { maxBuffer: 1 << 26 }),
-  ]);
-  for (const fault of answer.faults) process.stdout.write(`drain: ${fault}\n`);
-  process.stdout.write(
-    `drain: ${answer.faults.length} faults, ${(answer.stepsPerSecond / 1e6).toFixed(1)} M steps/s\n`,
-  );
-  const equal = compareFingerprints(
-    `Node ${process.versions.node}`,
-    JSON.parse(stdout),
-    "Chromium",
-    answer.fingerprints,
-  );
-  if (!equal || answer.faults.length > 0) process.exitCode = 1;
-} finally {
-  rmSync(folder, { recursive: true });
 }
