@@ -1,7 +1,7 @@
-/** Writes docs/api-*.md from the declarations and comments of the public modules. `npm run docs:api` runs it. */
-import { readFileSync, writeFileSync } from "node:fs";
+/** Generates docs/api-*.md from the declarations and comments of the public modules. `npm run renew` runs it. */
+import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import { format, resolveConfig } from "prettier";
 import ts from "typescript";
 
@@ -172,7 +172,7 @@ function markdownOf({ module, entry, guide, sections }) {
   const link = (/** @type {string} */ name) => `[\`${name}\`](#${name.toLowerCase()})`;
   return [
     `# API: ${module}`,
-    "<!-- Written by tooling/api-reference.js from the comments in the source. Run `npm run docs:api` to renew it. -->",
+    "<!-- Written by tooling/api-reference.js from the comments in the source. Run `npm run renew` to renew it. -->",
     `${guide} shows how to use this module. Durations are in nanoseconds. Treat all fields as read-only.`,
     parts
       .map(({ title, declarations }) => `- **${title}**: ${[...declarations.keys()].map(link).join(", ")}`)
@@ -195,8 +195,4 @@ export async function apiReference() {
     pages.set(page.path, await format(markdownOf(page), { ...settings, objectWrap: "collapse" }));
   }
   return pages;
-}
-
-if (process.argv[1] !== undefined && pathToFileURL(process.argv[1]).href === import.meta.url) {
-  for (const [path, text] of await apiReference()) writeFileSync(join(root, path), text);
 }

@@ -130,7 +130,11 @@ function review(
 }
 
 /** Builds a suite of exactly the runs that the claims depend on. */
-function requestClaims(asked: readonly Claim[], seeds: number | null, workers: string | undefined): SuiteRequest {
+export function requestClaims(
+  asked: readonly Claim[],
+  seeds: number | null,
+  workers: string | undefined,
+): SuiteRequest {
   const suite = { name: "claims", summary: "", entries: entriesFor(asked), cases: [] };
   const options = { seeds, firstSeed: 1, time: null, bail: false, topology: null };
   const request = { ...requestSuite(suite, options, undefined), claims: asked };

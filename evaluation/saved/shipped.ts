@@ -14,7 +14,7 @@ const unsharded: ReadonlySet<string> = new Set(
   MAIN_DESIGNS.filter((topology) => !isSharded(topology)).map(({ id }) => id),
 );
 
-/** The measurements that the product contains. `npm run measure` writes them, and `npm run test:figures` repeats a sample. */
+/** The measurements that the product contains. `npm run renew` writes them, and the gate repeats a sample. */
 export const SHIPPED: Readonly<Record<StandardSystem, Measurements>> = {
   "one-rack": parseMeasurements(oneRack),
   "three-zones": zones,

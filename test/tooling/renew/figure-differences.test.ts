@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { MILLISECOND } from "../../host/time.ts";
-import { differences } from "./support/differences.js";
-import { measured, type Changes } from "./support/measured.ts";
+import { MILLISECOND } from "../../../host/time.ts";
+import { differences, outdatedDesigns } from "../../../tooling/renew/figure-differences.js";
+import { measured, type Changes } from "../../evaluation/support/measured.ts";
 
 const shipped = measured({ single: {} });
 const wrongWith = (changes: Changes): string[] =>
@@ -18,4 +18,13 @@ test("shipped figures no longer hold once a design is 1.25 times slower, or lose
 test("a sample in which runs are missing confirms nothing", () => {
   expect(differences(shipped, { batches: shipped.batches.slice(1) }).wrong).toHaveLength(1);
   expect(differences(shipped, { batches: [] }).wrong).toEqual(["nothing was measured"]);
+});
+
+test("a design is measured again if one value of its first seed has moved at all, and the others are not", () => {
+  const both = measured({ single: {}, "raft:lease": {} });
+  const outdatedWith = (changes: Changes): string[] =>
+    outdatedDesigns(both, measured({ single: {}, "raft:lease": changes }, undefined, 1));
+  expect(outdatedWith({})).toEqual([]);
+  expect(outdatedWith({ load: { writeP50: MILLISECOND + 1 } })).toEqual(["raft:lease"]);
+  expect(outdatedDesigns(shipped, both)).toEqual(["raft:lease"]);
 });

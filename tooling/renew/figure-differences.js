@@ -1,19 +1,26 @@
+/** Decides whether the shipped measurements still hold. */
+import { isDeepStrictEqual } from "node:util";
+
+/** @typedef {import("../../evaluation/saved/measurements.ts").Measurements} Measurements */
+/** @typedef {Measurements["batches"][number]} Batch */
+
 /**
  * A change of a protocol makes a seed take another course, which moves its values as another seed would. Medians and rates hardly
  * scatter, so they may move by less than the factor that decides between designs.
  */
 const STEADY = { names: ["writeP50", "readP50", "rate", "traffic"], factor: 1.2 };
 /** Tails and elections scatter this much between seeds. */
-const SCATTERING = 2;
+export const SCATTERING = 2;
 
 /**
  * Compares the first seed of repeated measurements with all seeds of the shipped ones.
  *
+ * @param {Measurements} shipped
+ * @param {Measurements} repeated
  * @returns {{ equal: number, compared: number, wrong: string[] }}
  */
 export function differences(shipped, repeated) {
-  const found = { equal: 0, compared: 0, wrong: [] };
-  const isSame = (one) => (other) => one.design === other.design && one.experiment === other.experiment;
+  const found = { equal: 0, compared: 0, wrong: /** @type {string[]} */ ([]) };
   const designs = new Set(repeated.batches.map(({ design }) => design));
   for (const batch of shipped.batches) {
     if (!designs.has(batch.design) || repeated.batches.some(isSame(batch))) continue;
@@ -21,7 +28,7 @@ export function differences(shipped, repeated) {
   }
   for (const batch of repeated.batches) {
     const known = shipped.batches.find(isSame(batch));
-    for (const [name, [value]] of Object.entries(batch.values)) {
+    for (const [name, [value = null]] of Object.entries(batch.values)) {
       const seeds = known?.values[name] ?? [];
       const factor = STEADY.names.includes(name) ? STEADY.factor : SCATTERING;
       const numbers = seeds.filter((each) => each !== null);
@@ -36,4 +43,31 @@ export function differences(shipped, repeated) {
   }
   if (found.compared === 0) found.wrong.push("nothing was measured");
   return found;
+}
+
+/**
+ * Lists the designs of which the first seed no longer gives exactly what is shipped.
+ *
+ * @param {Measurements} shipped
+ * @param {Measurements} repeated
+ * @returns {string[]}
+ */
+export function outdatedDesigns(shipped, repeated) {
+  const firstSeedOf = (/** @type {Measurements} */ { batches }, /** @type {string} */ design) =>
+    new Map(
+      batches
+        .filter((batch) => batch.design === design && batch.seeds[0] === 1)
+        .flatMap(({ experiment, values }) =>
+          Object.entries(values).map(([name, [value]]) => [`${experiment} ${name}`, value]),
+        ),
+    );
+  const isSameSystem = isDeepStrictEqual(shipped.system, repeated.system);
+  return [...new Set(repeated.batches.map(({ design }) => design))].filter(
+    (design) => !isSameSystem || !isDeepStrictEqual(firstSeedOf(shipped, design), firstSeedOf(repeated, design)),
+  );
+}
+
+/** @param {Batch} one */
+function isSame(one) {
+  return (/** @type {Batch} */ other) => one.design === other.design && one.experiment === other.experiment;
 }

@@ -1,0 +1,58 @@
+import { createHash } from "node:crypto";
+import { requestClaims } from "../../cli/commands/claims.ts";
+import { hasRecord } from "../../cli/run/review-outcomes.ts";
+import { SuiteRun } from "../../cli/run/suite-runner.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import { modesOf } from "../../runs/suite.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { isCompared, type Claim } from "../../scenarios/claims/claim.ts";
+import { entriesFor } from "../../scenarios/claims/entries-for.ts";
+import { ledger } from "../../scenarios/claims/ledger.ts";
+
+/** Tells whether the record of a claim is still what its runs would give. */
+export interface ClaimDigests {
+  /** What is measured, against which threshold, and the first plans. */
+  readonly experiment: string;
+  /** The fingerprints of the first seed. */
+  readonly runs: string;
+  /** The figures of the first seed. */
+  readonly figures: string;
+}
+
+/** Drawing a plan is cheap, and a change of a scenario may show in only some of its plans. */
+const PLANS = 10;
+
+/**
+ * Runs the first seed of every claim that has a record, and returns its digests by the claim's id.
+ *
+ * @param program the bundled program of worker threads
+ */
+export async function digestClaims(program: URL): Promise<Record<string, ClaimDigests>> {
+  const claims = [...ledger.values()].filter(hasRecord);
+  const request = { ...requestClaims(claims, 1, undefined), listed: true };
+  const report = await new SuiteRun(request, { program, interrupted: new AbortController().signal }).run();
+  const digests = report.claims.map((claim): [string, ClaimDigests] => {
+    const known = ledger.get(claim.id) as Claim;
+    const modes = modesOf({ name: claim.id, summary: "", entries: entriesFor([known]), cases: [] }, scenarios);
+    const plans = modes.flatMap(({ scenario, topology, seeds }) =>
+      Array.from({ length: Math.min(seeds, PLANS) }, (_, index) => drawPlan(scenario, topology, index + 1)),
+    );
+    const tests = known.observations
+      .filter((observation) => !isCompared(observation))
+      .map(({ expected: _, ...observation }) => observation);
+    const runs = modes.map(
+      (mode) =>
+        report.entries.find(({ scenario, topology }) => scenario === mode.scenario.name && topology === mode.topology)
+          ?.runs?.[0]?.fingerprint,
+    );
+    const figures = claim.observations
+      .filter((observation) => !isCompared(observation))
+      .map(({ figure, baselineFigure }) => [figure?.value, baselineFigure?.value]);
+    return [claim.id, { experiment: digestOf([tests, plans]), runs: digestOf(runs), figures: digestOf(figures) }];
+  });
+  return Object.fromEntries(digests);
+}
+
+function digestOf(value: unknown): string {
+  return createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 12);
+}

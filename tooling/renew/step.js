@@ -1,0 +1,141 @@
+/** What the steps of `npm run renew` share. */
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { bundleForNode } from "../../test/support/bundle-for-node.js";
+
+/**
+ * @typedef {object} Step
+ * @property {readonly string[]} files the files and folders that it reads or writes; while none changes, it is skipped
+ * @property {readonly string[]} [ignored] folders among them that it does not depend on
+ * @property {() => Promise<readonly string[]>} renew renews what is out of date, and returns its names
+ * @property {() => Promise<readonly string[]>} check returns a line for each thing that no longer holds
+ */
+
+/**
+ * Digests of what the last renewal saw.
+ *
+ * @typedef {object} State
+ * @property {Readonly<Record<string, string>>} sources the files of each step
+ * @property {Readonly<Record<string, import("./product.ts").ClaimDigests>>} claims
+ * @property {Readonly<Record<string, string>>} pictures the text that each picture shows
+ */
+
+export const ROOT = join(import.meta.dirname, "../..");
+
+/** Holds the runs of an unfinished renewal. */
+export const WORK = join(ROOT, "out/renew");
+
+const STATE = "tooling/renew/state.json";
+
+/** Ends the renewal with one line. */
+export class RenewError extends Error {
+  /** @override */
+  name = "RenewError";
+}
+
+/** @param {string | Uint8Array} content */
+export function digestOf(content) {
+  return createHash("sha256").update(content).digest("hex").slice(0, 12);
+}
+
+/** @param {Pick<Step, "files" | "ignored">} step */
+export function digestOfFiles({ files, ignored = [] }) {
+  /** @type {(path: string) => string[]} */
+  const linesOf = (path) => {
+    const full = join(ROOT, path);
+    if (ignored.includes(path) || !existsSync(full)) return [];
+    // Git may have converted the line endings on checkout.
+    if (statSync(full).isFile()) return [`${path} ${digestOf(readFileSync(full, "latin1").replaceAll("\r\n", "\n"))}`];
+    return readdirSync(full)
+      .filter((name) => !name.startsWith("."))
+      .sort()
+      .flatMap((name) => linesOf(`${path}/${name}`));
+  };
+  return digestOf(files.flatMap(linesOf).join("\n"));
+}
+
+/** @param {string} path within the repository */
+export function readText(path) {
+  return readFileSync(join(ROOT, path), "utf8").replaceAll("\r\n", "\n");
+}
+
+/**
+ * Replaces a file of the repository at once, so that an interruption leaves no half of it.
+ *
+ * @param {string} path
+ * @param {string | Uint8Array} content
+ */
+export function replaceFile(path, content) {
+  const temporary = join(WORK, `file-${process.pid}`);
+  mkdirSync(dirname(temporary), { recursive: true });
+  writeFileSync(temporary, content);
+  renameSync(temporary, join(ROOT, path));
+}
+
+/**
+ * Returns `renew` and `check` for a step that generates text files.
+ *
+ * @param {() => Promise<ReadonlyMap<string, string>>} generate returns the right text of each file by its path
+ * @returns {Omit<Step, "files">}
+ */
+export function generating(generate) {
+  const outdated = async () => [...(await generate())].filter(([path, text]) => readText(path) !== text);
+  return {
+    async renew() {
+      const files = await outdated();
+      for (const [path, text] of files) replaceFile(path, text);
+      return files.map(([path]) => path);
+    },
+    check: async () => (await outdated()).map(([path]) => `${path} is out of date`),
+  };
+}
+
+/** @returns {State} */
+export function readState() {
+  return JSON.parse(readText(STATE));
+}
+
+/** @param {(state: State) => Partial<State>} change */
+export function updateState(change) {
+  const state = readState();
+  replaceFile(STATE, `${JSON.stringify({ ...state, ...change(state) }, null, 2)}\n`);
+}
+
+/**
+ * Runs the command line, which first bundles the sources if they have changed.
+ *
+ * @param {readonly string[]} words
+ * @param {{ readonly cwd?: string, readonly prints?: boolean }} [options] errors and progress are always printed
+ * @returns {number | null} the exit code
+ */
+export function faultline(words, { cwd = ROOT, prints = false } = {}) {
+  return spawnSync(process.execPath, [join(ROOT, "cli/faultline.js"), ...words], {
+    cwd,
+    stdio: ["ignore", prints ? "inherit" : "ignore", "inherit"],
+  }).status;
+}
+
+/**
+ * Bundles and loads the product's own code. Each call does so anew, because the bundle contains what earlier steps have written.
+ *
+ * @returns {Promise<typeof import("./product.ts")>}
+ */
+export async function loadProduct() {
+  const folder = mkdtempSync(join(tmpdir(), "faultline-renew-"));
+  process.once("exit", () => rmSync(folder, { recursive: true }));
+  return import(pathToFileURL(await bundleForNode(join(import.meta.dirname, "product.ts"), folder)).href);
+}
