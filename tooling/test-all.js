@@ -1,6 +1,8 @@
+/** `npm test`: the static checks and the unit tests. Its arguments go to Vitest; `--mode thorough` adds the slow tests. */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { parseArgs } from "node:util";
 
 const root = join(import.meta.dirname, "..");
 /** @type {{ readonly scripts: Readonly<Record<string, string>> }} */
@@ -48,7 +50,11 @@ async function check(name) {
 
 // The checks run beside the tests, because tests that wait for a timer or a program leave processors idle.
 const vitest = join(root, "node_modules/vitest/vitest.mjs");
-const tests = spawn(process.execPath, [vitest, "run", ...process.argv.slice(2)], { cwd: root, stdio: "inherit" });
+const given = process.argv.slice(2);
+const isThorough = parseArgs({ options: { mode: { type: "string" } }, strict: false }).values.mode === "thorough";
+const reporters = ["--reporter=default", "--reporter=./tooling/slow-tests-reporter.js"];
+const words = [vitest, "run", ...reporters, ...(isThorough ? [] : ["--tagsFilter=!slow"]), ...given];
+const tests = spawn(process.execPath, words, { cwd: root, stdio: "inherit" });
 const tested = ended(tests);
 let passed = true;
 let reports = "";

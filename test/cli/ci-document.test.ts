@@ -55,7 +55,7 @@ function shell(command: string, folder: string): Promise<{ readonly code: number
 beforeAll(bundled, 120_000);
 
 describe("docs/ci.md", () => {
-  test("its shell commands work one after the other", async () => {
+  test("its shell commands work one after the other", { tags: ["slow"] }, async () => {
     const folder = folderWithNpx();
     const commands = shellCommands();
     expect(commands.length).toBeGreaterThanOrEqual(5);

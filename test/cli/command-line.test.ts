@@ -127,23 +127,27 @@ describe("a command", () => {
     );
   });
 
-  test("run without a topology covers all that the scenario lists, and compares their figures", async () => {
-    const { code, out } = await answer("run chosen-sync --seeds 1 --workers 1");
-    expect([0, 2]).toContain(code);
-    const all = [...(scenarios.get("chosen-sync")?.expectations.keys() ?? [])];
-    expect(all.length).toBeGreaterThan(2);
-    for (const topology of all) expect(out).toContain(` · ${topology}`);
-    expect(out).toMatch(/consistency kept .* p50\/p99/);
-    // Its clients only write, so no order is put to the test.
-    expect(out).toMatch(/^single +✔ only other promises +[\d.]/m);
-    const chosen = await answer(
-      "run chosen-sync --seeds 1 --workers 1 --topology single --topology raft:lease --reporter json",
-    );
-    const report = readSuiteReport(JSON.parse(chosen.out));
-    expect(report.entries.map(({ topology }) => topology)).toEqual(["single", "raft:lease"]);
-  });
+  test(
+    "run without a topology covers all that the scenario lists, and compares their figures",
+    { tags: ["slow"] },
+    async () => {
+      const { code, out } = await answer("run chosen-sync --seeds 1 --workers 1");
+      expect([0, 2]).toContain(code);
+      const all = [...(scenarios.get("chosen-sync")?.expectations.keys() ?? [])];
+      expect(all.length).toBeGreaterThan(2);
+      for (const topology of all) expect(out).toContain(` · ${topology}`);
+      expect(out).toMatch(/consistency kept .* p50\/p99/);
+      // Its clients only write, so no order is put to the test.
+      expect(out).toMatch(/^single +✔ only other promises +[\d.]/m);
+      const chosen = await answer(
+        "run chosen-sync --seeds 1 --workers 1 --topology single --topology raft:lease --reporter json",
+      );
+      const report = readSuiteReport(JSON.parse(chosen.out));
+      expect(report.entries.map(({ topology }) => topology)).toEqual(["single", "raft:lease"]);
+    },
+  );
 
-  test("run prints its findings and a command that replays one of them", async () => {
+  test("run prints its findings and a command that replays one of them", { tags: ["slow"] }, async () => {
     const run = await faultline("run compaction-race --topology shared-disk:as-written --seeds 4 --workers 1");
     expect(run.code).toBe(0);
     expect(run.out).toContain("expected: violates SD-2 ✔");
@@ -161,7 +165,7 @@ describe("a command", () => {
     expect((await answer(line)).out).toBe(replay.out);
   });
 
-  test("a replay says how to see its findings of other kinds", async () => {
+  test("a replay says how to see its findings of other kinds", { tags: ["slow"] }, async () => {
     const { out } = await answer("replay failover --topology raft:as-written --seed 1");
     const [, other = ""] =
       /--finding NAME tells the story of one of these: ([\w-]+)/.exec(out.replaceAll(/\n +/g, " ")) ?? [];
@@ -170,7 +174,7 @@ describe("a command", () => {
     expect(asked.out).not.toBe(out);
   });
 
-  test("a replay of a load prints its achieved rate and its latencies", async () => {
+  test("a replay of a load prints its achieved rate and its latencies", { tags: ["slow"] }, async () => {
     const { code, out } = await answer("replay steady-load --topology single --seed 1");
     expect(code).toBe(0);
     expect(out).toMatch(/([\d,]+) of \1 operations answered in time: [\d,.]+ \/s/);

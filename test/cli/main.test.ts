@@ -30,7 +30,7 @@ async function terminated(file: string) {
   return { code, output, saved: report.entries[0].counts.seeds };
 }
 
-test("SIGTERM saves the finished seeds, and the same command continues after them", async () => {
+test("SIGTERM saves the finished seeds, and the same command continues after them", { tags: ["slow"] }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "faultline-sigterm-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "saved.run");

@@ -66,11 +66,15 @@ async function dieEverywhere(death: Death, parts?: EngineParts): Promise<number>
 }
 
 describe("durability", () => {
-  it("after a power loss at any point, recovers a prefix that contains every synced write", async () => {
-    expect(await dieEverywhere("power loss")).toBeGreaterThan(300);
-  });
+  it(
+    "after a power loss at any point, recovers a prefix that contains every synced write",
+    { tags: ["slow"] },
+    async () => {
+      expect(await dieEverywhere("power loss")).toBeGreaterThan(300);
+    },
+  );
 
-  it("after the process is killed at any point, recovers every acknowledged write", async () => {
+  it("after the process is killed at any point, recovers every acknowledged write", { tags: ["slow"] }, async () => {
     expect(await dieEverywhere("kill")).toBeGreaterThan(300);
   });
 

@@ -114,7 +114,7 @@ describe.each(DISKS)("iterator on a disk: $name", (provider) => {
     );
   });
 
-  it("ends a move that still waits for the disk when the database closes", async () => {
+  it("ends a move that still waits for the disk when the database closes", { tags: ["slow"] }, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(write, { minLength: 60, maxLength: 150, size: "max" }),

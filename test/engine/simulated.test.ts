@@ -83,6 +83,7 @@ async function ordeal(
 describe("on a simulated disk", () => {
   it.each(["strict", "ordered", "lossy", "none"] as const)(
     "keeps its promises through kills and power losses, even during recovery, under the %s model",
+    { tags: ["slow"] },
     async (model) => {
       let recoveries = 0;
       const seeds = model === "strict" ? 6 : 3;

@@ -44,22 +44,26 @@ describe("a system", () => {
     expect(slow["readP50"]).toBeLessThan(MILLISECOND);
   });
 
-  test("keeps distant clients away from replicas too", async () => {
+  test("keeps distant clients away from replicas too", { tags: ["slow"] }, async () => {
     const roundTrip = { ...SMALL.roundTrip, "client-primary": 5 * MILLISECOND };
     const load = { ...SMALL.load, keys: 20, reads: 0.2 };
     const { readP50 } = await measure("replicaLoad", "wal-stream:async", { ...SMALL, roundTrip, load });
     expect(readP50).toBeGreaterThan(4 * MILLISECOND);
   });
 
-  test("is measured in steady state: flushes, a compaction, and reads that miss the cache", async () => {
-    const trace = new RetainedTrace();
-    const { readP50, writeP50 } = await measure("load", "single", DEFAULT_SYSTEM, { trace });
-    const count = (kind: string): number => trace.records.filter(({ data }) => data.kind === kind).length;
-    expect(count("flush-finished")).toBeGreaterThanOrEqual(4);
-    expect(count("compaction-finished")).toBeGreaterThanOrEqual(1);
-    // The disk takes longer to read a block than to sync one.
-    expect(readP50).toBeGreaterThan(writeP50 as number);
-  });
+  test(
+    "is measured in steady state: flushes, a compaction, and reads that miss the cache",
+    { tags: ["slow"] },
+    async () => {
+      const trace = new RetainedTrace();
+      const { readP50, writeP50 } = await measure("load", "single", DEFAULT_SYSTEM, { trace });
+      const count = (kind: string): number => trace.records.filter(({ data }) => data.kind === kind).length;
+      expect(count("flush-finished")).toBeGreaterThanOrEqual(4);
+      expect(count("compaction-finished")).toBeGreaterThanOrEqual(1);
+      // The disk takes longer to read a block than to sync one.
+      expect(readP50).toBeGreaterThan(writeP50 as number);
+    },
+  );
 
   test("with slow reads does not slow down the writes of replicas, which a single node makes blindly too", async () => {
     const read = { p50: 20 * MILLISECOND, p99: 30 * MILLISECOND };
@@ -74,7 +78,7 @@ describe("a system", () => {
     expect(rate).toBeGreaterThan(0.75 * limit);
   });
 
-  test("with more machines than its shards need lets reads find a replica at once", async () => {
+  test("with more machines than its shards need lets reads find a replica at once", { tags: ["slow"] }, async () => {
     const machines = { ...SMALL.machines, count: 9, shards: 3 };
     const load = { ...SMALL.load, keys: 20, reads: 0.2 };
     const { readP99 } = await measure("replicaLoad", "sharded:read-index", { ...SMALL, machines, load });
@@ -127,7 +131,7 @@ describe("a failure", () => {
     expect(await measure("diskFull", "single")).toMatchObject({ down: SMALL.repair.diskFull, assumed: 1 });
   });
 
-  test("of a zone stops Raft only if all its machines are there", async () => {
+  test("of a zone stops Raft only if all its machines are there", { tags: ["slow"] }, async () => {
     expect(await measure("zone", "raft:read-index")).toMatchObject({ down: SMALL.repair.zone, lost: 0 });
     expect((await measure("zone", "raft:read-index", ZONES))["down"]).toBeLessThan(3 * SECOND);
   });

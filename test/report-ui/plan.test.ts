@@ -113,7 +113,7 @@ test("faultline replay understands the codes and links that the page shows", () 
   expect(() => codedRun("run/timeline?plan=AAAA")).toThrow("AAAA");
 });
 
-test("the search for a smaller plan keeps the violation, and ends after a while", async () => {
+test("the search for a smaller plan keeps the violation, and ends after a while", { tags: ["slow"] }, async () => {
   const found = [...keptCases().values()].find(({ shows }) => shows.finding === "table-vanished");
   if (found === undefined) throw new Error("no kept case shows a vanished table");
   let now = 0;

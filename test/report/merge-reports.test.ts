@@ -65,31 +65,35 @@ const ASKED: Asked = {
 /** A mode of which the report lists every run, as for a comparison. */
 const listed: EntrySubject = { ...shared, listed: true };
 
-test("merged shards give the report of the whole, whatever their order and the seeds in each", () => {
-  const runs = fc.array(fc.integer({ min: 0, max: 12 }), { minLength: 0, maxLength: 60 });
-  const property = fc.property(runs, runs, fc.integer({ min: 1, max: 5 }), (left, right, of) => {
-    const whole = [left, right].map((draws) => draws.map((draw, index) => runOf(index + 1, draw)));
-    const part = (index: number) => (run: RecordedRun) => run.seed % of === index % of;
-    const shards = Array.from({ length: of }, (_, at) => {
-      const [a = [], b = []] = whole.map((all) => all.filter(part(at + 1)));
-      const entries = [[single, a] as const, [listed, b] as const];
-      return { name: `${at + 1}.blob`, report: reportOf(entries, { index: at + 1, of }, {}, ASKED) };
+test(
+  "merged shards give the report of the whole, whatever their order and the seeds in each",
+  { tags: ["slow"] },
+  () => {
+    const runs = fc.array(fc.integer({ min: 0, max: 12 }), { minLength: 0, maxLength: 60 });
+    const property = fc.property(runs, runs, fc.integer({ min: 1, max: 5 }), (left, right, of) => {
+      const whole = [left, right].map((draws) => draws.map((draw, index) => runOf(index + 1, draw)));
+      const part = (index: number) => (run: RecordedRun) => run.seed % of === index % of;
+      const shards = Array.from({ length: of }, (_, at) => {
+        const [a = [], b = []] = whole.map((all) => all.filter(part(at + 1)));
+        const entries = [[single, a] as const, [listed, b] as const];
+        return { name: `${at + 1}.blob`, report: reportOf(entries, { index: at + 1, of }, {}, ASKED) };
+      });
+      const [a = [], b = []] = whole;
+      const expected = reportOf(
+        [
+          [single, a],
+          [listed, b],
+        ],
+        undefined,
+        {},
+        ASKED,
+      );
+      const merged = mergeReports([...shards].reverse());
+      expect(JSON.stringify(deterministicPart(merged))).toBe(JSON.stringify(deterministicPart(expected)));
     });
-    const [a = [], b = []] = whole;
-    const expected = reportOf(
-      [
-        [single, a],
-        [listed, b],
-      ],
-      undefined,
-      {},
-      ASKED,
-    );
-    const merged = mergeReports([...shards].reverse());
-    expect(JSON.stringify(deterministicPart(merged))).toBe(JSON.stringify(deterministicPart(expected)));
-  });
-  fc.assert(property, { numRuns: 200 });
-});
+    fc.assert(property, { numRuns: 200 });
+  },
+);
 
 test("a merge fails if a shard is missing, duplicate or from another run, and names it", () => {
   const part = (index: number, of: number, changes: Partial<SuiteReport> = {}) => ({

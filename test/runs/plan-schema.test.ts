@@ -65,17 +65,21 @@ function refusal(parse: (input: unknown) => unknown, input: unknown): string {
 }
 
 describe("a plan from a file", () => {
-  test("is the drawn plan to the letter, for some seeds of every scenario, so it runs in the same way", () => {
-    for (const scenario of scenarios.values()) {
-      // Any topology will do, because the draws do not depend on it.
-      const [topology = "single"] = scenario.expectations.keys();
-      for (let seed = 1; seed <= 3; seed++) {
-        const text = JSON.stringify(drawPlan(scenario, topology, seed));
-        // Even the order of fields counts: another order could change a run.
-        if (JSON.stringify(parsePlan(JSON.parse(text))) !== text) expect.fail(`${scenario.name} ${seed}`);
+  test(
+    "is the drawn plan to the letter, for some seeds of every scenario, so it runs in the same way",
+    { tags: ["slow"] },
+    () => {
+      for (const scenario of scenarios.values()) {
+        // Any topology will do, because the draws do not depend on it.
+        const [topology = "single"] = scenario.expectations.keys();
+        for (let seed = 1; seed <= 3; seed++) {
+          const text = JSON.stringify(drawPlan(scenario, topology, seed));
+          // Even the order of fields counts: another order could change a run.
+          if (JSON.stringify(parsePlan(JSON.parse(text))) !== text) expect.fail(`${scenario.name} ${seed}`);
+        }
       }
-    }
-  });
+    },
+  );
 
   test("may contain every kind of fault that is drawn", () => {
     expect(new Set(struck.faults.map(({ fault }) => fault.kind))).toEqual(new Set(DRAWN_KINDS));

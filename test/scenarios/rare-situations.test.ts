@@ -26,7 +26,7 @@ test.each([
   ["blackouts", "wal-stream:async", "torn-manifest-recovered", 12],
   ["torn-manifest", "shared-disk:as-written", "incomplete-manifest-read", 1],
   ["interrupted-copies", "wal-stream:semi", "slow-replica-loses-its-log", 1],
-])("%s on %s soon reaches the mark %s, and holds", async (scenario, topology, mark, first) => {
+])("%s on %s soon reaches the mark %s, and holds", { tags: ["slow"] }, async (scenario, topology, mark, first) => {
   let marks: readonly string[] = [];
   for (let seed = first; seed < first + 50 && !marks.includes(mark); seed++) {
     const report = await run(scenario, topology, seed);
@@ -68,23 +68,31 @@ test("a primary that is cut off does not count as restarted", async () => {
   expect(marks).not.toContain("primary-restarts-cut-off");
 });
 
-test("a copy that has rotted on its sender's disk is no message that its receiver cannot read", async () => {
-  const trace = new RetainedTrace();
-  const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", 20_261_225_158);
-  const { verdict } = await runPlan(plan, { drain: new NodeDrain(), trace });
-  expect(trace.records.some(({ data }) => data["reason"] === "unusable-copy")).toBe(true);
-  expect(verdict).toBe("holds");
-});
+test(
+  "a copy that has rotted on its sender's disk is no message that its receiver cannot read",
+  { tags: ["slow"] },
+  async () => {
+    const trace = new RetainedTrace();
+    const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", 20_261_225_158);
+    const { verdict } = await runPlan(plan, { drain: new NodeDrain(), trace });
+    expect(trace.records.some(({ data }) => data["reason"] === "unusable-copy")).toBe(true);
+    expect(verdict).toBe("holds");
+  },
+);
 
 test("a short lease outlasts a split vote in the group that stores it", async () => {
   const plan = drawPlan(lateRenewals, "wal-stream:semi:supervised", 20_261_225_124);
   expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
 });
 
-test("a node that waits for a slow disk before it trims its log does not count as one that never trims", async () => {
-  const plan = drawPlan(plain("ranked-failover"), "wal-stream:full", 20_261_225_187);
-  expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
-});
+test(
+  "a node that waits for a slow disk before it trims its log does not count as one that never trims",
+  { tags: ["slow"] },
+  async () => {
+    const plan = drawPlan(plain("ranked-failover"), "wal-stream:full", 20_261_225_187);
+    expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
+  },
+);
 
 test("nor does one whose disk takes long for a deletion, while it completes later writes", async () => {
   expect((await run("failover", "wal-stream:semi:supervised", 20_261_226_276)).findings).toEqual([]);

@@ -96,22 +96,26 @@ describe("the launcher", () => {
     expect(launch(["list"])).toEqual({ status: 3, stdout: "one list 12\n", stderr: "" });
   });
 
-  it("bundles again after a source was changed, added or removed, and reports it in one line", () => {
-    write("engine/engine.ts", 'export const words: string[] = ["two"];\n');
-    expect(launch()).toMatchObject({ stdout: "two  12\n", stderr: BUNDLING });
-    settle();
-    expect(launch()).toMatchObject({ stderr: "" });
-    write("engine/more.ts", "");
-    expect(launch()).toMatchObject({ stderr: BUNDLING });
-    rmSync(join(root, "engine/more.ts"));
-    settle();
-    expect(launch()).toMatchObject({ stderr: "" });
-    rmSync(join(root, "engine/part.ts"));
-    touch("engine");
-    expect(launch()).toMatchObject({ stderr: BUNDLING });
-  });
+  it(
+    "bundles again after a source was changed, added or removed, and reports it in one line",
+    { tags: ["slow"] },
+    () => {
+      write("engine/engine.ts", 'export const words: string[] = ["two"];\n');
+      expect(launch()).toMatchObject({ stdout: "two  12\n", stderr: BUNDLING });
+      settle();
+      expect(launch()).toMatchObject({ stderr: "" });
+      write("engine/more.ts", "");
+      expect(launch()).toMatchObject({ stderr: BUNDLING });
+      rmSync(join(root, "engine/more.ts"));
+      settle();
+      expect(launch()).toMatchObject({ stderr: "" });
+      rmSync(join(root, "engine/part.ts"));
+      touch("engine");
+      expect(launch()).toMatchObject({ stderr: BUNDLING });
+    },
+  );
 
-  it("reports the reason in one line if bundling fails", () => {
+  it("reports the reason in one line if bundling fails", { tags: ["slow"] }, () => {
     write("cli/main.ts", "const = ;\n");
     const { status, stdout, stderr } = launch();
     expect([status, stdout]).toEqual([254, ""]);
@@ -170,7 +174,7 @@ describe("the launcher", () => {
     expect(launch(["list"])).toEqual({ status: 3, stdout: "one list 12\n", stderr: "" });
   });
 
-  it("refuses a version of Node that is too old", () => {
+  it("refuses a version of Node that is too old", { tags: ["slow"] }, () => {
     const pretend = (version: string): string[] => {
       const code = `Object.defineProperty(process, "versions", { value: { ...process.versions, node: "${version}" } });`;
       return ["--import", `data:text/javascript,${encodeURIComponent(code)}`];

@@ -65,7 +65,7 @@ describe("the library", () => {
     expect(printed.trimEnd().split("\n")).toEqual(lines);
   });
 
-  test("has declarations for strict TypeScript", () => {
+  test("has declarations for strict TypeScript", { tags: ["slow"] }, () => {
     const path = program("program.mts", `${PROGRAM}\n    const wrong: number = verdict;\n    export { wrong };`);
     const compiler = join(ROOT, "node_modules/typescript-native/bin/tsc");
     const options =

@@ -199,7 +199,7 @@ describe("disk errors", () => {
     expect(world.machine.crashes).toHaveLength(1);
   });
 
-  test("random errors never crash a running node or lose an acknowledged write", async () => {
+  test("random errors never crash a running node or lose an acknowledged write", { tags: ["slow"] }, async () => {
     let refused = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const world = new StruckNode({ ...TINY, blockCacheBytes: 0, maxOpenTables: 2 }, `${seed}`);

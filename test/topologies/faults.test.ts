@@ -99,6 +99,7 @@ const withoutCare = numbered.filter(([id]) => id === "single" || id === "shared-
 describe.each(withoutCare)("%s", (id, seeded) => {
   test.each([COMPACTION, MANIFESTS].map((scenario) => [scenario.name, scenario] as const))(
     "breaks nothing but what is foreseen: %s",
+    { tags: ["slow"] },
     async (_name, scenario) => {
       const expectation = expectationOf(scenario, id);
       let planned = 0;

@@ -40,7 +40,7 @@ describe("a request", () => {
     );
   });
 
-  test("with arbitrary or altered bytes is decoded as a valid operation or refused", () => {
+  test("with arbitrary or altered bytes is decoded as a valid operation or refused", { tags: ["slow"] }, () => {
     const damaged = fc
       .tuple(operation, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 }))
       .map(([given, changes]) => {

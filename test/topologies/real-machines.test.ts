@@ -44,6 +44,7 @@ test.each([raftReadIndex, walStreamSemi])("$id runs on real disks and connection
 
 test.each([raftReadIndex, walStreamSemi])(
   "$id founds no second cluster on a new disk while the other nodes are still starting",
+  { tags: ["slow"] },
   async (topology) => {
     const names = topology.place(CONFIG).nodes.map(({ name }) => name);
     const loopback = new Loopback(names);

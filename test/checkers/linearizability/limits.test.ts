@@ -61,7 +61,7 @@ describe("limits", () => {
     for (const model of LINEARIZABILITY_MODELS) expect(checkLinearizable([], model).verdict).toBe("valid");
   });
 
-  test("visits the same configurations every time", () => {
+  test("visits the same configurations every time", { tags: ["slow"] }, () => {
     for (const bad of [false, true]) {
       for (const model of ["register", "cas-register", "kv", "queue", "stack", "set", "counter"] as const) {
         const shape = { model, keys: 3, operations: 60, processes: 5, values: 4, unknown: 0.05, bad };

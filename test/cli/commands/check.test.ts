@@ -361,7 +361,7 @@ describe("an unusable file is reported with the place of the error", () => {
   });
 });
 
-test("a history that needs too much memory stays unknown, and the next one is judged", async () => {
+test("a history that needs too much memory stays unknown, and the next one is judged", { tags: ["slow"] }, async () => {
   const path = join(folder, "large.jsonl");
   const lines: string[] = [];
   for (let at = 0; at < 800; at++) {

@@ -5,20 +5,24 @@ import { answer, bundled } from "../support/faultline.ts";
 
 beforeAll(bundled, 120_000);
 
-test("faultline claims lists every claim with its verdict or its evidence, in both languages", async () => {
-  for (const words of ["claims", "claims --lang zh-CN", "claims --method", "claims --method --lang zh-CN"]) {
-    const { code, out } = await answer(words);
-    expect(code).toBe(0);
-    for (const { id, words: own } of ledger.values()) {
-      expect(out).toContain(`  ${id} `);
-      expect(out.replaceAll(/\s/g, "")).toContain(own.replaceAll(/\s/g, ""));
+test(
+  "faultline claims lists every claim with its verdict or its evidence, in both languages",
+  { tags: ["slow"] },
+  async () => {
+    for (const words of ["claims", "claims --lang zh-CN", "claims --method", "claims --method --lang zh-CN"]) {
+      const { code, out } = await answer(words);
+      expect(code).toBe(0);
+      for (const { id, words: own } of ledger.values()) {
+        expect(out).toContain(`  ${id} `);
+        expect(out.replaceAll(/\s/g, "")).toContain(own.replaceAll(/\s/g, ""));
+      }
+      for (const line of out.split("\n")) expect(displayWidth(line)).toBeLessThanOrEqual(100);
     }
-    for (const line of out.split("\n")) expect(displayWidth(line)).toBeLessThanOrEqual(100);
-  }
-  const { out } = await answer("claims SD-2 --method");
-  expect(out.replaceAll(/\s+/g, " ")).toContain("in 50 runs of compaction-race on shared-disk:as-written;");
-  expect(out).not.toContain("SD-3");
-});
+    const { out } = await answer("claims SD-2 --method");
+    expect(out.replaceAll(/\s+/g, " ")).toContain("in 50 runs of compaction-race on shared-disk:as-written;");
+    expect(out).not.toContain("SD-3");
+  },
+);
 
 test("a claim that is not entirely right comes with what the document should have said", async () => {
   const { out } = await answer("claims SD-2 SD-28");
@@ -27,7 +31,7 @@ test("a claim that is not entirely right comes with what the document should hav
   expect(wrong).toMatch(/refuted · literature: refuted\n[^]*it should have said: Read-only replicas take no lock/);
 });
 
-test("--run judges a claim, and leaves it undecided after too few seeds", async () => {
+test("--run judges a claim, and leaves it undecided after too few seeds", { tags: ["slow"] }, async () => {
   const few = await answer("claims SD-2 --run --seeds 2 --workers 1");
   expect(few.out).toMatch(/SD-2 +undecided · expected: confirmed\n/);
   expect(few.out).toMatch(/too few\s+runs: 50 are needed/);

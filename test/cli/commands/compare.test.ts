@@ -33,7 +33,7 @@ test("a design without figures is told from a name that is no design", async () 
   expect((await first("compare sharded:leas"))[0]).toBe("error: unknown design 'sharded:leas'");
 });
 
-test("measures what is missing, keeps what was measured before, and repeats nothing", async () => {
+test("measures what is missing, keeps what was measured before, and repeats nothing", { tags: ["slow"] }, async () => {
   const path = join(folder, "measurements.json");
   writeFileSync(path, JSON.stringify(measured({ "raft:read-index": { rest: { writeP50: 390_000 } } }, SMALL, 1)));
   const command = `compare --from ${path} --measure single --seeds 1 --workers 1`;
@@ -53,7 +53,7 @@ test("measures what is missing, keeps what was measured before, and repeats noth
   expect(pair).not.toContain("cannot be told apart\n");
 });
 
-test("never mixes new seeds with those of an earlier method, and loses neither", async () => {
+test("never mixes new seeds with those of an earlier method, and loses neither", { tags: ["slow"] }, async () => {
   const [path, system] = [join(folder, "old.json"), join(folder, "small.json5")];
   copyFileSync(new URL("../../evaluation/saved/version-1.json", import.meta.url), path);
   writeFileSync(system, "{ load: { keys: 50 } }");

@@ -50,25 +50,29 @@ test("a workload is explored with every kind of crash and fault, and holds", () 
   expect(code).toBe(0);
 });
 
-test("a planted bug is found, and the printed command shows it again; without the bug, the same crash is harmless", async () => {
-  const bugs = await answer("bugs ST-13 --times");
-  expect(bugs.code).toBe(0);
-  expect(bugs.out.replaceAll(/\s+/g, " ")).toMatch(/ states? tried · \d+\.\d s of processor time/);
-  expect(bugs.out).toMatch(/median \d+\.\d s, longest/);
-  expect(bugs.out).toContain("caught 1 of 1 ✔");
-  for (const line of bugs.out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
-  const line = /npx faultline (crash .*)/.exec(bugs.out)?.[1] ?? "";
-  const replay = await faultline(line);
-  expect(replay.err).toBe("");
-  expect(replay.code).toBe(1);
-  const lost = /lost: the name (\d+\.sst)/.exec(replay.out)?.[1] ?? "no table";
-  expect(replay.out).toContain(`it names ${lost}, which is missing`);
-  expect((await answer(line)).out).toBe(replay.out);
-  const point = /--workload \S+ --point \d+/.exec(line)?.[0] ?? "";
-  const valid = await answer(`crash ${point}`);
-  expect(valid.out).toContain("recovered as promised ✔");
-  expect(valid.code).toBe(0);
-});
+test(
+  "a planted bug is found, and the printed command shows it again; without the bug, the same crash is harmless",
+  { tags: ["slow"] },
+  async () => {
+    const bugs = await answer("bugs ST-13 --times");
+    expect(bugs.code).toBe(0);
+    expect(bugs.out.replaceAll(/\s+/g, " ")).toMatch(/ states? tried · \d+\.\d s of processor time/);
+    expect(bugs.out).toMatch(/median \d+\.\d s, longest/);
+    expect(bugs.out).toContain("caught 1 of 1 ✔");
+    for (const line of bugs.out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
+    const line = /npx faultline (crash .*)/.exec(bugs.out)?.[1] ?? "";
+    const replay = await faultline(line);
+    expect(replay.err).toBe("");
+    expect(replay.code).toBe(1);
+    const lost = /lost: the name (\d+\.sst)/.exec(replay.out)?.[1] ?? "no table";
+    expect(replay.out).toContain(`it names ${lost}, which is missing`);
+    expect((await answer(line)).out).toBe(replay.out);
+    const point = /--workload \S+ --point \d+/.exec(line)?.[0] ?? "";
+    const valid = await answer(`crash ${point}`);
+    expect(valid.out).toContain("recovered as promised ✔");
+    expect(valid.code).toBe(0);
+  },
+);
 
 test.each(["ST-2", "ST-14", "ST-15"])("%s: a long title is wrapped between words", async (id) => {
   const { code, out } = await answer(`bugs ${id}`);
@@ -82,31 +86,35 @@ test("a bug that cannot occur is listed with the reason", async () => {
   expect(out).toContain("cannot occur here: logs are not recycled");
 });
 
-test("a saved exploration is resumed with the same result, but not with other options or another build", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "faultline-crash-"));
-  try {
-    const file = join(directory, "saved");
-    const words = `${EXPLORATION} --resume ${file}`;
-    const first = await answer(words);
-    expect(sumsOf(first.out)).toBe(sumsOf(whole.out));
-    // All jobs are done, so the saved result is printed again.
-    const saved = JSON.parse(readFileSync(file, "utf8")) as { done: string[] };
-    expect(saved.done).toHaveLength(5);
-    const again = await answer(words);
-    expect(sumsOf(again.out)).toBe(sumsOf(whole.out));
-    const other = await answer(`${words} --seed 2`);
-    expect(other.err).toContain("other options");
-    expect(other.code).toBe(254);
-    writeFileSync(file, JSON.stringify({ ...saved, build: "0000000" }));
-    expect((await answer(words)).err).toContain("was saved by build 0000000");
-    writeFileSync(file, "{");
-    expect((await answer(words)).err).toContain("is not a saved exploration");
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
-});
+test(
+  "a saved exploration is resumed with the same result, but not with other options or another build",
+  { tags: ["slow"] },
+  async () => {
+    const directory = mkdtempSync(join(tmpdir(), "faultline-crash-"));
+    try {
+      const file = join(directory, "saved");
+      const words = `${EXPLORATION} --resume ${file}`;
+      const first = await answer(words);
+      expect(sumsOf(first.out)).toBe(sumsOf(whole.out));
+      // All jobs are done, so the saved result is printed again.
+      const saved = JSON.parse(readFileSync(file, "utf8")) as { done: string[] };
+      expect(saved.done).toHaveLength(5);
+      const again = await answer(words);
+      expect(sumsOf(again.out)).toBe(sumsOf(whole.out));
+      const other = await answer(`${words} --seed 2`);
+      expect(other.err).toContain("other options");
+      expect(other.code).toBe(254);
+      writeFileSync(file, JSON.stringify({ ...saved, build: "0000000" }));
+      expect((await answer(words)).err).toContain("was saved by build 0000000");
+      writeFileSync(file, "{");
+      expect((await answer(words)).err).toContain("is not a saved exploration");
+    } finally {
+      rmSync(directory, { recursive: true });
+    }
+  },
+);
 
-test("an interrupted exploration can be resumed without losing finished work", async () => {
+test("an interrupted exploration can be resumed without losing finished work", { tags: ["slow"] }, async () => {
   const directory = mkdtempSync(join(tmpdir(), "faultline-crash-"));
   try {
     const file = join(directory, "saved");
@@ -119,7 +127,7 @@ test("an interrupted exploration can be resumed without losing finished work", a
   }
 });
 
-test("Ctrl-C stops an exploration with exit code 130 and says what was done", async () => {
+test("Ctrl-C stops an exploration with exit code 130 and says what was done", { tags: ["slow"] }, async () => {
   const { code, out } = await faultline("crash --long", "build");
   expect(out).toContain("interrupted");
   expect(code).toBe(130);

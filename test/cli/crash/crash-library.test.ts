@@ -33,7 +33,7 @@ test("a library that loses data fails, and the printed code repeats the case", a
   expect(again.code).toBe(1);
 });
 
-test("a workload may import the package although none is installed near it", async () => {
+test("a workload may import the package although none is installed near it", { tags: ["slow"] }, async () => {
   const path = join(results, "elsewhere.mjs");
   writeFileSync(path, `import "faultline/engine";\n${readFileSync(careful, "utf8")}`);
   const { code, out, err } = await faultline(`crash ${path}`);
@@ -53,7 +53,7 @@ test.each([
   ["ends the process while it is loaded", "process.exit(0);", 254],
   ["ends the process in its workload", "export const check = () => 0, workload = () => process.exit(0);", 1],
   ["waits for nothing", "export const check = () => 0, workload = () => new Promise(() => {});", 1],
-])("a file that %s does not pass", async (name, source, expected) => {
+])("a file that %s does not pass", { tags: ["slow"] }, async (name, source, expected) => {
   const path = join(results, `${name.replaceAll(" ", "-")}.mjs`);
   writeFileSync(path, source);
   expect((await faultline(`crash ${path}`)).code).toBe(expected);

@@ -13,7 +13,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-test("a plan printed by replay can be run from a file, with the same fingerprint", async () => {
+test("a plan printed by replay can be run from a file, with the same fingerprint", { tags: ["slow"] }, async () => {
   const printed = await answer("replay register --seed 5 --plan");
   expect([printed.code, printed.err]).toEqual([0, ""]);
   writeFileSync(at("plan.json"), printed.out);
@@ -24,7 +24,7 @@ test("a plan printed by replay can be run from a file, with the same fingerprint
   expect(fingerprint(read.out)).toBe(fingerprint(drawn.out));
 });
 
-test("a plan of a mode with switches can be run from a file too", async () => {
+test("a plan of a mode with switches can be run from a file too", { tags: ["slow"] }, async () => {
   const mode = "shared-disk:careful+no-epochs";
   writeFileSync(at("switches.json"), (await answer(`replay reader-cache --topology ${mode} --seed 1 --plan`)).out);
   const { code, out, err } = await answer(`replay ${at("switches.json")}`);
@@ -32,7 +32,7 @@ test("a plan of a mode with switches can be run from a file too", async () => {
   expect(out).toContain(mode);
 });
 
-test("a saved case still shows its finding, and its history can be checked", async () => {
+test("a saved case still shows its finding, and its history can be checked", { tags: ["slow"] }, async () => {
   const words = `replay scenarios/cases/stale-manifest.json --history ${at("history.jsonl")}`;
   const { code, out } = await answer(words);
   expect(code).toBe(1);
@@ -69,27 +69,31 @@ test("a plan is refused before it runs if a client has the name of a node", asyn
   expect(err).toContain("a client cannot be called 'primary'");
 });
 
-test("replay writes the files of each machine as they were at the finding, but only into an empty folder", async () => {
-  const files = at("files");
-  const words = `replay scenarios/cases/stale-manifest.json --files ${files}`;
-  const { code, out } = await answer(words);
-  expect(code).toBe(1);
-  // The moment of the finding is the marked step of the story.
-  const [, moment] = /\n +\d +([\d.]+ ms) [^\n]*✘\n/.exec(out) ?? [];
-  expect(out).toContain(`files at ${moment} written to ${files}: disk`);
-  expect(readdirSync(files)).toEqual(["durable", "live"]);
-  expect(readFileSync(join(files, "live/disk/db/CURRENT"), "utf8")).toContain("MANIFEST-000002");
-  const again = await answer(words);
-  expect([again.code, again.out]).toEqual([254, ""]);
-  expect(again.err).toContain(`--files: ${files} has files in it`);
+test(
+  "replay writes the files of each machine as they were at the finding, but only into an empty folder",
+  { tags: ["slow"] },
+  async () => {
+    const files = at("files");
+    const words = `replay scenarios/cases/stale-manifest.json --files ${files}`;
+    const { code, out } = await answer(words);
+    expect(code).toBe(1);
+    // The moment of the finding is the marked step of the story.
+    const [, moment] = /\n +\d +([\d.]+ ms) [^\n]*✘\n/.exec(out) ?? [];
+    expect(out).toContain(`files at ${moment} written to ${files}: disk`);
+    expect(readdirSync(files)).toEqual(["durable", "live"]);
+    expect(readFileSync(join(files, "live/disk/db/CURRENT"), "utf8")).toContain("MANIFEST-000002");
+    const again = await answer(words);
+    expect([again.code, again.out]).toEqual([254, ""]);
+    expect(again.err).toContain(`--files: ${files} has files in it`);
 
-  // Before the disk server's first answer there is no database.
-  const early = await answer(`replay scenarios/cases/stale-manifest.json --to 1us --files ${at("early")}`);
-  expect(early.code).toBe(1);
-  expect(readdirSync(at("early/live/disk"))).toEqual([]);
-});
+    // Before the disk server's first answer there is no database.
+    const early = await answer(`replay scenarios/cases/stale-manifest.json --to 1us --files ${at("early")}`);
+    expect(early.code).toBe(1);
+    expect(readdirSync(at("early/live/disk"))).toEqual([]);
+  },
+);
 
-test("a failing plan is saved once and runs first the next time", async () => {
+test("a failing plan is saved once and runs first the next time", { tags: ["slow"] }, async () => {
   // The scenario does not list this design, so it is expected to hold. It does not.
   const words = "run compaction-race --topology wal-stream:full:as-written --seed 1 --workers 1";
   const first = await answer(`${words} --cases ${at("kept")}`);
@@ -102,7 +106,7 @@ test("a failing plan is saved once and runs first the next time", async () => {
   expect(readdirSync(at("kept"))).toEqual(names);
 });
 
-test("cause says whether chance had a part in a failure", async () => {
+test("cause says whether chance had a part in a failure", { tags: ["slow"] }, async () => {
   const words = "cause scenarios/cases/vanishing-table.json --futures 1 --workers 1";
   const { code, out } = await answer(words);
   expect(code).toBe(0);

@@ -34,7 +34,7 @@ test.each([
   }
 });
 
-test("workloads that share a run are checked together", async () => {
+test("workloads that share a run are checked together", { tags: ["slow"] }, async () => {
   const text = await historyOf("moving-accounts", "sharded:read-index");
   expect(["write", "add", "transfer"].filter((f) => !text.includes(`"f":"${f}"`))).toEqual([]);
   expect(judged("faultline", text).verdict).toBe("valid");

@@ -18,28 +18,32 @@ function explore(bug?: string) {
   return exploreEngine(jobs, 1, new AbortController().signal);
 }
 
-test("the engine holds in the random workloads of a suite", async () => {
+test("the engine holds in the random workloads of a suite", { tags: ["slow"] }, async () => {
   expect(await explore()).toMatchObject({ workloads: 100, failures: [] });
 });
 
-test("a bug of the engine fails a suite whose seeds all hold, and every reporter names a command that repeats it", async () => {
-  const engine = await explore("ST-20");
-  const holds = reportOf([[single, [holding(1)]]]);
-  const saved = readSuiteReport(JSON.parse(JSON.stringify({ ...holds, engine })));
-  expect(mergeReports([{ name: "only", report: holds }]).verdict).not.toBe("unexpected");
-  const report = mergeReports([{ name: "only", report: saved }]);
-  expect(report.verdict).toBe("unexpected");
+test(
+  "a bug of the engine fails a suite whose seeds all hold, and every reporter names a command that repeats it",
+  { tags: ["slow"] },
+  async () => {
+    const engine = await explore("ST-20");
+    const holds = reportOf([[single, [holding(1)]]]);
+    const saved = readSuiteReport(JSON.parse(JSON.stringify({ ...holds, engine })));
+    expect(mergeReports([{ name: "only", report: holds }]).verdict).not.toBe("unexpected");
+    const report = mergeReports([{ name: "only", report: saved }]);
+    expect(report.verdict).toBe("unexpected");
 
-  const command = engine.failures[0]?.command ?? "no failure";
-  const reporters = [
-    (out: Terminal) => new ListReporter(out),
-    (out: Terminal) => new JUnitReporter(out),
-    (out: Terminal) => new GitHubReporter(out, undefined),
-  ];
-  for (const reporterFor of reporters) {
-    const out = textTerminal();
-    reporterFor(out).end(report);
-    expect(out.text).toContain(command);
-  }
-  expect(await faultline(command.replace("npx faultline ", ""))).toMatchObject({ code: 1 });
-});
+    const command = engine.failures[0]?.command ?? "no failure";
+    const reporters = [
+      (out: Terminal) => new ListReporter(out),
+      (out: Terminal) => new JUnitReporter(out),
+      (out: Terminal) => new GitHubReporter(out, undefined),
+    ];
+    for (const reporterFor of reporters) {
+      const out = textTerminal();
+      reporterFor(out).end(report);
+      expect(out.text).toContain(command);
+    }
+    expect(await faultline(command.replace("npx faultline ", ""))).toMatchObject({ code: 1 });
+  },
+);

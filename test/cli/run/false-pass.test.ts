@@ -26,7 +26,7 @@ const design = (fields = ""): string =>
   written(`import memory from "./memory.mjs"; export default { ...memory, ${fields} };`);
 
 describe("runs that tested nothing", () => {
-  test("are undecided for every reporter, and for a replay", async () => {
+  test("are undecided for every reporter, and for a replay", { tags: ["slow"] }, async () => {
     const words = `${scenario(`{ plan: { faults: [{ fault: "pause", on: "leader" }] } }`)} --topology ${design()}`;
     const reporters = `--reporter list --reporter github --reporter junit=${at("junit.xml")} --reporter json=${at("report.json")}`;
     const { code, out } = await answer(`run ${words} --seeds 2 --workers 1 ${reporters}`);
@@ -132,36 +132,40 @@ test("a module that ends the process does not pass", async () => {
 
 // Node keeps a module that it has loaded, so each of these commands needs a process of its own.
 describe("results of a user's files", () => {
-  test("are merged as one machine reports them, and refused once a file that they import has changed", async () => {
-    const required = written("exports.summary = 'mine';", "summary.cjs");
-    written("module.exports = require('./summary.cjs');", "texts.cjs");
-    const mine = written(
-      `import memory from "./memory.mjs"; import texts from "./texts.cjs"; export default { ...memory, ...texts };`,
-    );
-    const run = `run ${scenario("{}")} --topology ${mine} --topology single --seeds 2 --workers 1`;
-    const resumed = `${run} --resume ${at("saved.run")}`;
-    const merge = `merge ${at("1.blob")} ${at("2.blob")}`;
-    const reporters = (name: string): string => `--reporter list --reporter json=${at(name)}`;
-    const [whole] = await Promise.all([
-      faultline(`${resumed} ${reporters("whole.json")}`),
-      ...[1, 2].map((shard) => faultline(`${run} --shard ${shard}/2 --blob ${at(`${shard}.blob`)}`)),
-    ]);
-    const merged = await answer(`${merge} ${reporters("merged.json")}`);
-    // The first line names workers or shards, and the last one the time.
-    const body = ({ out }: { readonly out: string }): string[] => out.trimEnd().split("\n").slice(1, -1);
-    const report = (name: string): unknown =>
-      deterministicPart(readSuiteReport(JSON.parse(readFileSync(at(name), "utf8"))));
-    expect([whole.code, merged.code]).toEqual([0, 0]);
-    expect(body(merged)).toEqual(body(whole));
-    expect(report("merged.json")).toEqual(report("whole.json"));
+  test(
+    "are merged as one machine reports them, and refused once a file that they import has changed",
+    { tags: ["slow"], timeout: 120_000 },
+    async () => {
+      const required = written("exports.summary = 'mine';", "summary.cjs");
+      written("module.exports = require('./summary.cjs');", "texts.cjs");
+      const mine = written(
+        `import memory from "./memory.mjs"; import texts from "./texts.cjs"; export default { ...memory, ...texts };`,
+      );
+      const run = `run ${scenario("{}")} --topology ${mine} --topology single --seeds 2 --workers 1`;
+      const resumed = `${run} --resume ${at("saved.run")}`;
+      const merge = `merge ${at("1.blob")} ${at("2.blob")}`;
+      const reporters = (name: string): string => `--reporter list --reporter json=${at(name)}`;
+      const [whole] = await Promise.all([
+        faultline(`${resumed} ${reporters("whole.json")}`),
+        ...[1, 2].map((shard) => faultline(`${run} --shard ${shard}/2 --blob ${at(`${shard}.blob`)}`)),
+      ]);
+      const merged = await answer(`${merge} ${reporters("merged.json")}`);
+      // The first line names workers or shards, and the last one the time.
+      const body = ({ out }: { readonly out: string }): string[] => out.trimEnd().split("\n").slice(1, -1);
+      const report = (name: string): unknown =>
+        deterministicPart(readSuiteReport(JSON.parse(readFileSync(at(name), "utf8"))));
+      expect([whole.code, merged.code]).toEqual([0, 0]);
+      expect(body(merged)).toEqual(body(whole));
+      expect(report("merged.json")).toEqual(report("whole.json"));
 
-    appendFileSync(required, "// edited");
-    const changed = { code: 254, err: expect.stringMatching(/summary\.cjs has changed since/) as string };
-    expect(await answer(merge)).toMatchObject(changed);
-    const [again] = await Promise.all([faultline(resumed), faultline(`${run} --shard 2/2 --blob ${at("2.blob")}`)]);
-    expect(again).toMatchObject(changed);
-    // A machine that lacks the files still sees that the shards disagree.
-    rmSync(required);
-    expect((await answer(merge)).err).toMatch(/ran different versions of .*summary\.cjs/);
-  }, 120_000);
+      appendFileSync(required, "// edited");
+      const changed = { code: 254, err: expect.stringMatching(/summary\.cjs has changed since/) as string };
+      expect(await answer(merge)).toMatchObject(changed);
+      const [again] = await Promise.all([faultline(resumed), faultline(`${run} --shard 2/2 --blob ${at("2.blob")}`)]);
+      expect(again).toMatchObject(changed);
+      // A machine that lacks the files still sees that the shards disagree.
+      rmSync(required);
+      expect((await answer(merge)).err).toMatch(/ran different versions of .*summary\.cjs/);
+    },
+  );
 });

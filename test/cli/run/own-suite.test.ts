@@ -28,25 +28,29 @@ async function entriesOf(words: string): Promise<{ code: number; out: string; en
   };
 }
 
-test("several scenarios run together, and a failure is replayed by its file", async () => {
+test("several scenarios run together, and a failure is replayed by its file", { tags: ["slow"] }, async () => {
   const { code, out, entries } = await entriesOf(`${kills} ${calm} --topology raft:as-written --seeds 2`);
   expect(entries).toEqual(["kills raft:as-written 2", "calm raft:as-written 2"]);
   expect(code).toBe(1);
   expect(out).toContain(`npx faultline replay ${kills} --topology raft:as-written`);
 });
 
-test("a suite file names scenarios relative to itself, with topologies and seeds for all or for one", async () => {
-  const suite = { seeds: 2, scenarios: ["../kills.mjs", { scenario: "hot-key", topologies: ["single"], seeds: 3 }] };
-  const expected = { code: 0, entries: ["kills single 2", "hot-key single 3"] };
-  expect(await entriesOf(`--suite ${file("other/suite.json", `\ufeff${JSON.stringify(suite)}\r\n`)}`)).toMatchObject(
-    expected,
-  );
-  expect(
-    await entriesOf(`--suite ${file("other/suite.mjs", `export default ${JSON.stringify(suite)};`)}`),
-  ).toMatchObject(expected);
-});
+test(
+  "a suite file names scenarios relative to itself, with topologies and seeds for all or for one",
+  { tags: ["slow"] },
+  async () => {
+    const suite = { seeds: 2, scenarios: ["../kills.mjs", { scenario: "hot-key", topologies: ["single"], seeds: 3 }] };
+    const expected = { code: 0, entries: ["kills single 2", "hot-key single 3"] };
+    expect(await entriesOf(`--suite ${file("other/suite.json", `\ufeff${JSON.stringify(suite)}\r\n`)}`)).toMatchObject(
+      expected,
+    );
+    expect(
+      await entriesOf(`--suite ${file("other/suite.mjs", `export default ${JSON.stringify(suite)};`)}`),
+    ).toMatchObject(expected);
+  },
+);
 
-test("the shards of a suite file are merged", async () => {
+test("the shards of a suite file are merged", { tags: ["slow"] }, async () => {
   const suite = file("sharded.json", JSON.stringify({ seeds: 2, scenarios: ["./calm.mjs", "./kills.mjs"] }));
   const blobs = [1, 2].map((shard) => join(folder, `${shard}.blob`));
   for (const [at, blob] of blobs.entries())
@@ -55,15 +59,19 @@ test("the shards of a suite file are merged", async () => {
   expect(readSuiteReport(JSON.parse(readFileSync(json, "utf8"))).scenarioFiles).toEqual({ calm, kills });
 });
 
-test("one of our suites runs its general scenarios on a user's design, as far as that has their operations", async () => {
-  const design = file("mine.mjs", `export default { operations: ["read", "write"], serve() {} };`);
-  const { out, err } = await faultline(
-    `run --suite ci --topology ${design} --time 0.001s --workers 1 --reporter json=${json}`,
-  );
-  const names = readSuiteReport(JSON.parse(readFileSync(json, "utf8"))).entries.map(({ scenario }) => scenario);
-  expect(names, out + err).toEqual(expect.arrayContaining(["register", "hot-key", "failover"]));
-  for (const other of ["bank", "raft-chaos", "steady-load"]) expect(names).not.toContain(other);
-});
+test(
+  "one of our suites runs its general scenarios on a user's design, as far as that has their operations",
+  { tags: ["slow"] },
+  async () => {
+    const design = file("mine.mjs", `export default { operations: ["read", "write"], serve() {} };`);
+    const { out, err } = await faultline(
+      `run --suite ci --topology ${design} --time 0.001s --workers 1 --reporter json=${json}`,
+    );
+    const names = readSuiteReport(JSON.parse(readFileSync(json, "utf8"))).entries.map(({ scenario }) => scenario);
+    expect(names, out + err).toEqual(expect.arrayContaining(["register", "hot-key", "failover"]));
+    for (const other of ["bank", "raft-chaos", "steady-load"]) expect(names).not.toContain(other);
+  },
+);
 
 test.each([
   [`{ "scenario": ["register"] }`, /suite .*bad\.json: scenario is no field of a suite did you mean 'scenarios'/i],

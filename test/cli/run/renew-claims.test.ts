@@ -26,24 +26,28 @@ function renewIn(cwd: string) {
   return spawnSync(process.execPath, words, { cwd, encoding: "utf8" });
 }
 
-test("one command runs a claim, records it and writes the pages, and a second one repeats no run", () => {
-  const folder = folderWith([OUTCOMES_FILE, ...GENERATED_PAGES.map(({ path }) => path)]);
-  const records = () => JSON.parse(readFileSync(join(folder, OUTCOMES_FILE), "utf8")) as RecordedClaims;
-  const { "SD-28": _, ...others } = records();
-  writeFileSync(join(folder, OUTCOMES_FILE), JSON.stringify(others));
-  writeFileSync(join(folder, "docs/claim-list.md"), "outdated");
+test(
+  "one command runs a claim, records it and writes the pages, and a second one repeats no run",
+  { tags: ["slow"], timeout: 120_000 },
+  () => {
+    const folder = folderWith([OUTCOMES_FILE, ...GENERATED_PAGES.map(({ path }) => path)]);
+    const records = () => JSON.parse(readFileSync(join(folder, OUTCOMES_FILE), "utf8")) as RecordedClaims;
+    const { "SD-28": _, ...others } = records();
+    writeFileSync(join(folder, OUTCOMES_FILE), JSON.stringify(others));
+    writeFileSync(join(folder, "docs/claim-list.md"), "outdated");
 
-  expect(renewIn(folder).status).toBe(0);
-  const { "SD-28": renewed, ...untouched } = records();
-  expect(Object.values(renewed?.observations ?? {})).toMatchObject([{ outcome: "contradicts" }]);
-  expect(untouched).toEqual(others);
-  expect(readFileSync(join(folder, "docs/claim-list.md"), "utf8")).toContain("disabling file locks: **refuted**");
+    expect(renewIn(folder).status).toBe(0);
+    const { "SD-28": renewed, ...untouched } = records();
+    expect(Object.values(renewed?.observations ?? {})).toMatchObject([{ outcome: "contradicts" }]);
+    expect(untouched).toEqual(others);
+    expect(readFileSync(join(folder, "docs/claim-list.md"), "utf8")).toContain("disabling file locks: **refuted**");
 
-  const again = renewIn(folder);
-  expect([again.status, again.stdout]).toEqual([0, expect.stringContaining("20 done before")]);
-}, 120_000);
+    const again = renewIn(folder);
+    expect([again.status, again.stdout]).toEqual([0, expect.stringContaining("20 done before")]);
+  },
+);
 
-test("outside a checkout, it refuses before it runs anything", () => {
+test("outside a checkout, it refuses before it runs anything", { tags: ["slow"] }, () => {
   const folder = folderWith([]);
   const { status, stderr } = renewIn(folder);
   expect([status, stderr]).toEqual([254, expect.stringContaining(OUTCOMES_FILE)]);

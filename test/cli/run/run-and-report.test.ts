@@ -96,14 +96,18 @@ describe("a suite", () => {
     expect(kept.code).toBe(0);
   });
 
-  test("of one scenario is merged under the same title, with the spread of its figures", async () => {
-    const modes = "run compaction-race --topology single --topology wal-stream:async --seeds 2 --workers 1";
-    for (const index of [1, 2]) await answer(`${modes} --shard ${index}/2 --blob ${at(`half-${index}.blob`)}`);
-    const { out } = await answer(`merge ${at("half-1.blob")} ${at("half-2.blob")}`);
-    expect(out).toMatch(/^compaction-race · 2 modes · 2 shards · build/);
-    // The line below the figures of a mode.
-    expect(out).toMatch(/\n +\d[\d.]*–\d/);
-  });
+  test(
+    "of one scenario is merged under the same title, with the spread of its figures",
+    { tags: ["slow"] },
+    async () => {
+      const modes = "run compaction-race --topology single --topology wal-stream:async --seeds 2 --workers 1";
+      for (const index of [1, 2]) await answer(`${modes} --shard ${index}/2 --blob ${at(`half-${index}.blob`)}`);
+      const { out } = await answer(`merge ${at("half-1.blob")} ${at("half-2.blob")}`);
+      expect(out).toMatch(/^compaction-race · 2 modes · 2 shards · build/);
+      // The line below the figures of a mode.
+      expect(out).toMatch(/\n +\d[\d.]*–\d/);
+    },
+  );
 
   test("is not merged if a shard is missing, duplicate, damaged or from another run", async () => {
     const merge = async (...names: string[]) => {
@@ -308,7 +312,7 @@ describe("a scenario file", () => {
     expect(err).toContain(`- plan: faults[0].fault.kind cannot be "partitoin"; did you mean 'partition'?`);
   });
 
-  test("needs only what it is about, and is found again from another folder", async () => {
+  test("needs only what it is about, and is found again from another folder", { tags: ["slow"] }, async () => {
     mkdirSync(at("own/out"), { recursive: true });
     // It imports the package although none is installed near it.
     const source = `import { SECOND } from "faultline/scenarios";

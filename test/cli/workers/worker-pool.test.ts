@@ -34,17 +34,21 @@ function program(name: string, onMessage: string): URL {
   return pathToFileURL(path);
 }
 
-test("an endless loop in a node's code is stopped, and the error names the host, the task and the last events", async () => {
-  const worker = pathToFileURL(await bundleForNode(join(import.meta.dirname, "../looping-worker.ts"), folder));
-  const results: SeedResult[] = [];
-  const pool = new WorkerPool({ workers: 1, program: worker, timeout: 400 });
-  await pool.run(jobs(1), (result) => results.push(result));
-  expect(results).toHaveLength(1);
-  for (const { failure } of results) {
-    expect(failure?.message).toMatch(/^endless loop in the code of n2 \(spinner\), in event \d+$/);
-    expect(failure?.place.lastEvents.length).toBeGreaterThan(0);
-  }
-});
+test(
+  "an endless loop in a node's code is stopped, and the error names the host, the task and the last events",
+  { tags: ["slow"] },
+  async () => {
+    const worker = pathToFileURL(await bundleForNode(join(import.meta.dirname, "../looping-worker.ts"), folder));
+    const results: SeedResult[] = [];
+    const pool = new WorkerPool({ workers: 1, program: worker, timeout: 400 });
+    await pool.run(jobs(1), (result) => results.push(result));
+    expect(results).toHaveLength(1);
+    for (const { failure } of results) {
+      expect(failure?.message).toMatch(/^endless loop in the code of n2 \(spinner\), in event \d+$/);
+      expect(failure?.place.lastEvents.length).toBeGreaterThan(0);
+    }
+  },
+);
 
 describe("a run that hangs is repeated", () => {
   /** A worker that hangs after some events. `attempt` counts the threads that ran the seed, from 1. */

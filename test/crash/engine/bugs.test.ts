@@ -19,33 +19,33 @@ describe("published bugs of storage engines", () => {
     expect(ids).toHaveLength(22);
   });
 
-  // These take seconds each. `.ci/run` also runs `faultline bugs`, which searches for all.
-  const slow = new Set(["ST-6", "ST-7", "ST-9", "ST-11", "ST-13", "ST-19", "ST-20", "ST-21"]);
+  async function expectFound(bug: PlantedBug): Promise<void> {
+    const { failure, tried } = await hunt(bug, new NodeDrain());
+    expect(failure, `${bug.id} was missed in ${tried} tries`).toBeDefined();
+    if (failure === undefined) return;
+    const { model, seed, deaths, fault, rot } = failure;
+    const workload = crashWorkloads.get(failure.workload) as CrashWorkload;
+    const common = { drain: new NodeDrain(), parts: bug.plant.parts, seed };
+    if (fault !== undefined) {
+      const again = await new ErrorExplorer(workload, { ...common, model, every: 1, bound: 8 }).strike(fault);
+      expect(again.failures).not.toEqual([]);
+    } else if (rot !== undefined) {
+      const again = await new RotExplorer(workload, { ...common, moments: 1, bits: 1 }).tryOne(
+        deaths[0]?.call ?? 0,
+        rot,
+      );
+      expect(again.failures[0]?.problem).toEqual(failure.problem);
+    } else if (deaths.length > 0) {
+      const again = await replayCrash(workload, { ...common, model, deaths });
+      expect(again.problem).toEqual(failure.problem);
+    }
+  }
 
-  it.each([...plantedBugs.values()].filter(({ id }) => !slow.has(id)))(
-    "$id is found, and its case reproduces it: $title",
-    async (bug) => {
-      const { failure, tried } = await hunt(bug, new NodeDrain());
-      expect(failure, `${bug.id} was missed in ${tried} tries`).toBeDefined();
-      if (failure === undefined) return;
-      const { model, seed, deaths, fault, rot } = failure;
-      const workload = crashWorkloads.get(failure.workload) as CrashWorkload;
-      const common = { drain: new NodeDrain(), parts: bug.plant.parts, seed };
-      if (fault !== undefined) {
-        const again = await new ErrorExplorer(workload, { ...common, model, every: 1, bound: 8 }).strike(fault);
-        expect(again.failures).not.toEqual([]);
-      } else if (rot !== undefined) {
-        const again = await new RotExplorer(workload, { ...common, moments: 1, bits: 1 }).tryOne(
-          deaths[0]?.call ?? 0,
-          rot,
-        );
-        expect(again.failures[0]?.problem).toEqual(failure.problem);
-      } else if (deaths.length > 0) {
-        const again = await replayCrash(workload, { ...common, model, deaths });
-        expect(again.problem).toEqual(failure.problem);
-      }
-    },
-  );
+  const all = [...plantedBugs.values()];
+  const slow = new Set(["ST-6", "ST-7", "ST-9", "ST-11", "ST-13", "ST-19", "ST-20", "ST-21"]);
+  const title = "$id is found, and its case reproduces it: $title";
+  it.each(all.filter(({ id }) => !slow.has(id)))(title, expectFound);
+  it.each(all.filter(({ id }) => slow.has(id)))(title, { tags: ["slow"] }, expectFound);
 
   const printed = async (id: string): Promise<string> => {
     const { failure } = await hunt(plantedBugs.get(id) as PlantedBug, new NodeDrain());

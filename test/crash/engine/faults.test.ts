@@ -82,7 +82,7 @@ it("a flipped bit that verify() overlooks is a problem, even if all reads are ri
 });
 
 describe("disk faults", () => {
-  it("the engine meets the requirements of every kind of fault", async () => {
+  it("the engine meets the requirements of every kind of fault", { tags: ["slow"] }, async () => {
     const explorer = new ErrorExplorer(workloadOf("syncs-beside"), {
       drain: new NodeDrain(),
       seed: 1,
@@ -118,8 +118,12 @@ describe("disk faults", () => {
     ["a lost write shows as wrong data", "sectors", "lost-write", /^pwrite .*log/, believesChecksums],
     ["a misdirected write shows as wrong data", "sectors", "misdirected-write", /^pwrite .*log/, believesChecksums],
     ["a lying sync of a log leaves a hole", "rotation", "lying-sync", /^fdatasync .*log/, takesHolesForEnds],
-  ] as const)("finds the bug of an engine that ignores damage: %s", async (_what, name, fault, calls, careless) => {
-    expect((await strikeAll(name, fault, calls, careless)).failures).not.toEqual([]);
-    expect((await strikeAll(name, fault, calls)).failures).toEqual([]);
-  });
+  ] as const)(
+    "finds the bug of an engine that ignores damage: %s",
+    { tags: ["slow"] },
+    async (_what, name, fault, calls, careless) => {
+      expect((await strikeAll(name, fault, calls, careless)).failures).not.toEqual([]);
+      expect((await strikeAll(name, fault, calls)).failures).toEqual([]);
+    },
+  );
 });

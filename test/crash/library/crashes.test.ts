@@ -43,7 +43,7 @@ describe("a write that spans pages", () => {
     expect(notes).toContain("long writes were torn at a sample of their page boundaries");
   });
 
-  test("takes no more states if the file is four times as large and comes in pieces", async () => {
+  test("takes no more states if the file is four times as large and comes in pieces", { tags: ["slow"] }, async () => {
     const statesFor = async (pieces: number): Promise<number> => {
       const store = storeThat(async (path, text) => {
         await writeFile(`${path}.tmp`, [text, ...Array.from({ length: pieces }, () => " ".repeat(9_000))], {
@@ -57,7 +57,7 @@ describe("a write that spans pages", () => {
     expect(await statesFor(32)).toBeLessThan((await statesFor(8)) * 1.2);
   });
 
-  test("can lose a page in the middle, which marks at both ends do not show", async () => {
+  test("can lose a page in the middle, which marks at both ends do not show", { tags: ["slow"] }, async () => {
     const record = `<${"x".repeat(20_000)}>`;
     const message = await messageOf<string>({
       workload: async ({ folder, saved }) => {

@@ -165,7 +165,7 @@ test("an error that nobody handles ends the program under test, and not the test
   expect(message).toContain("data is damaged: the library failed: SyntaxError");
 });
 
-test("a library that never answers after a crash has failed", async () => {
+test("a library that never answers after a crash has failed", { tags: ["slow"] }, async () => {
   const store = storeThat(ways.writesInPlace);
   const { message } = await failureOf({
     ...store,

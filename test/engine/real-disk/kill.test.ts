@@ -24,13 +24,17 @@ function contentAfter(n: number): Map<string, string> {
 }
 
 describe("a process killed at random moments", () => {
-  it("keeps every acknowledged write, a prefix of the others, and only complete batches", async () => {
-    const program = await bundleForNode(fileURLToPath(new URL("./victim.ts", import.meta.url)), folder);
-    const ordeal = new KillOrdeal(program, mkdtempSync(join(folder, "ordeal-")), Math.random);
-    // On a busy machine, some processes are killed before they write anything. Count only rounds with writes.
-    while (ordeal.toll.rounds - ordeal.toll.beforeOpen < ROUNDS) await ordeal.round();
-    expect(ordeal.toll.writes).toBeGreaterThan(ROUNDS);
-  });
+  it(
+    "keeps every acknowledged write, a prefix of the others, and only complete batches",
+    { tags: ["slow"] },
+    async () => {
+      const program = await bundleForNode(fileURLToPath(new URL("./victim.ts", import.meta.url)), folder);
+      const ordeal = new KillOrdeal(program, mkdtempSync(join(folder, "ordeal-")), Math.random);
+      // On a busy machine, some processes are killed before they write anything. Count only rounds with writes.
+      while (ordeal.toll.rounds - ordeal.toll.beforeOpen < ROUNDS) await ordeal.round();
+      expect(ordeal.toll.writes).toBeGreaterThan(ROUNDS);
+    },
+  );
 
   it("the check detects a missing write and half a batch", () => {
     const start = { number: 0, content: new Map<string, string>() };

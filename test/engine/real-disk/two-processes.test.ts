@@ -43,22 +43,26 @@ async function otherProcess(): Promise<{ child: ChildProcess; answer: string }> 
 }
 
 describe("two processes and one directory", () => {
-  it("the second process learns that the first has the database open, in either order", async () => {
-    const { child, answer } = await otherProcess();
-    expect(answer).toBe("ready");
-    await expect(open()).rejects.toThrow(DatabaseLockedError);
-    await expect(open()).rejects.toThrow("/db");
-    const exit = once(child, "exit");
-    child.kill("SIGKILL");
-    await exit;
+  it(
+    "the second process learns that the first has the database open, in either order",
+    { tags: ["slow"] },
+    async () => {
+      const { child, answer } = await otherProcess();
+      expect(answer).toBe("ready");
+      await expect(open()).rejects.toThrow(DatabaseLockedError);
+      await expect(open()).rejects.toThrow("/db");
+      const exit = once(child, "exit");
+      child.kill("SIGKILL");
+      await exit;
 
-    const database = await open();
-    expect((await otherProcess()).answer).toMatch(/^DatabaseLockedError: .*\/db/);
-    await database.close();
-    expect((await otherProcess()).answer).toBe("ready");
-  });
+      const database = await open();
+      expect((await otherProcess()).answer).toMatch(/^DatabaseLockedError: .*\/db/);
+      await database.close();
+      expect((await otherProcess()).answer).toBe("ready");
+    },
+  );
 
-  it("a process that dies leaves no lock behind, even right after opening", async () => {
+  it("a process that dies leaves no lock behind, even right after opening", { tags: ["slow"] }, async () => {
     for (let round = 0; round < 3; round++) {
       const { child, answer } = await otherProcess();
       expect(answer).toBe("ready");

@@ -38,22 +38,26 @@ function altered<Of extends object>(of: Of, method: keyof Of, instead: unknown):
 }
 
 describe.each(DISKS)("tables on a disk: $name", (provider) => {
-  it.each<TableReads>(["buffered", "direct", "mapped"])("%s reads return the same data", async (tableReads) => {
-    const disk = provider.create();
-    const { host, fs } = await disk.restart();
-    const options = { ...TINY, blockCacheBytes: 0 };
-    const written = await openDatabase({ host, fs, directory: "/db", options });
-    await fill(written);
-    const expected = await contentOf(written);
-    await written.close();
-    const database = await openDatabase({ host, fs, directory: "/db", options: { ...options, tableReads } });
-    expect(await contentOf(database)).toEqual(expected);
-    for (const [key, value] of expected) expect(text(await database.get(bytes(key)))).toBe(value);
-    await fill(database);
-    await database.verify();
-    await database.close();
-    await disk.dispose();
-  });
+  it.each<TableReads>(["buffered", "direct", "mapped"])(
+    "%s reads return the same data",
+    { tags: ["slow"] },
+    async (tableReads) => {
+      const disk = provider.create();
+      const { host, fs } = await disk.restart();
+      const options = { ...TINY, blockCacheBytes: 0 };
+      const written = await openDatabase({ host, fs, directory: "/db", options });
+      await fill(written);
+      const expected = await contentOf(written);
+      await written.close();
+      const database = await openDatabase({ host, fs, directory: "/db", options: { ...options, tableReads } });
+      expect(await contentOf(database)).toEqual(expected);
+      for (const [key, value] of expected) expect(text(await database.get(bytes(key)))).toBe(value);
+      await fill(database);
+      await database.verify();
+      await database.close();
+      await disk.dispose();
+    },
+  );
 });
 
 describe("how tables are read", () => {

@@ -9,7 +9,7 @@ const CONFIG = { replicas: 2, engine: {}, settings: { tick: 20 * MILLISECOND } }
 const TIMEOUT = 60 * SECOND;
 const PRIMARY = { role: "primary", choice: 0 } as const;
 
-test("a real Raft group loses its leader, but no acknowledged write", async () => {
+test("a real Raft group loses its leader, but no acknowledged write", { tags: ["slow"] }, async () => {
   const names = raftReadIndex.place(CONFIG).nodes.map(({ name }) => name);
   const loopback = new Loopback([...names, "client"]);
   onTestFinished(() => loopback.end());

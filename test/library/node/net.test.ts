@@ -57,7 +57,7 @@ test("a library may wrap a stream in a TLS socket that it never uses, as got doe
   expect(await outputOf(node)).toEqual(["loaded"]);
 });
 
-test("hundreds of fetches need nothing real", async () => {
+test("hundreds of fetches need nothing real", { tags: ["slow"] }, async () => {
   const count = async () => {
     let answers = 0;
     while (answers < 260) answers += Number((await fetch("http://a/", { method: "HEAD" })).ok);

@@ -38,7 +38,7 @@ describe("the decision", () => {
     });
   });
 
-  test("warns if the recommended mode broke a promise in any scenario of the report", () => {
+  test("warns if the recommended mode broke a promise in any scenario of the report", { tags: ["slow"] }, () => {
     const broken = [{ ...chosen, scenario: "failover" }, [violating(7, { kind: "lost-write" })]] as const;
     const page = screen(reportOf([[chosen, [holding(1)]], broken]));
     const [warning] = page.all(".decision-warning");
@@ -47,28 +47,36 @@ describe("the decision", () => {
     expect(page.text).not.toContain("kept in");
   });
 
-  test("counts the kinds of faults that struck, and claims nothing about a mode without runs", () => {
-    const faults = [
-      { class: "kill", planned: 1, fired: 1 },
-      { class: "pause", planned: 1, fired: 1 },
-      { class: "wipe", planned: 1, fired: 0 },
-    ];
-    const page = screen(reportOf([[{ ...chosen, planned: 2 }, [holding(1), { ...holding(2), faults }]]]));
-    expect(page.all(".decision-warning")).toEqual([]);
-    expect(rowOf(page, chosen.topology)?.text).toContain("kept in 2 runs, 2 kinds of faults");
-    expect(rowOf(page, "single")?.text).toContain("not in the report");
-  });
+  test(
+    "counts the kinds of faults that struck, and claims nothing about a mode without runs",
+    { tags: ["slow"] },
+    () => {
+      const faults = [
+        { class: "kill", planned: 1, fired: 1 },
+        { class: "pause", planned: 1, fired: 1 },
+        { class: "wipe", planned: 1, fired: 0 },
+      ];
+      const page = screen(reportOf([[{ ...chosen, planned: 2 }, [holding(1), { ...holding(2), faults }]]]));
+      expect(page.all(".decision-warning")).toEqual([]);
+      expect(rowOf(page, chosen.topology)?.text).toContain("kept in 2 runs, 2 kinds of faults");
+      expect(rowOf(page, "single")?.text).toContain("not in the report");
+    },
+  );
 
-  test("leads from a figure to the plans of its runs, or to a command if they are too long for a page", () => {
-    const runsOf = (figure: string) =>
-      screen(EMPTY, `#comparison?figure=${figure}&design=raft:lease`).all(".figure-runs")[0];
-    expect(parseRoute(runsOf("writes-back")?.all("a")[1]?.attributes.get("href") ?? "")).toMatchObject({
-      run: { plan: { topology: "raft:lease", scenario: "failure-of-machine", seed: 2 } },
-    });
-    const heavy = runsOf("highest-rate");
-    expect(heavy?.all("a")).toEqual([]);
-    expect(heavy?.text).toContain("compare --measure raft:lease --system one-rack");
-  });
+  test(
+    "leads from a figure to the plans of its runs, or to a command if they are too long for a page",
+    { tags: ["slow"] },
+    () => {
+      const runsOf = (figure: string) =>
+        screen(EMPTY, `#comparison?figure=${figure}&design=raft:lease`).all(".figure-runs")[0];
+      expect(parseRoute(runsOf("writes-back")?.all("a")[1]?.attributes.get("href") ?? "")).toMatchObject({
+        run: { plan: { topology: "raft:lease", scenario: "failure-of-machine", seed: 2 } },
+      });
+      const heavy = runsOf("highest-rate");
+      expect(heavy?.all("a")).toEqual([]);
+      expect(heavy?.text).toContain("compare --measure raft:lease --system one-rack");
+    },
+  );
 });
 
 describe("the systems to choose from", () => {

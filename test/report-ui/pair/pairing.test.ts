@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { pairingOf } from "../../../report-ui/pair/pairing.ts";
 import { recorded } from "../../report/support/recorded.ts";
 
-test("a failed read is shown next to the same read with the remedy, which succeeds", async () => {
+test("a failed read is shown next to the same read with the remedy, which succeeds", { tags: ["slow"] }, async () => {
   const broken = await recorded("compaction-race", "shared-disk:as-written", 3);
   const repaired = await recorded("compaction-race", broken.story?.remedy?.topology ?? "", 3);
   const { by, sides } = pairingOf([broken, repaired]);

@@ -22,18 +22,22 @@ function overlap(one: Box, other: Box): boolean {
 }
 
 describe.each(["wal-stream:async", "shared-disk:careful", "sharded:read-index"])("the picture of %s", (topology) => {
-  test("keeps machines apart and their content inside them, on a phone and on a wide screen", async () => {
-    const film = new Film(await recorded("failover", topology, 1), { keys: ["k01"] });
-    for (const moment of film.beats.filter((_, beat) => beat % 97 === 0)) {
-      const scene = film.at(moment);
-      for (const { cards } of [staged(scene, 360), staged(scene, 900), staged(scene, 360, film.nodes[0])]) {
-        expect(cards.filter((card) => cards.some((other) => other !== card && overlap(card, other)))).toEqual([]);
-        expect(
-          cards.flatMap(({ shapes, width }) => shapes.filter((shape) => shape.x + shape.width > width + 0.01)),
-        ).toEqual([]);
+  test(
+    "keeps machines apart and their content inside them, on a phone and on a wide screen",
+    { tags: ["slow"] },
+    async () => {
+      const film = new Film(await recorded("failover", topology, 1), { keys: ["k01"] });
+      for (const moment of film.beats.filter((_, beat) => beat % 97 === 0)) {
+        const scene = film.at(moment);
+        for (const { cards } of [staged(scene, 360), staged(scene, 900), staged(scene, 360, film.nodes[0])]) {
+          expect(cards.filter((card) => cards.some((other) => other !== card && overlap(card, other)))).toEqual([]);
+          expect(
+            cards.flatMap(({ shapes, width }) => shapes.filter((shape) => shape.x + shape.width > width + 0.01)),
+          ).toEqual([]);
+        }
       }
-    }
-  });
+    },
+  );
 });
 
 test("a partition puts its sides left and right, so that 2 | 3 looks different from 1 | 4", async () => {

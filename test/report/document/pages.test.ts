@@ -70,12 +70,12 @@ describe("the findings", () => {
   });
 });
 
-test("the sample history of the guide is invalid, as it says", async () => {
+test("the sample history of the guide is invalid, as it says", { tags: ["slow"], timeout: 120_000 }, async () => {
   for (const page of ["implementing", "implementing.zh-CN"]) {
     const [, history] = /```json\n(.*?)```/s.exec(read(`docs/${page}.md`)) ?? [];
     expect((await faultline("check - --model kv", undefined, history)).code).toBe(1);
   }
-}, 120_000);
+});
 
 describe("the guide for implementers", () => {
   const commands = commandsOf("implementing");

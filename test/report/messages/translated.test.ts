@@ -31,7 +31,7 @@ function templates(): string[] {
 
 const placeholders = (text: string): string[] => (text.match(/\{\d+\}/g) ?? []).sort();
 
-test("every sentence has a Chinese translation with the same values", () => {
+test("every sentence has a Chinese translation with the same values", { tags: ["slow"] }, () => {
   const all = templates();
   expect(all.length).toBeGreaterThan(80);
   expect(all.filter((template) => !contentErrorsChinese.has(template))).toEqual([]);

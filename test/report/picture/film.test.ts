@@ -104,14 +104,18 @@ test("the cells of Raft's log are committed as far as the node says", async () =
   }
 });
 
-test("a table that a replica fails to read is gone from the shared disk and still in the replica's version", async () => {
-  const recording = await recorded("compaction-race", "shared-disk:as-written", 3);
-  const { host, index = 0, data } = recording.records.find((record) => record.data.kind === "table-missing") ?? {};
-  const scene = new Film(recording).at(index);
-  const file = scene.disks[0]?.files.find(({ path }) => path.endsWith(String(data?.["file"])));
-  expect(file).toMatchObject({ state: "gone", readers: expect.arrayContaining([host]) as unknown });
-  expect(storesOf(scene, host)[0]?.tables.find(({ path }) => path === file?.path)?.state).toBe("missing");
-});
+test(
+  "a table that a replica fails to read is gone from the shared disk and still in the replica's version",
+  { tags: ["slow"] },
+  async () => {
+    const recording = await recorded("compaction-race", "shared-disk:as-written", 3);
+    const { host, index = 0, data } = recording.records.find((record) => record.data.kind === "table-missing") ?? {};
+    const scene = new Film(recording).at(index);
+    const file = scene.disks[0]?.files.find(({ path }) => path.endsWith(String(data?.["file"])));
+    expect(file).toMatchObject({ state: "gone", readers: expect.arrayContaining([host]) as unknown });
+    expect(storesOf(scene, host)[0]?.tables.find(({ path }) => path === file?.path)?.state).toBe("missing");
+  },
+);
 
 test("a write is in the page cache before it is durable, and a table is being written before it is in use", async () => {
   const film = new Film(await recorded("compaction-race", "single", 1));
@@ -126,7 +130,7 @@ test("a write is in the page cache before it is durable, and a table is being wr
   expect(life).toEqual(["writing", "live", "merging", "obsolete", "deleted"]);
 });
 
-test("an upgrade that begins a new log where the old one ended loses no entry", async () => {
+test("an upgrade that begins a new log where the old one ended loses no entry", { tags: ["slow"] }, async () => {
   const recording = await recorded("upgrade-to-raft", "upgrade:semi", 1);
   const film = new Film(recording);
   const changes = recording.records.filter(({ data }) => data.kind === "protocol-changed");
@@ -136,7 +140,7 @@ test("an upgrade that begins a new log where the old one ended loses no entry", 
   expect(cells.filter(({ state }) => state === "lost" || state === "stranded")).toEqual([]);
 });
 
-test("no entry that Raft has committed is ever drawn as stranded", async () => {
+test("no entry that Raft has committed is ever drawn as stranded", { tags: ["slow"] }, async () => {
   const film = new Film(await recorded("rival-logs", "raft:read-index", 1));
   const committed = new Set<string>();
   let gone = 0;

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
-import { THOROUGH } from "../../support/thorough.ts";
 import { expectTrueStory, told } from "./told.ts";
 
 test.each([...keptCases()])("the story of %s names a cause and a remedy, and is true", async (_, { plan, shows }) => {
@@ -10,7 +9,7 @@ test.each([...keptCases()])("the story of %s names a cause and a remedy, and is 
   expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
 });
 
-describe.runIf(THOROUGH)("the story is true", () => {
+describe("the story is true", { tags: ["slow"] }, () => {
   const flaws = [...scenarios.values()].flatMap(({ name, expectations }) =>
     [...expectations].flatMap(([topology, expected]) =>
       expected.kind === "violates" ? [[name, topology, expected.withinSeeds] as const] : [],

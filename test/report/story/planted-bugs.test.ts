@@ -1,10 +1,9 @@
 import { test } from "vitest";
 import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
-import { THOROUGH } from "../../support/thorough.ts";
 import { expectTrueStory } from "./told.ts";
 
 const bugs = [...plantedDesignBugs].filter(([, { topology }]) => !topology.id.startsWith("sharded:"));
 
-test.runIf(THOROUGH).each(bugs)("the story of planted bug %s is true", (_, { hunt, topology }) =>
+test.each(bugs)("planted bug %s is caught, and its story is true", { tags: ["slow"] }, (_, { hunt, topology }) =>
   expectTrueStory(hunt.scenario, topology.id, hunt.seeds),
 );

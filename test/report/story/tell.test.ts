@@ -51,13 +51,13 @@ describe("a value that is wrong", () => {
     expect(story.why.id).toBe("story-why-former-leader");
   });
 
-  test("is not blamed on the lag of the node that stored the change first", async () => {
+  test("is not blamed on the lag of the node that stored the change first", { tags: ["slow"] }, async () => {
     const { story } = await told(planOf("cut-transfers", "sharded:read-index+SR-33", 9));
     expect(story.why.id).not.toBe("story-why-lagged");
     expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
   });
 
-  test("stayed with the former owner of a range", async () => {
+  test("stayed with the former owner of a range", { tags: ["slow"] }, async () => {
     const found = await told(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1), "wrong-total");
     expect(found.story.why.id).toBe("story-why-copy-early");
     expect(kindsOf(found)).toContain("shard-hand-over");
@@ -77,14 +77,14 @@ test("a design that stores its data in a form of its own is not said to have sto
 });
 
 describe("replicas that differ", () => {
-  test("are told by the key, both values, and the change that one of them never got", async () => {
+  test("are told by the key, both values, and the change that one of them never got", { tags: ["slow"] }, async () => {
     const { story, text } = await told(planOf("failover", "wal-stream:async:as-written", 1));
     expect(text).toMatch(/at the end, node-1 has (k\d+) = \S+ and node-2 has \S+/);
     expect(story.why).toMatchObject({ id: "story-why-never-sent", params: { writer: "node-1", host: "node-2" } });
     expect(text).toContain("send-failed");
   });
 
-  test("are told by the restart that separated the data from its position", async () => {
+  test("are told by the restart that separated the data from its position", { tags: ["slow"] }, async () => {
     const { story } = await told(planOf("power-losses", "raft:read-index+RF-25", 2));
     expect(story.why.id).toBe("story-why-position-behind-data");
   });
@@ -111,7 +111,7 @@ describe("a broken invariant", () => {
     expect(story.why.id).toBe("story-why-state");
   });
 
-  test("whose cause the run does not show says so", async () => {
+  test("whose cause the run does not show says so", { tags: ["slow"] }, async () => {
     const leftovers = () => [{ kind: "leftover-copy", host: "node-2", path: "/old" }];
     const drawn = planOf("cut-handover", raftReadIndex.id, 1);
     const plan = { ...drawn, healing: { ...drawn.healing, rest: true } };
@@ -120,12 +120,16 @@ describe("a broken invariant", () => {
   });
 });
 
-test("a cluster that does not recover is told by who refuses whom, and by the roles at the end", async () => {
-  const { story, text } = await told(planOf("removed-leader", "raft:read-index+RF-28", 18));
-  expect(story.why.id).toBe("story-why-no-leader");
-  expect(text).toMatch(/sends PreVote term \d+ to node-\d \d+ times, and is answered: pre-vote refused/);
-  expect(text).toMatch(/node-\d is follower \(term \d+, log to \d+, voters /);
-});
+test(
+  "a cluster that does not recover is told by who refuses whom, and by the roles at the end",
+  { tags: ["slow"] },
+  async () => {
+    const { story, text } = await told(planOf("removed-leader", "raft:read-index+RF-28", 18));
+    expect(story.why.id).toBe("story-why-no-leader");
+    expect(text).toMatch(/sends PreVote term \d+ to node-\d \d+ times, and is answered: pre-vote refused/);
+    expect(text).toMatch(/node-\d is follower \(term \d+, log to \d+, voters /);
+  },
+);
 
 test("a vanished table is that of the client's own read, and was deleted before it", async () => {
   const { story, trace, report } = await firstTold("compaction-race", "shared-disk:as-written", "table-vanished");

@@ -6,8 +6,9 @@ import { storyOfRun } from "../../../report/story/story-of-run.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import type { Plan } from "../../../runs/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { scenarios } from "../../../scenarios/catalogue.ts";
-import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";
+import { huntInDesign } from "../../../scenarios/bugs/hunt-design.ts";
+import { scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
+import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { untruths } from "./untruths.ts";
 
@@ -23,6 +24,7 @@ export async function told(plan: Plan, kind?: string | null, topology = topology
   const trace = new RetainedTrace();
   const drain = new NodeDrain();
   const report = await runPlanOn(topology, plan, { drain, trace });
+  if (report.shownBy !== undefined) return told(report.shownBy, kind, topology);
   const finding = report.findings.find((each) => kind === undefined || each.kind === kind);
   const traced = { topology, plan, report, trace };
   const story = finding === undefined && kind !== null ? undefined : await storyOfRun(traced, finding, { drain });
@@ -44,15 +46,12 @@ export async function firstTold(scenario: string, topology: string, kind: string
   throw new Error(`no ${kind} in 20 seeds`);
 }
 
-/** Tells the first finding of the first seed that has any. `told` checks the story against its run. */
+/** Hunts as `faultline bugs` does, and tells the first finding. `told` checks the story against its run. */
 export async function expectTrueStory(scenario: string, topology: string, seeds: number): Promise<void> {
-  let plan: Plan | undefined;
-  for (let seed = 1; seed <= seeds && plan === undefined; seed++) {
-    const drawn = planOf(scenario, topology, seed);
-    const { verdict, shownBy } = await runPlan(drawn, { drain: new NodeDrain(), unmeasured: true });
-    if (verdict === "violated") plan = shownBy ?? drawn;
-  }
-  const { story } = await told(plan);
+  const hunted = { topology: topologyNamed(topology), hunt: { scenario, seeds } };
+  const { found } = await huntInDesign(hunted, new NodeDrain());
+  expect(found, `${topology} was not caught in ${seeds} seeds of ${scenario}`).toBeDefined();
+  const { story } = await told(planOf(scenario, topology, found.seed));
   expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
 }
 

@@ -106,7 +106,7 @@ describe("drawn faults", () => {
     }
   });
 
-  test("do not affect the rest of the plan, even if more random numbers are drawn for them", () => {
+  test("do not affect the rest of the plan, even if more random numbers are drawn for them", { tags: ["slow"] }, () => {
     // The fault streams are the same: whatever else a scenario draws for its faults uses a stream of its own.
     for (const scenario of scenarios.values()) {
       for (let seed = 1; seed <= 2; seed++) {

@@ -25,7 +25,7 @@ function drawn(name: string, runs: number): number[][] {
 }
 
 describe("the confidence interval of a figure", () => {
-  test("contains the true value in about 95 % of all experiments, even with few seeds", () => {
+  test("contains the true value in about 95 % of all experiments, even with few seeds", { tags: ["slow"] }, () => {
     // The mean of 1..40 squared is 553.5, and that of 0..200 is 100.
     const truth = 1000 + 553.5 + 100;
     for (const seeds of [6, 12, 40]) {

@@ -33,24 +33,28 @@ test("a counterexample is shrunk to the smallest one that fails, and shrinking e
   }
 });
 
-test("the document's compaction race is found and shrunk to a few operations within 250 runs", async () => {
-  // Most plans of this scenario fail, and they are short.
-  const careless = planArbitrary(carelessScenario, "shared-disk:as-written");
-  let runs = 0;
-  const vanished = async (plan: Plan): Promise<boolean> => {
-    runs++;
-    const { findings } = await runPlan(plan, { drain: new NodeDrain(), maxEvents: 100_000 });
-    return findings.some(({ kind }) => kind === "table-vanished");
-  };
-  // fast-check does not limit the number of shrinking steps, so from this run on, every plan passes.
-  const max = 250;
-  const details = await fc.check(
-    fc.asyncProperty(careless, async (plan) => runs >= max || !(await vanished(plan))),
-    { seed: 1, numRuns: 100 },
-  );
-  const plan = details.counterexample?.[0] as Plan;
-  expect(details.failed).toBe(true);
-  expect(planSize(plan)).toBeLessThanOrEqual(25);
-  // The plan is complete: saved to a file and read again, it shows the same.
-  expect(await vanished(parsePlan(JSON.parse(JSON.stringify(plan))))).toBe(true);
-});
+test(
+  "the document's compaction race is found and shrunk to a few operations within 250 runs",
+  { tags: ["slow"] },
+  async () => {
+    // Most plans of this scenario fail, and they are short.
+    const careless = planArbitrary(carelessScenario, "shared-disk:as-written");
+    let runs = 0;
+    const vanished = async (plan: Plan): Promise<boolean> => {
+      runs++;
+      const { findings } = await runPlan(plan, { drain: new NodeDrain(), maxEvents: 100_000 });
+      return findings.some(({ kind }) => kind === "table-vanished");
+    };
+    // fast-check does not limit the number of shrinking steps, so from this run on, every plan passes.
+    const max = 250;
+    const details = await fc.check(
+      fc.asyncProperty(careless, async (plan) => runs >= max || !(await vanished(plan))),
+      { seed: 1, numRuns: 100 },
+    );
+    const plan = details.counterexample?.[0] as Plan;
+    expect(details.failed).toBe(true);
+    expect(planSize(plan)).toBeLessThanOrEqual(25);
+    // The plan is complete: saved to a file and read again, it shows the same.
+    expect(await vanished(parsePlan(JSON.parse(JSON.stringify(plan))))).toBe(true);
+  },
+);

@@ -18,7 +18,7 @@ const walStreamBugs = bugs.filter(({ id }) => id.startsWith("PB-"));
 const raftBugs = bugs.filter(({ id }) => id.startsWith("RF-"));
 const shardBugs = bugs.filter(({ id }) => id.startsWith("SR-"));
 
-/** Bugs that one of the first seeds reveals. `.ci/run` also runs `faultline bugs`, which searches for all of them. */
+/** Bugs that one of the first seeds reveals. The slow tests of test/report/story/ hunt all of them. */
 const QUICK: ReadonlySet<string> = new Set([
   ...["SS-3", "SS-6"],
   ...["PB-1", "PB-3", "PB-4", "PB-6", "PB-7", "PB-9"],
@@ -109,9 +109,13 @@ describe("published bugs of Raft", () => {
 });
 
 describe("published bugs of sharded clusters", () => {
-  it.each(quick(shardBugs))("$id is caught: $title", (bug) => expectCaught(bug));
+  it.each(quick(shardBugs))("$id is caught: $title", { tags: ["slow"] }, (bug) => expectCaught(bug));
 
-  it.each(withOwnHunt(shardBugs))("the sound design raises no alarm where $id is hunted", expectNoAlarm);
+  it.each(withOwnHunt(shardBugs))(
+    "the sound design raises no alarm where $id is hunted",
+    { tags: ["slow"] },
+    expectNoAlarm,
+  );
 });
 
 it("a hunt ends a run at its first broken invariant, which the whole run finds at the same time", async () => {

@@ -47,13 +47,17 @@ async function seedWith(name: string, finding: string): Promise<number> {
 }
 
 describe("Raft as written", () => {
-  test("loses writes that were acknowledged when proposed, while the careful modes keep them in the same run", async () => {
-    const seed = await seedWith("early-answers", "lost-write");
-    for (const topology of CAREFUL) {
-      const { verdict } = await runPlan(plan("early-answers", topology, seed), { drain: new NodeDrain() });
-      expect(verdict, topology).toBe("holds");
-    }
-  });
+  test(
+    "loses writes that were acknowledged when proposed, while the careful modes keep them in the same run",
+    { tags: ["slow"] },
+    async () => {
+      const seed = await seedWith("early-answers", "lost-write");
+      for (const topology of CAREFUL) {
+        const { verdict } = await runPlan(plan("early-answers", topology, seed), { drain: new NodeDrain() });
+        expect(verdict, topology).toBe("holds");
+      }
+    },
+  );
 
   test("shows a change on one node after another node showed it, while ReadIndex does not", async () => {
     const seed = await seedWith("local-reads", "nonlinearizable");

@@ -65,15 +65,19 @@ const during =
   ({ time }: TraceRecord) =>
     time > from && time < to;
 
-test("in a long outage some groups serve and others do not, and the cluster cleans up after a vanished client", async () => {
-  const shows: Shows = ({ faults, events }) => {
-    const from = faults.find(({ planned }) => planned.on.count === 2)?.strike?.from ?? Infinity;
-    const late = during({ from: from + 5 * SECOND, to: from + 12 * SECOND });
-    const [isServed, isRefused] = [events("client-answered").some(late), events("client-refused").some(late)];
-    return isServed && isRefused && events("change-cleaned").length > 0;
-  };
-  expect(await soonShows(partialOutage, "sharded:read-index", "move-shard", shows, 4)).toBe(true);
-});
+test(
+  "in a long outage some groups serve and others do not, and the cluster cleans up after a vanished client",
+  { tags: ["slow"] },
+  async () => {
+    const shows: Shows = ({ faults, events }) => {
+      const from = faults.find(({ planned }) => planned.on.count === 2)?.strike?.from ?? Infinity;
+      const late = during({ from: from + 5 * SECOND, to: from + 12 * SECOND });
+      const [isServed, isRefused] = [events("client-answered").some(late), events("client-refused").some(late)];
+      return isServed && isRefused && events("change-cleaned").length > 0;
+    };
+    expect(await soonShows(partialOutage, "sharded:read-index", "move-shard", shows, 4)).toBe(true);
+  },
+);
 
 test("after a long outage, a node fails again before it is repaired", async () => {
   const shows: Shows = ({ faults }) =>

@@ -49,16 +49,20 @@ describe("availability after failures", () => {
     expect(old.of("read-availability-in-faults")).toBeLessThan(0.05);
   });
 
-  test("without the primary, reads continue, and writes only after an operator promotes a replica", async () => {
-    const drawn = await outcomeOf("primary-down-on-call", AS_WRITTEN, [1, 2]);
-    expect(drawn.of("read-availability-in-faults")).toBe(1);
-    expect(drawn.of("write-availability-in-faults")).toBe(0);
-    const alone = await outcomeOf("primary-down", CAREFUL, [1, 2]);
-    expect(alone.of("write-availability-in-faults")).toBe(0);
-    const attended = await outcomeOf("primary-down-on-call", CAREFUL, [1, 2]);
-    expect(attended.of("write-availability-in-faults")).toBeGreaterThan(0.3);
-    expect(attended.of("operator-steps")).toBe(1);
-  });
+  test(
+    "without the primary, reads continue, and writes only after an operator promotes a replica",
+    { tags: ["slow"] },
+    async () => {
+      const drawn = await outcomeOf("primary-down-on-call", AS_WRITTEN, [1, 2]);
+      expect(drawn.of("read-availability-in-faults")).toBe(1);
+      expect(drawn.of("write-availability-in-faults")).toBe(0);
+      const alone = await outcomeOf("primary-down", CAREFUL, [1, 2]);
+      expect(alone.of("write-availability-in-faults")).toBe(0);
+      const attended = await outcomeOf("primary-down-on-call", CAREFUL, [1, 2]);
+      expect(attended.of("write-availability-in-faults")).toBeGreaterThan(0.3);
+      expect(attended.of("operator-steps")).toBe(1);
+    },
+  );
 
   test("a replica that is cut off serves nothing, and the primary serves everything", async () => {
     const outcome = await outcomeOf("disk-partition", AS_WRITTEN, [1, 2]);
@@ -67,7 +71,7 @@ describe("availability after failures", () => {
     expect((await outcomeOf("disk-partition", "single", [1])).fates).toEqual(["inapplicable"]);
   });
 
-  test("attribute caches and earlier checks do not help a replica that is cut off", async () => {
+  test("attribute caches and earlier checks do not help a replica that is cut off", { tags: ["slow"] }, async () => {
     for (const [name, topology] of [
       ["disk-partition-believing", AS_WRITTEN] as const,
       ["disk-partition-later", CAREFUL] as const,

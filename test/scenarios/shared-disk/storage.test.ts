@@ -31,7 +31,7 @@ describe("network disks", () => {
     }
   });
 
-  test("are slower with a slower device or a longer distance", async () => {
+  test("are slower with a slower device or a longer distance", { tags: ["slow"] }, async () => {
     const slowest = await measured(planOf("network-storage-network", AS_WRITTEN, 2));
     const local = await measured(planOf("network-storage-network", "single", 2));
     const half = (of: (metric: string) => Distribution): number => of("write-latency").quantile(0.5) ?? 0;
@@ -40,7 +40,7 @@ describe("network disks", () => {
 });
 
 describe("a disk server without a cache", () => {
-  test("reads from the device every time", async () => {
+  test("reads from the device every time", { tags: ["slow"] }, async () => {
     const plan = planOf("contention-reading-2", `${AS_WRITTEN}+direct-io`, 1);
     const without = await measured(plan);
     const { serverMemory, ...disks } = plan.disks;

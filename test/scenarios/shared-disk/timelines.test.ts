@@ -52,14 +52,14 @@ test("shows the document's timeline T1 to T5, in which the replica opens the tab
   ]);
 });
 
-test("explains a vanished table by the same steps with T5 before T4 (SD-2)", async () => {
+test("explains a vanished table by the same steps with T5 before T4 (SD-2)", { tags: ["slow"] }, async () => {
   const shown = await shownBy("printed-timeline", AS_WRITTEN, "table-vanished");
   expectTold(shown, "explain-table-vanished");
   const labels = linesOf(shown).flatMap((line) => /T\d/.exec(line) ?? []);
   expect(labels).toEqual(["T1", "T2", "T5", "T3", "T4"]);
 });
 
-test("a table can be opened until it is deleted", async () => {
+test("a table can be opened until it is deleted", { tags: ["slow"] }, async () => {
   for (let seed = 1; seed <= 6; seed++) {
     const trace = new RetainedTrace();
     const plan = drawPlan(scenarios.get("printed-timeline") as Scenario, AS_WRITTEN, seed);
@@ -111,8 +111,12 @@ test("names the node that destroyed another writer's data (SD-11)", async () => 
   expect(shown.why.id).toMatch(/^explain-foreign-(deletion|manifest)$/);
 });
 
-test("deleting an open table causes ESTALE on a network mount, but not on a local disk (SD-25)", async () => {
-  const shown = await shownBy("open-table", AS_WRITTEN, "table-stale");
-  expectTold(shown, "explain-table-stale");
-  await expect(shownBy("open-table", `${AS_WRITTEN}+posix-disk`, "table-stale", 1)).rejects.toThrow("shows nothing");
-});
+test(
+  "deleting an open table causes ESTALE on a network mount, but not on a local disk (SD-25)",
+  { tags: ["slow"] },
+  async () => {
+    const shown = await shownBy("open-table", AS_WRITTEN, "table-stale");
+    expectTold(shown, "explain-table-stale");
+    await expect(shownBy("open-table", `${AS_WRITTEN}+posix-disk`, "table-stale", 1)).rejects.toThrow("shows nothing");
+  },
+);

@@ -62,7 +62,7 @@ describe("Zipfian table", () => {
     expect(drawn(new ZipfianTable(100_000, 130))).toBe("0 4 3 21 0 23 8 2 1 7 114 45 0 468 106 54 1 0 1 1 4766 0 0 0");
   });
 
-  test("still distinguishes ranks in a table of a million", () => {
+  test("still distinguishes ranks in a table of a million", { tags: ["slow"] }, () => {
     const table = new ZipfianTable(1_000_000);
     const random = new NamedStream("zipfian");
     let first = 0;

@@ -57,7 +57,7 @@ describe("when a group is down", () => {
     });
   });
 
-  test("a move to this group is called off, and the old owner serves the range again", async () => {
+  test("a move to this group is called off, and the old owner serves the range again", { tags: ["slow"] }, async () => {
     await new ShardStory(shardedReadIndex, APART).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       story.machine("node-3").kill();
@@ -119,23 +119,27 @@ describe("a range that nobody serves while it moves", () => {
   });
 });
 
-test("after a power loss of all nodes during moves, no change is lost or carried out twice", async () => {
-  await new ShardStory(shardedReadIndex, THREE_RANGES).run(async (story) => {
-    const nodes = [...story.cluster.machines.keys()];
-    let counted = 0;
-    for (let round = 0; round < 4; round++) {
-      const moves = nodes.map((node) => story.operate("move-shard", node));
-      for (const key of ["a", "m", "z"]) {
-        expect(await story.do({ op: "increment", key, delta: 1 })).toBe("ok");
-        if (key === "m") {
-          for (const node of nodes) story.machine(node).powerLoss();
-          for (const node of nodes) story.machine(node).restart();
+test(
+  "after a power loss of all nodes during moves, no change is lost or carried out twice",
+  { tags: ["slow"] },
+  async () => {
+    await new ShardStory(shardedReadIndex, THREE_RANGES).run(async (story) => {
+      const nodes = [...story.cluster.machines.keys()];
+      let counted = 0;
+      for (let round = 0; round < 4; round++) {
+        const moves = nodes.map((node) => story.operate("move-shard", node));
+        for (const key of ["a", "m", "z"]) {
+          expect(await story.do({ op: "increment", key, delta: 1 })).toBe("ok");
+          if (key === "m") {
+            for (const node of nodes) story.machine(node).powerLoss();
+            for (const node of nodes) story.machine(node).restart();
+          }
         }
+        counted++;
+        await Promise.all(moves);
       }
-      counted++;
-      await Promise.all(moves);
-    }
-    for (const key of ["a", "m", "z"]) expect(await story.do({ op: "read-counter", key })).toBe(`ok ${counted}`);
-    expect(story.events("shard-map-changed").length).toBeGreaterThan(0);
-  });
-});
+      for (const key of ["a", "m", "z"]) expect(await story.do({ op: "read-counter", key })).toBe(`ok ${counted}`);
+      expect(story.events("shard-map-changed").length).toBeGreaterThan(0);
+    });
+  },
+);

@@ -15,7 +15,7 @@ async function eventsWhileIdle(shards: number): Promise<number> {
   return events;
 }
 
-test("ten times as many idle groups take less than twice the work", async () => {
+test("ten times as many idle groups take less than twice the work", { tags: ["slow"] }, async () => {
   const [few, many] = [await eventsWhileIdle(2), await eventsWhileIdle(20)];
   expect(few).toBeGreaterThan(0);
   expect(many / few).toBeLessThan(2);

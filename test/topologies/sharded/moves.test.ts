@@ -283,7 +283,7 @@ describe("a group's replicas", () => {
     });
   });
 
-  test("are closed if a move is given up before the group has added them", async () => {
+  test("are closed if a move is given up before the group has added them", { tags: ["slow"] }, async () => {
     await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 4).run(async (story) => {
       const { cluster } = story;
       // Group 1 has its replicas on nodes 2 to 4. Without two of them, it cannot add another one.

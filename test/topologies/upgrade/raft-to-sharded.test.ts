@@ -20,18 +20,22 @@ test("a Raft group becomes a sharded cluster with its data, and clients notice n
   });
 });
 
-test("the data survives a crash at any moment of the upgrade, and the operator can repeat it", async () => {
-  for (const at of [4, 12]) {
-    await new Story(raftToSharded, { seed: String(at), sentences: {} }).run(async (story) => {
-      for (const key of KEYS) await story.write(key, "a");
-      const done = story.operate("upgrade-to-shards", "node-1");
-      await story.sleep(at);
-      story.machine("node-1").powerLoss();
-      await story.sleep(50);
-      story.machine("node-1").restart();
-      await done;
-      expect(await story.operate("upgrade-to-shards", "node-1")).toBe("done");
-      for (const key of KEYS) expect(await story.read(key)).toMatch(/^ok "a"/);
-    });
-  }
-});
+test(
+  "the data survives a crash at any moment of the upgrade, and the operator can repeat it",
+  { tags: ["slow"] },
+  async () => {
+    for (const at of [4, 12]) {
+      await new Story(raftToSharded, { seed: String(at), sentences: {} }).run(async (story) => {
+        for (const key of KEYS) await story.write(key, "a");
+        const done = story.operate("upgrade-to-shards", "node-1");
+        await story.sleep(at);
+        story.machine("node-1").powerLoss();
+        await story.sleep(50);
+        story.machine("node-1").restart();
+        await done;
+        expect(await story.operate("upgrade-to-shards", "node-1")).toBe("done");
+        for (const key of KEYS) expect(await story.read(key)).toMatch(/^ok "a"/);
+      });
+    }
+  },
+);

@@ -57,23 +57,27 @@ test("each step of WAL streaming succeeds, or is refused for a foreseen reason a
   });
 });
 
-test("the data survives a crash at any moment of the conversion, and the operator can repeat the step", async () => {
-  for (let at = 0; at < 12; at++) {
-    await new Story(singleToWalStream, { seed: String(at) }).run(async (story) => {
-      for (let key = 0; key < 20; key++) await story.write(`k${key}`, "a");
-      const done = story.operate("start-replication", "node-1");
-      await story.sleep(at / 4);
-      story.machine("node-1").powerLoss();
-      await story.sleep(50);
-      story.machine("node-1").restart();
-      expect(await done).toBe("done");
-      // The client learns only now that its connection is gone.
-      await story.read("k0");
-      for (let key = 0; key < 20; key++) expect(await story.read(`k${key}`)).toMatch(/^ok "a"/);
-      expect(await story.operate("start-replication", "node-1")).toBe("done");
-    });
-  }
-});
+test(
+  "the data survives a crash at any moment of the conversion, and the operator can repeat the step",
+  { tags: ["slow"] },
+  async () => {
+    for (let at = 0; at < 12; at++) {
+      await new Story(singleToWalStream, { seed: String(at) }).run(async (story) => {
+        for (let key = 0; key < 20; key++) await story.write(`k${key}`, "a");
+        const done = story.operate("start-replication", "node-1");
+        await story.sleep(at / 4);
+        story.machine("node-1").powerLoss();
+        await story.sleep(50);
+        story.machine("node-1").restart();
+        expect(await done).toBe("done");
+        // The client learns only now that its connection is gone.
+        await story.read("k0");
+        for (let key = 0; key < 20; key++) expect(await story.read(`k${key}`)).toMatch(/^ok "a"/);
+        expect(await story.operate("start-replication", "node-1")).toBe("done");
+      });
+    }
+  },
+);
 
 // The node has to remove the single node's database when it starts again.
 test("a crash right after the conversion leaves nothing behind", async () => {

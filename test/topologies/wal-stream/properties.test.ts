@@ -136,7 +136,7 @@ describe("a mistake in the design is found while an operator replaces the primar
   const { Failover, Primary, Reads } = defaultWalStreamParts;
 
   /** Runs semi-synchronous WAL streaming in which some classes are replaced. @returns what was wrong */
-  async function foundWith(parts: Partial<WalStreamParts>): Promise<string[]> {
+  async function foundWith(parts: Partial<WalStreamParts>, limit = 300 * SECOND): Promise<string[]> {
     const topology = walStream({
       ...walStreamSemi,
       settings: { sync: "semi" },
@@ -146,7 +146,7 @@ describe("a mistake in the design is found while an operator replaces the primar
       ...{ at: at * MILLISECOND, lasts: 0, duringWrite: false, on: { role: "replica", choice: 0 } },
       fault: { kind: "operator", action },
     });
-    const plan = planOf(topology.id, 1, [step(50, "promote"), step(150, "resync")]);
+    const plan = { ...planOf(topology.id, 1, [step(50, "promote"), step(150, "resync")]), limit };
     const { findings } = await runPlanOn(topology, plan, { drain: new NodeDrain() });
     return findings.map(({ kind, message }) => (kind === "invariant-broken" ? message.id : kind));
   }
@@ -165,13 +165,15 @@ describe("a mistake in the design is found while an operator replaces the primar
   });
 
   test("replicas discard sound data, and repair themselves", async () => {
-    const found = await foundWith({
+    const parts = {
       Primary: class extends Primary {
         override get publishedDigest(): string {
           return super.publishedDigest.replace(/^./, "x");
         }
       },
-    });
+    };
+    // They repair themselves for ever, so the run lasts until its limit.
+    const found = await foundWith(parts, 5 * SECOND);
     expect(found).toContain("sound-data-given-up");
   });
 

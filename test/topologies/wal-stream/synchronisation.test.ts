@@ -279,7 +279,7 @@ describe("all data is copied", () => {
     `);
   });
 
-  test("and a crash at any moment leaves either the old copy or the new one", async () => {
+  test("and a crash at any moment leaves either the old copy or the new one", { tags: ["slow"] }, async () => {
     // Cut the power at moments that are 400 microseconds apart, before and after the new copy is installed.
     let interrupted = 0;
     let installed = 0;

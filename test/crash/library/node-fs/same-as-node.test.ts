@@ -7,7 +7,7 @@ import { probes } from "../support/probes.ts";
 
 // `npm run test:node-versions` makes the same comparisons under every supported version of Node.
 
-test("random calls give the same results, errors and files as on a real disk", async () => {
+test("random calls give the same results, errors and files as on a real disk", { tags: ["slow"] }, async () => {
   await expect(fc.assert(sameAsNode, { numRuns: 200 })).resolves.toBeUndefined();
 });
 

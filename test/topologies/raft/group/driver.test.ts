@@ -408,7 +408,7 @@ test("a follower that needs compacted entries gets a snapshot while writes conti
   `);
 });
 
-test("a follower continues from its snapshot, however much clients write meanwhile", async () => {
+test("a follower continues from its snapshot, however much clients write meanwhile", { tags: ["slow"] }, async () => {
   await new RaftStory(raftReadIndex, { settings: SHORT_LOG }).run(async (story) => {
     const leader = await story.leader();
     const [away = ""] = await story.followers();
@@ -500,7 +500,7 @@ test("a follower continues from its snapshot, even if the leader never learns th
   });
 });
 
-test("a snapshot may take long, as long as its receiver answers", async () => {
+test("a snapshot may take long, as long as its receiver answers", { tags: ["slow"] }, async () => {
   await new RaftStory(raftReadIndex, { settings: { ...SHORT_LOG, chunkBytes: 32_768 } }).run(async (story) => {
     const [away = ""] = await story.followers();
     story.machine(away).kill();
