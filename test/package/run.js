@@ -25,8 +25,8 @@ const root = join(import.meta.dirname, "../..");
 const nodes = [process.execPath, ...otherNodes()];
 const folder = mkdtempSync(join(tmpdir(), "faultline-package-"));
 try {
-  // npm pack bundles the program first, as on a fresh clone.
-  const packed = await run(["npm", "pack", "--silent", "--pack-destination", folder], root);
+  // Without scripts, because a new build would replace dist/ under the other checks of the gate. The git URL tests the build.
+  const packed = await run(["npm", "pack", "--ignore-scripts", "--silent", "--pack-destination", folder], root);
   const archive = join(folder, packed.stdout.trim().split("\n").at(-1) ?? "");
 
   /** Those that take longest come first. @type {Map<string, (home: string) => Promise<void>>} */

@@ -1,8 +1,10 @@
 import { delimiter } from "node:path";
 import { fromCondaForge } from "./conda-forge.js";
 
+const FASTEST = "24.16.0";
+
 /** The newest of each supported version that conda-forge has. The oldest, Node 20, usually runs this. */
-const VERSIONS = ["22.22.3", "24.16.0", "26.10.0"];
+const VERSIONS = ["22.22.3", FASTEST, "26.10.0"];
 
 /**
  * Finds other versions of Node than the one that runs this.
@@ -15,4 +17,10 @@ export function otherNodes() {
   if (NODES !== undefined) return NODES.split(delimiter);
   const otherwise = ", or name other versions of Node in the variable NODES";
   return VERSIONS.map((version) => fromCondaForge([`nodejs=${version}`], "node", otherwise));
+}
+
+/** Returns the version of Node that runs seeds fastest: Node 24, or the last one that NODES names. */
+export function fastestNode() {
+  const nodes = otherNodes();
+  return nodes[process.env["NODES"] === undefined ? VERSIONS.indexOf(FASTEST) : nodes.length - 1] ?? process.execPath;
 }

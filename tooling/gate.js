@@ -1,0 +1,100 @@
+/** Runs the jobs of `.ci/run`, as many at a time as there are processors. Arguments choose jobs by name. */
+import { spawn } from "node:child_process";
+import { availableParallelism } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { fastestNode } from "../test/support/other-nodes.js";
+
+const root = join(import.meta.dirname, "..");
+
+/** The unit tests of code that uses Node's own modules. They run under the oldest supported version. */
+const PLATFORM_TESTS = ["test/host/", "test/library/", "test/crash/library/", "test/cli/", "test/tooling/"];
+
+/** Where `faultline start` writes the report that several checks read. */
+const START = "out/renew/start/out";
+
+/**
+ * @typedef {object} Job
+ * @property {string} name
+ * @property {readonly string[]} commands lines for bash, which run in this order until one fails
+ * @property {boolean} [checksPlatform] whether it needs the version of Node that started the gate; the others use the fastest
+ */
+
+/** The longest come first, so that the processors finish together. @type {readonly Job[]} */
+const JOBS = [
+  {
+    name: "tests",
+    commands: [`npm test -- --mode thorough ${PLATFORM_TESTS.map((folder) => `--exclude '${folder}**'`).join(" ")}`],
+  },
+  { name: "package", commands: ["node test/package/run.js"], checksPlatform: true },
+  { name: "suite-ci", commands: ["faultline run --suite ci"] },
+  { name: "page", commands: ["npm run renew -- --check start pictures", `npm run test:browser -- ${START}`] },
+  { name: "determinism", commands: ["npm run test:determinism"], checksPlatform: true },
+  {
+    name: "platform-tests",
+    commands: [`vitest run --mode thorough ${PLATFORM_TESTS.join(" ")}`, "npm run test:node-versions"],
+    checksPlatform: true,
+  },
+  { name: "figures", commands: ["npm run renew -- --check figures"] },
+  {
+    name: "many-seeds",
+    // Suite ci has the seeds before these.
+    commands: [
+      "faultline run compaction-race stale-manifest --seed-base 5 --seeds 56 --reporter dot",
+      "faultline run register --topology single --topology raft:read-index --topology raft:lease --topology raft:leader --seed-base 7 --seeds 194 --reporter dot",
+    ],
+  },
+  { name: "crash", commands: ["faultline crash"] },
+  { name: "claims", commands: ["npm run renew -- --check claims"] },
+  { name: "deploy", commands: ["npm run test:deploy"] },
+  { name: "cluster", commands: ["npm run test:cluster"], checksPlatform: true },
+];
+
+const fastest = dirname(fastestNode());
+
+/**
+ * Runs a job, and prints its output in one piece when it has ended.
+ *
+ * @param {Job} job
+ * @returns {Promise<{ readonly passed: boolean, readonly summary: string }>}
+ */
+function runJob({ name, commands, checksPlatform = false }) {
+  const folders = [join(root, "node_modules/.bin"), ...(checksPlatform ? [] : [fastest]), process.env["PATH"]];
+  const child = spawn("bash", ["-c", `exec 2>&1; time { ${commands.join(" && ")}; }`], {
+    cwd: root,
+    env: { ...process.env, PATH: folders.join(delimiter), TIMEFORMAT: "%0R s, with %0U + %0S s of processor time" },
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  process.stdout.write(`== ${name} has started\n`);
+  let printed = "";
+  child.stdout.setEncoding("utf8").on("data", (text) => (printed += text));
+  return new Promise((resolve, reject) => {
+    child.on("error", reject);
+    child.on("close", (status) => {
+      const summary = `${status === 0 ? "✔" : "✘"} ${name}: ${printed.trimEnd().split("\n").at(-1)}`;
+      process.stdout.write(`\n== ${name}: ${commands.join(" && ")}\n${printed}== ${summary}\n\n`);
+      resolve({ passed: status === 0, summary });
+    });
+  });
+}
+
+const names = process.argv.slice(2);
+const unknown = names.find((name) => JOBS.every((job) => job.name !== name));
+if (unknown !== undefined) {
+  process.stderr.write(`there is no job ${unknown}; there are ${JOBS.map(({ name }) => name).join(", ")}\n`);
+  process.exit(2);
+}
+
+// All lanes take their jobs from this one iterator.
+const waiting = JOBS.filter(({ name }) => names.length === 0 || names.includes(name)).values();
+/** @type {string[]} */
+const summaries = [];
+await Promise.all(
+  Array.from({ length: availableParallelism() }, async () => {
+    for (const job of waiting) {
+      const { passed, summary } = await runJob(job);
+      summaries.push(summary);
+      if (!passed) process.exitCode = 1;
+    }
+  }),
+);
+process.stdout.write(`${summaries.join("\n")}\n`);
