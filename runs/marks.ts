@@ -16,7 +16,7 @@ export const MARKS: readonly Mark[] = [
 ].flatMap((marks): Mark[] => Object.values(marks));
 
 /** The kinds of events that show marks. */
-export const GLYPH_KINDS: readonly string[] = [...new Set(MARKS.map(({ event }) => event.kind))];
+export const MARKED_KINDS: readonly string[] = [...new Set(MARKS.map(({ event }) => event.kind))];
 
 const NAMES: ReadonlySet<string> = new Set(MARKS.map(({ name }) => name));
 /** Marks that follow from events of other kinds. */

@@ -34,7 +34,7 @@ import { hasInvalidStep } from "./judge/unread-messages.ts";
 import { REASON_OF_GAP } from "./judge/untested-data.ts";
 import { fullLoad } from "./load/load.ts";
 import { PreparedDatabases } from "./load/prepared-database.ts";
-import { GLYPH_KINDS, marksReached } from "./marks.ts";
+import { MARKED_KINDS, marksReached } from "./marks.ts";
 import { ANSWERS, MEASURED_KINDS } from "./metrics/catalogue.ts";
 import { measureRun, type RunMetrics } from "./metrics/measure-run.ts";
 import { countersOf } from "./metrics/costs.ts";
@@ -183,7 +183,8 @@ function ofAnotherRun({ related: _related, ...finding }: Finding): Finding {
 async function runOnce(topology: Topology, plan: Plan, options: RunPlanOptions): Promise<RunReport> {
   const completions = completionsOf(topology, plan);
   const observed =
-    options.trace ?? new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...GLYPH_KINDS, ...completions.values()]);
+    options.trace ??
+    new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...MARKED_KINDS, ...completions.values()]);
   const { nodes } = topology.place(plan.cluster);
   const effects = new EffectWatch();
   const hasEffects = topology.actions.some(({ effect }) => effect !== undefined);

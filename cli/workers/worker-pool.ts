@@ -95,7 +95,7 @@ export class WorkerPool {
    */
   async run<Job extends SeedJob>(jobs: Iterable<Job>, onResult: (result: SeedResult, job: Job) => void): Promise<void> {
     await this.pool.run(jobs, onResult, async (job, { outcome, thread }: LostJob<SeedThread>) => {
-      if (outcome.kind === "hung") return this.pollAgain(job, thread.events);
+      if (outcome.kind === "hung") return this.rerunHung(job, thread.events);
       if (!thread.ready) throw new WorkerStartError(outcome.reason);
       return broken(job, outcome.reason);
     });
@@ -129,7 +129,7 @@ export class WorkerPool {
    *
    * @returns undefined if the pool was stopped
    */
-  private async pollAgain(job: SeedJob, events: number): Promise<SeedResult | undefined> {
+  private async rerunHung(job: SeedJob, events: number): Promise<SeedResult | undefined> {
     const { outcome, thread } = await this.pool.runApart(job);
     switch (outcome.kind) {
       case "stopped":

@@ -13,8 +13,8 @@ const POLL_MILLISECONDS = 2;
 const MAX_ROUNDS = 4;
 
 /** Lets the calls end that a program has begun and not waited for, and those that follow from them. Ignores timers. */
-export async function finishCalls(incarnation: SimulatedProcess): Promise<void> {
-  for (let round = 0; round < MAX_ROUNDS && incarnation.pending > 0; round++) await nextEventLoopRound();
+export async function finishCalls(simulatedProcess: SimulatedProcess): Promise<void> {
+  for (let round = 0; round < MAX_ROUNDS && simulatedProcess.pending > 0; round++) await nextEventLoopRound();
 }
 
 /** Node has no public way to ask a timer for its state. */
@@ -30,16 +30,16 @@ interface Timer {
  * that is done, and could crash in the middle of it.
  */
 export class Background {
-  private readonly incarnation: SimulatedProcess;
+  private readonly simulatedProcess: SimulatedProcess;
   private readonly timers: Timer[] = [];
   private readonly hook: AsyncHook;
 
   /** @param watchesTimers costs time for each promise of the program */
-  constructor(incarnation: SimulatedProcess, watchesTimers: boolean) {
-    this.incarnation = incarnation;
+  constructor(simulatedProcess: SimulatedProcess, watchesTimers: boolean) {
+    this.simulatedProcess = simulatedProcess;
     this.hook = createHook({
       init: (_id, type, _trigger, resource) => {
-        if (type === "Timeout" && callingProcess() === incarnation) this.timers.push(resource as Timer);
+        if (type === "Timeout" && callingProcess() === simulatedProcess) this.timers.push(resource as Timer);
       },
     });
     if (watchesTimers) this.hook.enable();
@@ -50,7 +50,7 @@ export class Background {
     for (let waited = 0; ; waited += POLL_MILLISECONDS) {
       await nextEventLoopRound();
       const waiting = this.timers.filter((timer) => timer._destroyed !== true && timer.hasRef() && !timer._repeat);
-      const isBusy = this.incarnation.pending > 0;
+      const isBusy = this.simulatedProcess.pending > 0;
       if (!isBusy && waiting.length === 0) return true;
       const endsSoon = isBusy || waiting.some(({ _idleTimeout = 0 }) => _idleTimeout <= MAX_MILLISECONDS);
       if (!endsSoon || waited > MAX_MILLISECONDS) return false;

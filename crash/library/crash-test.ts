@@ -25,7 +25,7 @@ import { FaultExplorer } from "./faults.ts";
 import { replaceFunctions } from "./node-fs/replace-functions.ts";
 import { replaceProcess } from "./node-fs/replace-process.ts";
 import { replaceRequire } from "./node-fs/replace-require.ts";
-import { endIncarnations } from "./node-fs/scope.ts";
+import { endProcesses } from "./node-fs/scope.ts";
 import { settingsOf, type CrashTestOptions, type CrashTestReport, type Settings } from "./options.ts";
 import { numberedCalls } from "./recording.ts";
 import { catchUnhandled } from "./run-program.ts";
@@ -94,7 +94,7 @@ export function runTest<T>(options: CrashTestOptions<T>): Promise<Passed> {
       return await test(settings);
     } finally {
       stopCatching();
-      endIncarnations();
+      endProcesses();
     }
   });
   previous = result.catch(() => undefined);
@@ -117,7 +117,7 @@ async function test(settings: Settings): Promise<Passed> {
   }
   // The library may turn to a thread only when it recovers, or after a fault.
   verifyContained(stage);
-  if (stage.leftTimer || recording.incarnation.disk.changes > recording.changes) {
+  if (stage.leftTimer || recording.simulatedProcess.disk.changes > recording.changes) {
     checks.note(
       msg`the library was still at work after the workload, which was not tested: let the workload wait for it`,
     );

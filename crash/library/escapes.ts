@@ -50,22 +50,22 @@ function startsProgram(original: AnyFunction): AnyFunction {
 
 function sends(original: AnyFunction): AnyFunction {
   return function send(...args) {
-    const incarnation = callingProcess();
+    const simulatedProcess = callingProcess();
     // Node and test runners send paths too, to print them or to resolve modules.
-    if (incarnation !== undefined && namesFolder(args[0]) && !isCalledByNode(send) && !comesFromTools()) {
-      noteEscape(incarnation, MESSAGE, true);
+    if (simulatedProcess !== undefined && namesFolder(args[0]) && !isCalledByNode(send) && !comesFromTools()) {
+      noteEscape(simulatedProcess, MESSAGE, true);
     }
     return original.apply(this, [...args]);
   };
 }
 
 function noteStart(text: Translatable, args: readonly unknown[]): void {
-  const incarnation = callingProcess();
+  const simulatedProcess = callingProcess();
   // A simulated machine refuses threads and programs itself.
-  if (incarnation === undefined || incarnation.machine !== undefined) return;
-  noteEscape(incarnation, text, incarnation.cwd !== undefined || namesFolder([args, process.env]));
+  if (simulatedProcess === undefined || simulatedProcess.machine !== undefined) return;
+  noteEscape(simulatedProcess, text, simulatedProcess.cwd !== undefined || namesFolder([args, process.env]));
   // It would work in the real directory instead, and might change files there.
-  if (incarnation.cwd !== undefined) throw systemError("ENOENT", "spawn", incarnation.cwd);
+  if (simulatedProcess.cwd !== undefined) throw systemError("ENOENT", "spawn", simulatedProcess.cwd);
 }
 
 function namesFolder(value: unknown): boolean {

@@ -50,7 +50,7 @@ export interface Recording {
   readonly points: readonly CrashPoint[];
   readonly saves: readonly Save[];
   readonly outcome: Outcome;
-  readonly incarnation: SimulatedProcess;
+  readonly simulatedProcess: SimulatedProcess;
   /** The disk just before a fault struck, and before that while saves overlapped. Empty if none struck. */
   readonly beforeFault: readonly Moment[];
   /** Whether calls were under way when the program returned or threw. */
@@ -83,7 +83,7 @@ export class Recorder implements CallObserver {
   readonly calls: RecordedCall[] = [];
   private readonly points: CrashPoint[] = [];
   private readonly saves: Save[] = [];
-  private readonly incarnation: SimulatedProcess;
+  private readonly simulatedProcess: SimulatedProcess;
   private readonly plan: Plan;
   private position: Position = { calls: 0, extra: 0 };
   private readonly moments: Moment[] = [];
@@ -91,10 +91,10 @@ export class Recorder implements CallObserver {
   private savesBeforeFault = 0;
   private isOver = false;
 
-  constructor(incarnation: SimulatedProcess, plan: Plan) {
-    this.incarnation = incarnation;
+  constructor(simulatedProcess: SimulatedProcess, plan: Plan) {
+    this.simulatedProcess = simulatedProcess;
     this.plan = plan;
-    incarnation.disk.observer = this;
+    simulatedProcess.disk.observer = this;
     if (plan === "every point") this.pointNow();
     this.decideTracing();
   }
@@ -102,7 +102,7 @@ export class Recorder implements CallObserver {
   before(call: DiskCall): Strike | undefined {
     const strike = typeof this.plan === "object" ? this.plan.strikes(call) : undefined;
     if (typeof this.plan !== "object" || this.hasStruck) return strike;
-    const { disk, pending, traced } = this.incarnation;
+    const { disk, pending, traced } = this.simulatedProcess;
     if (strike !== undefined || (pending > 1 && traced)) {
       this.moments.push({ begun: this.calls.length, volume: disk.snapshot() });
     }
@@ -113,7 +113,7 @@ export class Recorder implements CallObserver {
 
   during(torn: number, syncs: boolean): void {
     if (!this.wantsPoint()) return;
-    const { disk } = this.incarnation;
+    const { disk } = this.simulatedProcess;
     const place = { calls: this.position.calls + 1, extra: 0, torn, isCovered: !syncs, begun: this.calls.length + 1 };
     this.points.push({
       ...place,
@@ -126,7 +126,13 @@ export class Recorder implements CallObserver {
   after(call: DiskCall, strike: Strike | undefined): void {
     const { calls, extra } = this.position;
     this.position = isNumbered(call) ? { calls: calls + 1, extra: 0 } : { calls, extra: extra + 1 };
-    this.calls.push({ ...this.position, call, callers: this.incarnation.callers, strike, saved: this.saves.length });
+    this.calls.push({
+      ...this.position,
+      call,
+      callers: this.simulatedProcess.callers,
+      strike,
+      saved: this.saves.length,
+    });
     if (!onlyReads(call) && call.kind !== "close" && this.wantsPoint()) this.pointNow();
     this.decideTracing();
   }
@@ -134,30 +140,30 @@ export class Recorder implements CallObserver {
   /** Notes that the library has acknowledged a save. */
   saved(value: unknown): void {
     if (this.isOver) return;
-    const { plan, saves, incarnation } = this;
-    const { disk } = incarnation;
+    const { plan, saves, simulatedProcess } = this;
+    const { disk } = simulatedProcess;
     if (typeof plan === "object" && plan.settles && !this.hasStruck) settled(disk.volume);
     const isKept =
       plan === "every point" || (this.hasStruck && saves.length < this.savesBeforeFault + SAVES_AFTER_FAULT);
     const point = isKept || this.points.at(-1)?.changes === disk.changes ? this.pointNow() : undefined;
-    saves.push({ value: keep(value), changes: disk.changes, point, busy: incarnation.pending > 0 });
+    saves.push({ value: keep(value), changes: disk.changes, point, busy: simulatedProcess.pending > 0 });
     if (point !== undefined) point.acknowledged = saves.length;
   }
 
   end(outcome: Outcome, busy = false): Recording {
-    const { calls, saves, incarnation, hasStruck } = this;
+    const { calls, saves, simulatedProcess, hasStruck } = this;
     if (this.plan !== "no points") this.pointNow();
-    const { world } = incarnation.disk;
+    const { world } = simulatedProcess.disk;
     const points = hasStruck
       ? thinned(this.points, calls, 0, 0)
       : thinned(this.points, calls, world.cutBudget, MIN_POINTS_A_SERIES);
     world.hasSampledCuts ||= !hasStruck && points.length < this.points.length;
     const beforeFault = hasStruck ? this.moments : [];
     this.isOver = true;
-    incarnation.disk.observer = undefined;
-    incarnation.traced = false;
-    const { changes } = incarnation.disk;
-    return { calls, points, saves, outcome, incarnation, beforeFault, busy, changes };
+    simulatedProcess.disk.observer = undefined;
+    simulatedProcess.traced = false;
+    const { changes } = simulatedProcess.disk;
+    return { calls, points, saves, outcome, simulatedProcess, beforeFault, busy, changes };
   }
 
   private wantsPoint(): boolean {
@@ -166,7 +172,7 @@ export class Recorder implements CallObserver {
   }
 
   private pointNow(): CrashPoint {
-    const { disk } = this.incarnation;
+    const { disk } = this.simulatedProcess;
     const last = this.points.at(-1);
     if (last?.changes === disk.changes) return last;
     const point = {
@@ -183,9 +189,9 @@ export class Recorder implements CallObserver {
   }
 
   private decideTracing(): void {
-    const { plan, incarnation } = this;
-    if (typeof plan !== "object") incarnation.traced = plan === "every point";
-    else incarnation.traced = Math.abs(this.calls.length - plan.after) <= TRACED_AROUND_FAULT;
+    const { plan, simulatedProcess } = this;
+    if (typeof plan !== "object") simulatedProcess.traced = plan === "every point";
+    else simulatedProcess.traced = Math.abs(this.calls.length - plan.after) <= TRACED_AROUND_FAULT;
   }
 }
 

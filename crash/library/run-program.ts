@@ -1,5 +1,5 @@
 import { clearInterval, setInterval } from "node:timers";
-import { currentIncarnation, live, nextEventLoopRound, type SimulatedProcess } from "./node-fs/scope.ts";
+import { callingOrLatestProcess, live, nextEventLoopRound, type SimulatedProcess } from "./node-fs/scope.ts";
 import type { Outcome } from "./outcome.ts";
 
 // Fake timers must not stop the clock that notices a hanging program.
@@ -23,15 +23,19 @@ const EVENTS = ["unhandledRejection", "uncaughtException"] as const;
  *
  * @param extra the milliseconds that the program may take beyond the usual limit
  */
-export async function runProgram(incarnation: SimulatedProcess, program: () => unknown, extra = 0): Promise<Outcome> {
+export async function runProgram(
+  simulatedProcess: SimulatedProcess,
+  program: () => unknown,
+  extra = 0,
+): Promise<Outcome> {
   let clock: NodeJS.Timeout | undefined;
   const ended = new Promise<Outcome>((resolve) => {
-    incarnation.fail = (error) => {
+    simulatedProcess.fail = (error) => {
       resolve({ error });
     };
   });
   const giveUp = (): void => {
-    void nextEventLoopRound().then(() => incarnation.fail(new HangingError("it never ends")));
+    void nextEventLoopRound().then(() => simulatedProcess.fail(new HangingError("it never ends")));
   };
   // Without a clock, Node would end in silence when nothing is left that the program could be waiting for.
   if (extra === Infinity) process.once("beforeExit", giveUp);
@@ -43,7 +47,7 @@ export async function runProgram(incarnation: SimulatedProcess, program: () => u
   }
   const run = async (): Promise<Outcome> => {
     try {
-      return { value: await live(incarnation, async () => program()) };
+      return { value: await live(simulatedProcess, async () => program()) };
     } catch (error) {
       return { error };
     }
@@ -60,10 +64,10 @@ export function catchUnhandled(): () => void {
     const before = process.rawListeners(event) as Listener[];
     process.removeAllListeners(event);
     const own = (error: unknown, ...rest: readonly unknown[]): void => {
-      const incarnation = currentIncarnation();
+      const simulatedProcess = callingOrLatestProcess();
       // The failure of an earlier test that nobody awaited must not vanish in a program of this one.
       const isVerdict = (error as Partial<Error> | undefined)?.name === "CrashTestError";
-      if (incarnation !== undefined && !isVerdict) incarnation.fail(error);
+      if (simulatedProcess !== undefined && !isVerdict) simulatedProcess.fail(error);
       else if (before.length > 0) for (const listener of before) Reflect.apply(listener, process, [error, ...rest]);
       else throw error;
     };

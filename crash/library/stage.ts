@@ -6,7 +6,7 @@ import { settled, withFolders } from "./disk/power-loss.ts";
 import { FOLDER, ROOT, TEMPORARY } from "./disk/root.ts";
 import { SimulatedDisk } from "./disk/simulated-disk.ts";
 import { createWorld, emptyVolume, type World } from "./disk/world.ts";
-import { beginIncarnation, type Escape, type SimulatedProcess } from "./node-fs/scope.ts";
+import { beginProcess, type Escape, type SimulatedProcess } from "./node-fs/scope.ts";
 import type { Settings } from "./options.ts";
 import { keep } from "./outcome.ts";
 import { Recorder, type Plan, type Recording } from "./recording.ts";
@@ -62,15 +62,15 @@ export class Stage {
   /** Runs the workload without faults, and lets it finish what it does in the background. */
   async record(): Promise<Recording> {
     const begun = process.uptime();
-    const { recorder, incarnation } = this.begin(this.untouched(), "every point");
-    const background = new Background(incarnation, true);
+    const { recorder, simulatedProcess } = this.begin(this.untouched(), "every point");
+    const background = new Background(simulatedProcess, true);
     let returnedAfter = 0;
     const program = async (): Promise<void> => {
       await this.workload(recorder, FOLDER);
       returnedAfter = recorder.calls.length;
       this.leftTimer = !(await background.finish());
     };
-    const recording = recorder.end(await runProgram(incarnation, program, Infinity));
+    const recording = recorder.end(await runProgram(simulatedProcess, program, Infinity));
     background.stop();
     this.usual = { milliseconds: (process.uptime() - begun) * 1_000, lingers: recording.calls.length > returnedAfter };
     return recording;
@@ -78,8 +78,8 @@ export class Stage {
 
   /** Runs the workload again, with a fault or on a disk that a crash has left. */
   async repeat(plan: Plan, volume = this.untouched(), folder = FOLDER): Promise<Recording> {
-    const { recorder, incarnation } = this.begin(volume, plan);
-    const background = new Background(incarnation, this.usual.lingers);
+    const { recorder, simulatedProcess } = this.begin(volume, plan);
+    const background = new Background(simulatedProcess, this.usual.lingers);
     let busy = false;
     const program = async (): Promise<void> => {
       try {
@@ -87,26 +87,26 @@ export class Stage {
         if (this.usual.lingers) await background.finish();
       } finally {
         // A library may clean up after a failed save without waiting for it.
-        busy = incarnation.pending > 0;
-        await finishCalls(incarnation);
+        busy = simulatedProcess.pending > 0;
+        await finishCalls(simulatedProcess);
       }
     };
-    const outcome = await runProgram(incarnation, program, this.usual.milliseconds * 2);
+    const outcome = await runProgram(simulatedProcess, program, this.usual.milliseconds * 2);
     background.stop();
     return recorder.end(outcome, busy);
   }
 
   /** Opens the library on a disk, which it may change. */
   async check(volume: Volume, plan: Plan = "no points", folder = FOLDER): Promise<Recording> {
-    const { recorder, incarnation } = this.begin(volume, plan);
+    const { recorder, simulatedProcess } = this.begin(volume, plan);
     const program = async (): Promise<unknown> => {
       try {
         return keep(await this.settings.check({ folder }));
       } finally {
-        await finishCalls(incarnation);
+        await finishCalls(simulatedProcess);
       }
     };
-    return recorder.end(await runProgram(incarnation, program));
+    return recorder.end(await runProgram(simulatedProcess, program));
   }
 
   /** Like {@link check}, but at a path for which the library can have kept nothing in memory. */
@@ -129,18 +129,18 @@ export class Stage {
   }
 
   private async setUp(volume: Volume, folder: string): Promise<{ start: Volume; recording: Recording }> {
-    const { recorder, incarnation } = this.begin(this.copy(volume), "no points");
-    const outcome = await runProgram(incarnation, () => this.settings.setup({ folder }), Infinity);
-    return { start: settled(incarnation.disk.snapshot()), recording: recorder.end(outcome) };
+    const { recorder, simulatedProcess } = this.begin(this.copy(volume), "no points");
+    const outcome = await runProgram(simulatedProcess, () => this.settings.setup({ folder }), Infinity);
+    return { start: settled(simulatedProcess.disk.snapshot()), recording: recorder.end(outcome) };
   }
 
   private workload(recorder: Recorder, folder: string): unknown {
     return this.settings.workload({ folder, saved: (value) => recorder.saved(value) });
   }
 
-  private begin(volume: Volume, plan: Plan): { recorder: Recorder; incarnation: SimulatedProcess } {
+  private begin(volume: Volume, plan: Plan): { recorder: Recorder; simulatedProcess: SimulatedProcess } {
     this.settings.signal?.throwIfAborted();
-    const incarnation = beginIncarnation(new SimulatedDisk(this.world, volume), this.escapes);
-    return { incarnation, recorder: new Recorder(incarnation, plan) };
+    const simulatedProcess = beginProcess(new SimulatedDisk(this.world, volume), this.escapes);
+    return { simulatedProcess, recorder: new Recorder(simulatedProcess, plan) };
   }
 }

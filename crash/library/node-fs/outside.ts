@@ -22,8 +22,8 @@ const HARMLESS = /^\/dev\/(null|zero|full|u?random|tty|std(in|out|err)|fd\/[012]
  * @throws Error EROFS
  */
 export function refuseOutside(name: string, args: readonly unknown[]): void {
-  const incarnation = callingProcess();
-  if (incarnation === undefined) return;
+  const simulatedProcess = callingProcess();
+  if (simulatedProcess === undefined) return;
   if (name === "open" && onlyReads(args[1])) return;
   if (name === "readFile" && onlyReads(optionsOf(args[1]).flag)) return;
   const changed = [...(CHANGES_FIRST.test(name) ? [args[0]] : []), ...(CHANGES_SECOND.test(name) ? [args[1]] : [])];
@@ -33,9 +33,9 @@ export function refuseOutside(name: string, args: readonly unknown[]): void {
     const path = resolve(given);
     // Libraries make sure of each folder above their own, which changes nothing.
     if (HARMLESS.test(path) || (name === "mkdir" && fs.existsSync(path))) continue;
-    incarnation.machine?.refuse(`tried to change ${path}`);
+    simulatedProcess.machine?.refuse(`tried to change ${path}`);
     if (comesFromTools()) continue;
-    noteEscape(incarnation, msg`it tried to change ${path}, which is outside the test's folder`);
+    noteEscape(simulatedProcess, msg`it tried to change ${path}, which is outside the test's folder`);
     throw systemError("EROFS", /File$|truncate/.test(name) ? "open" : name, path);
   }
 }

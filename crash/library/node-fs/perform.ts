@@ -10,7 +10,7 @@ type Operation = (context: Context, ...args: readonly unknown[]) => unknown;
 
 /** A call of one of Node's functions by a library. */
 export interface Call {
-  readonly incarnation: SimulatedProcess;
+  readonly simulatedProcess: SimulatedProcess;
   /** The name of the function without "Sync". */
   readonly name: string;
   readonly style: Style;
@@ -23,10 +23,10 @@ export interface Call {
 
 /** Performs a call without pausing. */
 export function performSync(call: Call): unknown {
-  const { incarnation } = call;
+  const { simulatedProcess } = call;
   // Operations that copy make calls of their own.
-  const { callers } = incarnation;
-  incarnation.callers = call.callers;
+  const { callers } = simulatedProcess;
+  simulatedProcess.callers = call.callers;
   try {
     const steps = stepsOf(call);
     let step = steps.next();
@@ -34,21 +34,21 @@ export function performSync(call: Call): unknown {
     if (call.name !== "mkdtempDisposable") return step.value;
     return disposable(step.value, "dispose", () => performSync(removalOf(call, step.value)));
   } finally {
-    incarnation.callers = callers;
+    simulatedProcess.callers = callers;
   }
 }
 
 /** Performs a call. Other calls may run between its system calls. */
 export async function perform(call: Call): Promise<unknown> {
-  const { incarnation, name, callers } = call;
+  const { simulatedProcess, name, callers } = call;
   const steps = stepsOf(call);
   let resume = (): IteratorResult<unknown> => steps.next();
-  incarnation.pending++;
+  simulatedProcess.pending++;
   try {
     // A sync begins at once: it must not cover a write that the program has begun and not waited for.
-    if (name !== "fsync" && name !== "fdatasync") await nextTurn(incarnation);
+    if (name !== "fsync" && name !== "fdatasync") await nextTurn(simulatedProcess);
     for (;;) {
-      incarnation.callers = callers;
+      simulatedProcess.callers = callers;
       const step = resume();
       if (step.done === true) return step.value;
       try {
@@ -57,26 +57,31 @@ export async function perform(call: Call): Promise<unknown> {
       } catch (error) {
         resume = () => steps.throw(error);
       }
-      await nextTurn(incarnation);
+      await nextTurn(simulatedProcess);
     }
   } finally {
-    incarnation.pending--;
+    simulatedProcess.pending--;
   }
 }
 
 /** Performs a call as the functions of `fs.promises` do. */
 export async function performPromised(call: Call): Promise<unknown> {
-  const { incarnation, name, callers } = call;
+  const { simulatedProcess, name, callers } = call;
   const result = await perform(call);
   if (name === "mkdtempDisposable") return disposable(result, "asyncDispose", () => perform(removalOf(call, result)));
   if (name !== "open") return result;
   return new SimulatedFileHandle(result as number, (own, ...args) => {
     // Node's streams call without the library on the stack: then the line that opened the file tells most.
-    return performPromised({ ...call, name: own, args, callers: incarnation.traced ? callersNow(callers) : callers });
+    return performPromised({
+      ...call,
+      name: own,
+      args,
+      callers: simulatedProcess.traced ? callersNow(callers) : callers,
+    });
   });
 }
 
-function* stepsOf({ incarnation: { disk }, name, style, args, isReal }: Call): Sequence {
+function* stepsOf({ simulatedProcess: { disk }, name, style, args, isReal }: Call): Sequence {
   if (isReal === true) return originalOf(Reflect.get(fs, `${name}Sync`) as AnyFunction)(...args);
   const result = (OPERATIONS[name] as Operation)({ disk, style }, ...args);
   const isSequence = Object.prototype.toString.call(result) === "[object Generator]";

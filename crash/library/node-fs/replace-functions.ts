@@ -11,7 +11,7 @@ import { refuseOutside, suffixOf } from "./outside.ts";
 import { perform, performPromised, performSync, type Call } from "./perform.ts";
 import { replace, type AnyFunction } from "./replace.ts";
 import { replaceImport } from "./replace-import.ts";
-import { callingProcess, currentIncarnation, noteEscape, outsideOfProcesses } from "./scope.ts";
+import { callingProcess, callingOrLatestProcess, noteEscape, outsideOfProcesses } from "./scope.ts";
 import type { Style } from "./sequence.ts";
 import { absolute, onSimulatedDisk } from "./simulated-paths.ts";
 
@@ -95,8 +95,8 @@ function callOf(name: string, style: Style, given: readonly unknown[]): Call | u
   const places = PATHS[name] ?? [0];
   const simulated = places.map((at) => onSimulatedDisk(given[at], suffixOf(name)));
   if (simulated.every((each) => each === undefined)) return realCallOf(name, style, given);
-  const incarnation = currentIncarnation();
-  if (incarnation === undefined) {
+  const simulatedProcess = callingOrLatestProcess();
+  if (simulatedProcess === undefined) {
     throw new Error(`fs.${name}() was called for '${String(given[0])}' when no crash test was running`);
   }
   const args = given.map((value, at) =>
@@ -106,22 +106,22 @@ function callOf(name: string, style: Style, given: readonly unknown[]): Call | u
     throw systemError("EXDEV", name, String(args[0]), String(args[1]));
   }
   const isModule = simulated.some((path) => String(path).endsWith(".mjs"));
-  if (isModule && incarnation.machine === undefined) outsideOfProcesses(replaceImport);
-  return { incarnation, name, style, args, callers: incarnation.traced ? callersNow() : UNKNOWN_CALLERS };
+  if (isModule && simulatedProcess.machine === undefined) outsideOfProcesses(replaceImport);
+  return { simulatedProcess, name, style, args, callers: simulatedProcess.traced ? callersNow() : UNKNOWN_CALLERS };
 }
 
 /** A simulated machine may read real files, but must not depend on when the real disk answers, or on its chance. */
 function realCallOf(name: string, style: Style, [target, ...rest]: readonly unknown[]): Call | undefined {
-  const incarnation = callingProcess();
-  if (incarnation?.machine === undefined || name === "unwatchFile") return undefined;
+  const simulatedProcess = callingProcess();
+  if (simulatedProcess?.machine === undefined || name === "unwatchFile") return undefined;
   const path = absolute(target) ?? "";
   if (/^(watch|watchFile|openAsBlob)$/.test(name) || (name === "opendir" && style !== "sync")) {
-    incarnation.machine.refuse(`called fs.${name}() for ${path}`);
+    simulatedProcess.machine.refuse(`called fs.${name}() for ${path}`);
   }
-  if (/^\/dev\/u?random$/.test(path)) incarnation.machine.refuse(`read ${path}`);
+  if (/^\/dev\/u?random$/.test(path)) simulatedProcess.machine.refuse(`read ${path}`);
   // Node would look for a relative path in the real working directory.
   const args = [path === "" ? target : path, ...rest];
-  return { incarnation, name, style, args, callers: UNKNOWN_CALLERS, isReal: true };
+  return { simulatedProcess, name, style, args, callers: UNKNOWN_CALLERS, isReal: true };
 }
 
 /** A function that is not simulated must not silently find nothing on the real disk. @throws Error */
@@ -129,7 +129,7 @@ function refuseMissing(name: string, [paths, options]: readonly unknown[]): void
   const { cwd } = (options ?? {}) as { readonly cwd?: unknown };
   if ([paths, cwd].flat().every((path) => onSimulatedDisk(path) === undefined)) return;
   callingProcess()?.machine?.refuse(`called fs.${name}()`, "which is not simulated");
-  noteEscape(currentIncarnation(), msg`it called fs.${name}(), which is not simulated`);
+  noteEscape(callingOrLatestProcess(), msg`it called fs.${name}(), which is not simulated`);
   const error = new Error(`fs.${name}() is not simulated in a crash test; use another function, or ask for it`);
   throw Object.assign(error, { name: "NotSimulatedError" });
 }

@@ -3,7 +3,7 @@ import Module from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { MessageChannel } from "node:worker_threads";
 import { ROOT } from "../disk/root.ts";
-import { currentIncarnation } from "./scope.ts";
+import { callingOrLatestProcess } from "./scope.ts";
 
 const ROOT_URL = `${pathToFileURL(ROOT).href}/`;
 
@@ -27,7 +27,7 @@ export const resolve = async (specifier, context, next) => {
 function contentUrl(specifier: string): string | undefined {
   const path = specifier.startsWith(ROOT_URL) ? fileURLToPath(specifier) : specifier;
   if (!path.startsWith(`${ROOT}/`) || !path.endsWith(".mjs")) return undefined;
-  if (currentIncarnation()?.disk.find(path)?.isFile() !== true) return undefined;
+  if (callingOrLatestProcess()?.disk.find(path)?.isFile() !== true) return undefined;
   return `data:text/javascript;base64,${fs.readFileSync(path, "base64")}`;
 }
 

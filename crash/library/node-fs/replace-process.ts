@@ -8,24 +8,24 @@ import { onSimulatedDisk } from "./simulated-paths.ts";
 export function replaceProcess(): void {
   replace(process, "cwd", (original) => () => callingProcess()?.cwd ?? original.call(process));
   replace(process, "chdir", (original) => (folder) => {
-    const incarnation = callingProcess();
-    if (incarnation === undefined) return original.call(process, folder);
+    const simulatedProcess = callingProcess();
+    if (simulatedProcess === undefined) return original.call(process, folder);
     const path = onSimulatedDisk(folder);
     if (typeof path === "string") {
-      if (!incarnation.disk.stat(path, "chdir").isDirectory()) throw systemError("ENOTDIR", "chdir", path);
-      incarnation.cwd = incarnation.disk.realpath(path);
+      if (!simulatedProcess.disk.stat(path, "chdir").isDirectory()) throw systemError("ENOTDIR", "chdir", path);
+      simulatedProcess.cwd = simulatedProcess.disk.realpath(path);
       return undefined;
     }
     original.call(process, typeof folder === "string" ? resolve(folder) : folder);
-    incarnation.cwd = undefined;
+    simulatedProcess.cwd = undefined;
     return undefined;
   });
   // A library that gives up on damaged data must not end the test, perhaps with the code 0.
   replace(process, "exit", (original) => (...args) => {
-    const incarnation = callingProcess();
-    if (incarnation === undefined) return original.apply(process, [...args]);
+    const simulatedProcess = callingProcess();
+    if (simulatedProcess === undefined) return original.apply(process, [...args]);
     const error = new Error(`process.exit(${args.map(String).join()}) was called`);
-    incarnation.fail(error);
+    simulatedProcess.fail(error);
     throw error;
   });
 }

@@ -2,7 +2,7 @@ import Module, { createRequire } from "node:module";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { isWithin, ROOT } from "../disk/root.ts";
 import { replace } from "./replace.ts";
-import { currentIncarnation, type SimulatedProcess } from "./scope.ts";
+import { callingOrLatestProcess, type SimulatedProcess } from "./scope.ts";
 
 /** The modules that require() has loaded from the simulated disk, and the process that loaded them. */
 const required = new Map<string, SimulatedProcess | undefined>();
@@ -11,8 +11,8 @@ const required = new Map<string, SimulatedProcess | undefined>();
 export function replaceRequire(): void {
   const { cache } = createRequire(`${ROOT}/any.js`);
   const forgetOthers = (): void => {
-    for (const [path, incarnation] of required) {
-      if (incarnation === currentIncarnation()) continue;
+    for (const [path, simulatedProcess] of required) {
+      if (simulatedProcess === callingOrLatestProcess()) continue;
       required.delete(path);
       Reflect.deleteProperty(cache, path);
     }
@@ -25,10 +25,10 @@ export function replaceRequire(): void {
     const [request, parent] = args as [string, { readonly filename?: string | null }?];
     const isPath = request.startsWith(".") || isAbsolute(request);
     const path = isPath ? resolve(dirname(parent?.filename ?? "."), request) : "";
-    const disk = isWithin(path, ROOT) ? currentIncarnation()?.disk : undefined;
+    const disk = isWithin(path, ROOT) ? callingOrLatestProcess()?.disk : undefined;
     const found = ["", ".js", ".json", "/index.js"].map((end) => path + end).find((each) => disk?.find(each)?.isFile());
     if (found === undefined) return original.apply(Module, [...args]);
-    required.set(found, currentIncarnation());
+    required.set(found, callingOrLatestProcess());
     return found;
   });
 }

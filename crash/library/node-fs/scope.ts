@@ -46,7 +46,7 @@ export interface SimulatedProcess {
 }
 
 interface Scope {
-  readonly incarnations: AsyncLocalStorage<SimulatedProcess | undefined>;
+  readonly storage: AsyncLocalStorage<SimulatedProcess | undefined>;
   /** The process that began last. Node runs some callbacks without their context, and these belong to it. */
   latest: SimulatedProcess | undefined;
   /** Returns the process that is running now, while a simulation of several machines decides that. */
@@ -61,7 +61,7 @@ const SCOPE = Symbol.for("faultline.scope");
  * functions live on.
  */
 const scope: Scope = ((fs as { [SCOPE]?: Scope })[SCOPE] ??= {
-  incarnations: new AsyncLocalStorage<SimulatedProcess | undefined>(),
+  storage: new AsyncLocalStorage<SimulatedProcess | undefined>(),
   latest: undefined,
 });
 
@@ -72,7 +72,7 @@ const MAX_TURNS = 256;
 const nextTick = process.nextTick.bind(process);
 const nextRound = setImmediate;
 
-export function beginIncarnation(disk: SimulatedDisk, escapes = new Map<string, Escape>()): SimulatedProcess {
+export function beginProcess(disk: SimulatedDisk, escapes = new Map<string, Escape>()): SimulatedProcess {
   return {
     disk,
     callers: UNKNOWN_CALLERS,
@@ -86,29 +86,29 @@ export function beginIncarnation(disk: SimulatedDisk, escapes = new Map<string, 
 }
 
 export function noteEscape(
-  incarnation: SimulatedProcess | undefined,
+  simulatedProcess: SimulatedProcess | undefined,
   text: Translatable,
   concernsFolder = false,
 ): void {
   const key = formatMessage(text);
-  if (concernsFolder || incarnation?.escapes.has(key) === false)
-    incarnation?.escapes.set(key, { text, concernsFolder });
+  if (concernsFolder || simulatedProcess?.escapes.has(key) === false)
+    simulatedProcess?.escapes.set(key, { text, concernsFolder });
 }
 
 /** Runs a program. All its file system calls go to the disk of the given process, also those that it makes later. */
-export function live<T>(incarnation: SimulatedProcess, program: () => T): T {
-  scope.latest = incarnation;
-  return scope.incarnations.run(incarnation, program);
+export function live<T>(simulatedProcess: SimulatedProcess, program: () => T): T {
+  scope.latest = simulatedProcess;
+  return scope.storage.run(simulatedProcess, program);
 }
 
 /** Like {@link callingProcess}, but takes a call that has lost its context for one of the latest process. */
-export function currentIncarnation(): SimulatedProcess | undefined {
+export function callingOrLatestProcess(): SimulatedProcess | undefined {
   return callingProcess() ?? scope.latest;
 }
 
 /** Returns the simulated process that made this call; undefined outside a crash test. */
 export function callingProcess(): SimulatedProcess | undefined {
-  return scope.running?.() ?? scope.incarnations.getStore();
+  return scope.running?.() ?? scope.storage.getStore();
 }
 
 /** Lets a simulation say which process makes a call. Undefined ends that. */
@@ -118,11 +118,11 @@ export function attributeCalls(running: Scope["running"]): void {
 
 /** Runs something whose callbacks must not belong to the calling process, because they outlive it. */
 export function outsideOfProcesses(action: () => void): void {
-  scope.incarnations.run(undefined, action);
+  scope.storage.run(undefined, action);
 }
 
 /** Call this after a test. From then on, calls without a context belong to no process. */
-export function endIncarnations(): void {
+export function endProcesses(): void {
   scope.latest = undefined;
 }
 
@@ -131,10 +131,10 @@ export function endIncarnations(): void {
  * determine their order. But timers must get a turn sometimes, or a program that polls the disk until a timer fires
  * would never end.
  */
-export function nextTurn(incarnation: SimulatedProcess): Promise<void> {
-  if (incarnation.machine !== undefined) return incarnation.machine.nextTurn();
+export function nextTurn(simulatedProcess: SimulatedProcess): Promise<void> {
+  if (simulatedProcess.machine !== undefined) return simulatedProcess.machine.nextTurn();
   return new Promise((resolve) => {
-    if (++incarnation.turns % MAX_TURNS === 0) nextRound(resolve);
+    if (++simulatedProcess.turns % MAX_TURNS === 0) nextRound(resolve);
     else nextTick(resolve);
   });
 }

@@ -37,9 +37,9 @@ function isOwn(path: string): boolean {
 
 /** Whether a library means something in the temporary folder that the real one does not have. */
 function isNewTemporary(path: string): boolean {
-  const incarnation = callingProcess();
-  if (incarnation === undefined || path === TEMPORARY || !isWithin(path, TEMPORARY)) return false;
+  const simulatedProcess = callingProcess();
+  if (simulatedProcess === undefined || path === TEMPORARY || !isWithin(path, TEMPORARY)) return false;
   const [name = ""] = relative(TEMPORARY, path).split("/");
   if (originalOf(fs.existsSync)(`${TEMPORARY}/${name}`)) return false;
-  return incarnation.machine !== undefined || !comesFromTools();
+  return simulatedProcess.machine !== undefined || !comesFromTools();
 }

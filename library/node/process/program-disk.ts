@@ -1,7 +1,7 @@
 import { withFolders } from "../../../crash/library/disk/power-loss.ts";
 import { isWithin, TEMPORARY } from "../../../crash/library/disk/root.ts";
 import { SimulatedDisk } from "../../../crash/library/disk/simulated-disk.ts";
-import { beginIncarnation, type ProcessMachine, type SimulatedProcess } from "../../../crash/library/node-fs/scope.ts";
+import { beginProcess, type ProcessMachine, type SimulatedProcess } from "../../../crash/library/node-fs/scope.ts";
 import { PAGE_BYTES } from "../../../sim/fs/page.ts";
 import type { VirtualDisk } from "../../../sim/fs/virtual-disk.ts";
 import type { NodeProcess } from "./node-process.ts";
@@ -29,7 +29,7 @@ export class ProgramDisk {
       refuse: (deed, reason) =>
         node.refuse(deed, reason ?? `but only its disk is simulated: ${folders.join(", ")}; see the option disk`),
     };
-    return { ...beginIncarnation(this.calls), cwd, machine };
+    return { ...beginProcess(this.calls), cwd, machine };
   }
 
   /** Makes the folders at the first start. Call this in the process, whose clock gives them their times. */

@@ -10,9 +10,16 @@ import { RaftSafetyError, RaftUsageError } from "./errors.ts";
  */
 export class RaftLog {
   private readonly codec: Codec;
+  /** The last entry that a snapshot covers. Invariant: `base.index <= commit`, so a snapshot is never overwritten. */
   private base_: LogPosition;
+  /** Invariant: `entries[i].index === base.index + 1 + i`, and terms never decrease from the base's term on. */
   private entries: Entry[] = [];
+  /** Invariant: holds the configuration at the base, and one for each entry of that kind in `entries`. */
   private configurations: ConfigurationHistory;
+  /**
+   * Invariant: `commit <= lastIndex`. It never decreases, and no entry up to it is replaced. It may be ahead of this
+   * node's disk, because the majority that has stored an entry need not include this node.
+   */
   private commit_: number;
 
   /**
@@ -191,7 +198,7 @@ export class RaftLog {
     this.configurations.compact(index);
   }
 
-  /** Replaces the whole log with a snapshot. */
+  /** Replaces the whole log with a snapshot. @param base must lie beyond the commit index */
   restore(base: LogPosition, configuration: Configuration): void {
     this.base_ = base;
     this.entries = [];

@@ -7,7 +7,7 @@ import fc from "fast-check";
 import "../../../../crash/library/index.ts";
 import { FOLDER } from "../../../../crash/library/disk/root.ts";
 import { createWorld } from "../../../../crash/library/disk/world.ts";
-import { beginIncarnation, endIncarnations, live } from "../../../../crash/library/node-fs/scope.ts";
+import { beginProcess, endProcesses, live } from "../../../../crash/library/node-fs/scope.ts";
 import { emptyDisk } from "../../../../crash/library/stage.ts";
 import { contentOf, perform, steps } from "./steps.ts";
 
@@ -19,9 +19,9 @@ export async function onBothDisks(
   const folder = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "faultline-same-")));
   try {
     const real = await run(folder);
-    return { real, simulated: await live(beginIncarnation(emptyDisk(createWorld(0), "ext4")), () => run(FOLDER)) };
+    return { real, simulated: await live(beginProcess(emptyDisk(createWorld(0), "ext4")), () => run(FOLDER)) };
   } finally {
-    endIncarnations();
+    endProcesses();
     fs.rmSync(folder, { recursive: true });
   }
 }
