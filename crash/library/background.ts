@@ -18,7 +18,7 @@ export async function finishCalls(simulatedProcess: SimulatedProcess): Promise<v
 }
 
 /** Node has no public way to ask a timer for its state. */
-interface Timer {
+export interface Timer {
   readonly _destroyed?: boolean;
   readonly _repeat?: number | null;
   readonly _idleTimeout?: number;

@@ -22,8 +22,9 @@ import { describeFailure } from "./explain/message.ts";
 import { Explorer } from "./explorer.ts";
 import type { Failure } from "./failure.ts";
 import { FaultExplorer } from "./faults.ts";
+import { releaseIfIdle, watchLeftovers } from "./leftovers.ts";
 import { replaceFunctions } from "./node-fs/replace-functions.ts";
-import { replaceProcess } from "./node-fs/replace-process.ts";
+import { replaceExit, replaceProcess } from "./node-fs/replace-process.ts";
 import { replaceRequire } from "./node-fs/replace-require.ts";
 import { endProcesses } from "./node-fs/scope.ts";
 import { settingsOf, type CrashTestOptions, type CrashTestReport, type Settings } from "./options.ts";
@@ -88,13 +89,17 @@ export function runTest<T>(options: CrashTestOptions<T>): Promise<Passed> {
   }
   const result = previous.then(async () => {
     // Vitest puts its own process.exit back for each test file. A library that calls it would then end the worker.
-    replaceProcess();
+    const exit: unknown = Reflect.get(process, "exit");
+    replaceExit();
+    watchLeftovers();
     const stopCatching = catchUnhandled();
     try {
       return await test(settings);
     } finally {
       stopCatching();
       endProcesses();
+      Reflect.set(process, "exit", exit);
+      await releaseIfIdle();
     }
   });
   previous = result.catch(() => undefined);

@@ -20,7 +20,11 @@ export function replaceProcess(): void {
     simulatedProcess.cwd = undefined;
     return undefined;
   });
-  // A library that gives up on damaged data must not end the test, perhaps with the code 0.
+  replaceExit();
+}
+
+/** A library that gives up on damaged data must not end the test, perhaps with the code 0. */
+export function replaceExit(): void {
   replace(process, "exit", (original) => (...args) => {
     const simulatedProcess = callingProcess();
     if (simulatedProcess === undefined) return original.apply(process, [...args]);

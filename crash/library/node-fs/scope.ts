@@ -126,6 +126,11 @@ export function endProcesses(): void {
   scope.latest = undefined;
 }
 
+/** Stops passing processes on to callbacks until the next program runs. Before Node 24, that slows every promise. */
+export function releaseContexts(): void {
+  scope.storage.disable();
+}
+
 /**
  * Resolves when the next call may run. Most calls do not wait for timers, because the machine's speed would then
  * determine their order. But timers must get a turn sometimes, or a program that polls the disk until a timer fires

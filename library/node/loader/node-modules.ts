@@ -1,9 +1,11 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
-import { functionsOf, REFUSED_MODULES } from "../patches/refusals.ts";
+import { rememberModule } from "../patches/built-ins.ts";
 import { outside } from "../process/current.ts";
 import type { NodeProcess } from "../process/node-process.ts";
+import { REFUSED_MODULES, type RefusedModule } from "./refused-modules.ts";
 
 const requireReal = createRequire(import.meta.url);
 
@@ -11,16 +13,17 @@ const requireReal = createRequire(import.meta.url);
 export function nodeModuleFor(node: NodeProcess, id: string): unknown {
   if (id === "node:process") return node.process;
   if (id === "node:console") return node.console;
+  const refused = REFUSED_MODULES.get(id);
+  if (refused !== undefined) return standInFor(node, id, refused);
   const real: unknown = outside((): unknown => requireReal(id));
+  outside(() => rememberModule(id));
   if (id === "node:module") return moduleClassFor(node, real as object);
   // Such as the class of events. Their prototypes are shared in any case.
   if (typeof real !== "object" || real === null) return real;
   const copy = copyOf(real as Record<string, unknown>);
-  const replace = (name: string, value: unknown): void => void Object.defineProperty(copy, name, { value });
-  if (REFUSED_MODULES.has(id)) {
-    for (const name of functionsOf(copy, /./)) replace(name, refusing(node, `used ${name} of ${id}`));
-  }
-  if (id === "node:async_hooks") replace("AsyncLocalStorage", storageClassFor(node));
+  // The listeners of node:cluster must not be the real process's.
+  if (real instanceof EventEmitter) Object.assign(copy, new EventEmitter());
+  if (id === "node:async_hooks") Object.defineProperty(copy, "AsyncLocalStorage", { value: storageClassFor(node) });
   return copy;
 }
 
@@ -44,6 +47,11 @@ function copyOf(real: Record<string, unknown>): object {
     Object.defineProperty(copy, name, { ...Object.getOwnPropertyDescriptor(real, name), configurable: true });
   }
   return copy;
+}
+
+function standInFor(node: NodeProcess, id: string, { functions, values }: RefusedModule): object {
+  const refusals = functions.map((name) => [name, refusing(node, `used ${name} of ${id}`)] as const);
+  return { ...values, ...Object.fromEntries(refusals) };
 }
 
 function refusing(node: NodeProcess, deed: string): () => never {

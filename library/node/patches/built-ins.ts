@@ -1,75 +1,127 @@
+/**
+ * All processes share Node's classes and settings with the test runner. Libraries change them, for example with a
+ * polyfill or to trace calls. Each run ends by undoing that, so that it affects neither the next seed nor the next test.
+ */
+import dns from "node:dns";
 import { EventEmitter } from "node:events";
-import http from "node:http";
+import { createRequire, isBuiltin } from "node:module";
 import net from "node:net";
-import { Readable, Writable } from "node:stream";
+import stream from "node:stream";
+import { inspect, isDeepStrictEqual } from "node:util";
+import { REFUSED_MODULES } from "../loader/refused-modules.ts";
 import type { Patches } from "./patches.ts";
 
-const CLASSES = [Object, Function, Array, String, Number, BigInt, Symbol, Promise, Error, RegExp, Map, Set, Date];
-const NODE_CLASSES = [
-  Buffer,
-  EventEmitter,
-  Readable,
-  Writable,
-  net.Socket,
-  http.Server,
-  http.IncomingMessage,
-  http.ServerResponse,
-];
+const requireReal = createRequire(import.meta.url);
 
-let restore: (() => void) | undefined;
+/** Programs get their own of these, and the real ones change as the test runner goes on. */
+const NOT_SHARED = new Set(["node:process", "node:console", "node:module"]);
 
-/** Remembers the objects that all processes share and that libraries like to change, such as by a polyfill. */
+/** Classes and namespaces. Reading any other getter may print a warning. */
+const SHARED_NAME = /^([A-Z]+[a-z]|URL$|JSON$|promises$|types$|posix$|win32$)/;
+
+/** While a simulation goes on: the objects that are remembered, and the functions that restore them. */
+let remembered: { readonly objects: Set<object>; readonly restores: (() => void)[] } | undefined;
+
+/** Remembers the globals, and the modules that the test's file may have imported. */
 export function rememberBuiltIns(patches: Patches): void {
-  const classes = [...CLASSES, ...NODE_CLASSES] as readonly { readonly prototype: object }[];
-  const properties = snapshotOf([
-    globalThis,
-    Math,
-    JSON,
-    Reflect,
-    ...classes.flatMap((each) => [each, each.prototype]),
-  ]);
-  // A setter keeps this one out of a snapshot's sight.
-  const { defaultMaxListeners } = EventEmitter;
-  restore = () => {
-    properties();
-    EventEmitter.defaultMaxListeners = defaultMaxListeners;
-  };
+  remembered = { objects: new Set(), restores: settingsNow() };
+  remember(globalThis);
+  const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
+  for (const loaded of moduleLoadList) {
+    const id = loaded.replace("NativeModule ", "node:");
+    // Names with an underscore are deprecated ways to classes that other modules export too.
+    if (isBuiltin(id) && !id.startsWith("node:_")) rememberModule(id);
+  }
   patches.onUndo(() => {
     restoreBuiltIns();
-    restore = undefined;
+    remembered = undefined;
   });
 }
 
-/** Undoes what a run has done to them, so that one seed does not affect the next. */
-export function restoreBuiltIns(): void {
-  restore?.();
+/** Call this before a program gets a module of Node. @param id "node:NAME" */
+export function rememberModule(id: string): void {
+  if (!NOT_SHARED.has(id) && !REFUSED_MODULES.has(id)) remember(requireReal(id) as object);
 }
 
-/**
- * Returns a function that gives objects back the properties that they have now. Symbols are left alone: test runners
- * use them.
- */
+export function restoreBuiltIns(): void {
+  for (const restore of remembered?.restores ?? []) restore();
+}
+
+/** Remembers an object and the classes and namespaces in it, each with its prototypes. */
+function remember(root: object): void {
+  if (remembered === undefined) return;
+  const { objects, restores } = remembered;
+  const found: object[] = [];
+  const add = (value: unknown): void => {
+    if (Object(value) !== value || objects.has(value as object)) return;
+    const object = value as object;
+    objects.add(object);
+    found.push(object);
+    add(Object.getPrototypeOf(object));
+    if (typeof object === "function") add(object.prototype);
+    // The getters of a prototype need an instance.
+    if (isPrototype(object)) add(Object.getOwnPropertyDescriptor(object, "constructor")?.value);
+    else
+      for (const name of Object.getOwnPropertyNames(object)) if (SHARED_NAME.test(name)) add(Reflect.get(object, name));
+  };
+  add(root);
+  if (found.length > 0) restores.push(snapshotOf(found));
+}
+
+/** Node keeps these in variables of its own, where no snapshot sees them. */
+function settingsNow(): (() => void)[] {
+  const setting = <T>(get: () => T, set: (value: T) => unknown): (() => void) => {
+    const before = get();
+    return () => void (isDeepStrictEqual(get(), before) || set(before));
+  };
+  const property = (owner: object, name: string): (() => void) =>
+    setting(
+      (): unknown => structuredClone(Reflect.get(owner, name)),
+      (value) => Reflect.set(owner, name, value),
+    );
+  return [
+    property(EventEmitter, "defaultMaxListeners"),
+    property(EventEmitter, "captureRejections"),
+    property(inspect, "defaultOptions"),
+    setting(dns.getDefaultResultOrder, dns.setDefaultResultOrder),
+    setting(net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily),
+    setting(net.getDefaultAutoSelectFamilyAttemptTimeout, net.setDefaultAutoSelectFamilyAttemptTimeout),
+    ...[false, true].map((objectMode) =>
+      setting(
+        () => stream.getDefaultHighWaterMark(objectMode),
+        (mark) => stream.setDefaultHighWaterMark(objectMode, mark),
+      ),
+    ),
+  ];
+}
+
+/** Returns a function that gives objects back the properties that they have now. */
 export function snapshotOf(objects: readonly object[]): () => void {
   const saved = objects.map((object) => {
-    const properties = Object.getOwnPropertyNames(object).map(
-      (name) => [name, Object.getOwnPropertyDescriptor(object, name)] as const,
-    );
-    return [object, new Map(properties)] as const;
+    // Test runners and Node keep their own state under symbols, but not on prototypes.
+    const keysOf = isPrototype(object) ? Reflect.ownKeys : Object.getOwnPropertyNames;
+    const properties = keysOf(object).map((key) => [key, Object.getOwnPropertyDescriptor(object, key)] as const);
+    return { object, keysOf, properties: new Map(properties) };
   });
   return () => {
-    for (const [object, properties] of saved) {
-      for (const name of Object.getOwnPropertyNames(object))
-        if (!properties.has(name)) Reflect.deleteProperty(object, name);
-      for (const [name, before] of properties) {
-        if (before !== undefined && !isSame(before, Object.getOwnPropertyDescriptor(object, name))) {
-          Reflect.defineProperty(object, name, before);
+    for (const { object, keysOf, properties } of saved) {
+      for (const key of keysOf(object)) if (!properties.has(key)) Reflect.deleteProperty(object, key);
+      for (const [key, before] of properties) {
+        if (before !== undefined && !isSame(before, Object.getOwnPropertyDescriptor(object, key))) {
+          Reflect.defineProperty(object, key, before);
         }
       }
     }
   };
 }
 
+function isPrototype(object: object): boolean {
+  return Object.hasOwn(object, "constructor");
+}
+
+type Property = Partial<Record<"value" | "get" | "set", unknown>>;
+
 /** Defining a property again would cost the engine its optimisations. */
-function isSame(one: { readonly value?: unknown; readonly get?: unknown }, other: typeof one | undefined): boolean {
-  return other !== undefined && Object.is(one.value, other.value) && one.get === other.get;
+function isSame(one: Property, other: Property | undefined): boolean {
+  return other !== undefined && Object.is(one.value, other.value) && one.get === other.get && one.set === other.set;
 }

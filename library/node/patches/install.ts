@@ -11,6 +11,7 @@ import { patchFiles } from "./files.ts";
 import { patchMachine } from "./machine.ts";
 import { Patches } from "./patches.ts";
 import { patchRefusals } from "./refusals.ts";
+import { patchSubscriptions } from "./subscriptions.ts";
 import { patchThreadPool } from "./thread-pool.ts";
 import { patchTimers } from "./timers.ts";
 import { setTripwire } from "./tripwire.ts";
@@ -27,6 +28,7 @@ const PARTS = [
   patchServers,
   patchAddresses,
   patchRefusals,
+  patchSubscriptions,
   setTripwire,
   rememberBuiltIns,
 ];

@@ -20,13 +20,6 @@ export const NO_TLS = "but TLS is not simulated: use plain TCP or HTTP in the te
 export const KEPT_ORIGINAL =
   "probably through a function of Node that a module has kept since before the test: load that module with sim.import()";
 
-/** Modules of which nothing can be used. They are not loaded just to be patched, because some print a warning then. */
-export const REFUSED_MODULES: ReadonlySet<string> = new Set(
-  ["sqlite", "wasi", "ffi", "quic", "inspector", "inspector/promises", "trace_events", "domain"].map(
-    (name) => `node:${name}`,
-  ),
-);
-
 /** Lists the functions of an object whose names match. */
 export function functionsOf(owner: object, names: RegExp): string[] {
   return Object.entries(Object.getOwnPropertyDescriptors(owner)).flatMap(([name, { value }]) =>

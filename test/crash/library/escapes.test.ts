@@ -102,16 +102,6 @@ test("the author is told when a library keeps an instance for each path", async 
   expect(message).not.toContain("copied functions");
 });
 
-const sqlite = process.getBuiltinModule("node:sqlite") as { DatabaseSync: new (path: string) => object } | undefined;
-
-test.skipIf(sqlite === undefined)("the author is told that node:sqlite is native code", async () => {
-  const { message } = await failureOf({
-    check,
-    workload: ({ folder }) => sqlite && new sqlite.DatabaseSync(join(folder, "db")),
-  });
-  expect(message).toContain("it may use native code, whose files are not simulated: node:sqlite");
-});
-
 test("a library that ends its process on damaged data has failed, and the test goes on", async () => {
   // As a test runner does between two files, after the library has been loaded.
   const { exit } = Object.getOwnPropertyDescriptors(process);

@@ -7,6 +7,7 @@ import fc from "fast-check";
 import "../../../../crash/library/index.ts";
 import { FOLDER } from "../../../../crash/library/disk/root.ts";
 import { createWorld } from "../../../../crash/library/disk/world.ts";
+import { releaseIfIdle } from "../../../../crash/library/leftovers.ts";
 import { beginProcess, endProcesses, live } from "../../../../crash/library/node-fs/scope.ts";
 import { emptyDisk } from "../../../../crash/library/stage.ts";
 import { contentOf, perform, steps } from "./steps.ts";
@@ -22,6 +23,7 @@ export async function onBothDisks(
     return { real, simulated: await live(beginProcess(emptyDisk(createWorld(0), "ext4")), () => run(FOLDER)) };
   } finally {
     endProcesses();
+    await releaseIfIdle();
     fs.rmSync(folder, { recursive: true });
   }
 }
