@@ -1,7 +1,7 @@
 /** The marks and words for what happened to the data, in one run (`DataOutcome`) or in many (`DataSummary`). */
 
-import type { CountedData } from "../runs/data-tally.ts";
-import { mainHarm, type DataState, type JudgedHarm } from "../runs/judge/data-outcome.ts";
+import type { CountedData, DataSummary } from "../runs/data-tally.ts";
+import { DATA_STATES, mainHarm, type DataState, type JudgedHarm } from "../runs/judge/data-outcome.ts";
 import type { MessageId } from "./messages/english.ts";
 import { render, type Language } from "./messages/render.ts";
 
@@ -37,4 +37,30 @@ export function describeHarm(found: JudgedHarm & { readonly count?: number }, la
   const id = count === undefined ? `harm-${harm}` : `harm-${harm}-${count === 1 ? "one" : "many"}`;
   const params = { harm: render({ id, params: { count: count ?? 0 } }, language) };
   return render({ id: allowed ? "data-harm-allowed" : "data-harm-forbidden", params }, language);
+}
+
+/** Runs of an entry whose data fared alike. */
+export interface DataRow {
+  readonly state: DataState;
+  readonly runs: number;
+  readonly text: string;
+  /** The smallest seed, if there is harm to look at. */
+  readonly seed?: number;
+}
+
+/**
+ * Lists the harms of many runs, and then the runs that were untested or safe. A run with two harms counts in two rows.
+ *
+ * @param seeds the number of all runs
+ */
+export function dataRows(data: DataSummary | undefined, seeds: number, language: Language): DataRow[] {
+  if (data === undefined)
+    return seeds === 0 ? [] : [{ state: "untested", runs: seeds, text: describeData(data, language) }];
+  const harmed = data.harms.map(({ harm, allowed, runs, smallestSeed: seed }): DataRow => {
+    return { state: allowed ? "allowed" : "broken", runs, text: describeHarm({ harm, allowed }, language), seed };
+  });
+  const others = data.states
+    .filter(({ state }) => state !== "allowed" && (state !== "broken" || data.harm === undefined))
+    .map((row) => ({ state: row.state, runs: row.runs, text: describeData({ ...row, harms: [] }, language) }));
+  return [...harmed, ...others].sort((a, b) => DATA_STATES.indexOf(a.state) - DATA_STATES.indexOf(b.state));
 }

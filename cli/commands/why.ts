@@ -10,7 +10,7 @@ import { scenarioWord } from "../../report/suite-report.ts";
 import { oneOf } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { printCaution } from "../reporters/print-comparison.ts";
-import { counted, findingTitle, problemText } from "../reporters/wording.ts";
+import { counted, dataTexts, findingTitle, problemText } from "../reporters/wording.ts";
 import { topologyFound } from "../files/found-again.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
@@ -118,7 +118,7 @@ function aboutConsistency(out: Terminal, { consistency, entry }: ComparedMode): 
   const runs = counted("run", all, out);
   const open = entry.problems.map((problem) => problemText(problem, out.language));
   const kept: Line = held
-    ? ["why-kept", out.say("why-kept-always", { share: zeroFailureUpperBound(all) }), out.green]
+    ? ["why-kept", out.say("why-kept-always", { share: zeroFailureUpperBound(all) })]
     : verdicts.violated === 0
       ? ["why-kept", `${out.say("verdict-undecided")}${out.colon}${out.list(open)}`, out.yellow]
       : ["why-kept", out.say("why-not-kept", { violated: verdicts.violated, runs }), out.red];
@@ -126,7 +126,8 @@ function aboutConsistency(out: Terminal, { consistency, entry }: ComparedMode): 
     const title = findingTitle(kind, claim, out.language);
     return ["why-found", out.say("why-finding", { title, seeds: counted("seed", seeds, out), smallest })];
   });
-  return { lines: [["why-promised", out.render(promised)], kept, ...found], seed: undefined };
+  const data = dataTexts(entry, out.language).map((text): Line => ["data-row", text]);
+  return { lines: [...data, ["why-promised", out.render(promised)], kept, ...found], seed: undefined };
 }
 
 /** Explains a figure. The seed to replay is the one with the worst value. */

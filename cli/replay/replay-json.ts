@@ -1,10 +1,12 @@
 import type { Message } from "../../checkers/message.ts";
+import { dataResult } from "../../report/data-result.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { render, type Language } from "../../report/messages/render.ts";
 import type { Story } from "../../report/story/story.ts";
 import type { Timeline } from "../../report/timeline/timeline.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
+import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { build } from "../build.ts";
@@ -36,6 +38,7 @@ export function replayJson({ plan, report, story, timeline }: Replayed, language
       scenario,
       topology,
       seed,
+      data: dataResult(report.data, language),
       verdict,
       undecided: [...undecided, ...gaps.map(gapMessage)].map(textOf),
       tested,
@@ -90,6 +93,15 @@ function storyJson(story: Story, language: Language): object {
 
 /** Formats a run that could not be judged. */
 export function failureJson({ scenario, topology, seed }: Plan, reason: string): string {
-  const failed = { schema: SCHEMA, build, scenario, topology, seed, verdict: "failed", error: { reason } };
+  const failed = {
+    schema: SCHEMA,
+    build,
+    scenario,
+    topology,
+    seed,
+    data: UNJUDGED,
+    verdict: "failed",
+    error: { reason },
+  };
   return JSON.stringify(failed, undefined, 2);
 }

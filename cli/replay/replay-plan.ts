@@ -20,6 +20,7 @@ import { describeDivergence } from "./describe-divergence.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { exportHistory } from "./export-history.ts";
 import { printLoad } from "./print-load.ts";
+import { printDataOfRun } from "../reporters/print-data.ts";
 import { printLastEvents } from "../reporters/print-last-events.ts";
 import { printStory } from "../reporters/print-story.ts";
 import { printTested } from "../reporters/print-tested.ts";
@@ -222,6 +223,7 @@ function printEvents(out: Terminal, { host, from, to }: View, { story, trace, la
 }
 
 function printVerdict(out: Terminal, report: RunReport, finding: Finding | undefined): void {
+  printDataOfRun(out, report.data);
   const more = report.findings.length - 1;
   if (more > 0) printOthers(out, counted("finding", more, out), report, finding);
   const { fingerprint, faults, tested, undecided } = report;
@@ -232,7 +234,7 @@ function printVerdict(out: Terminal, report: RunReport, finding: Finding | undef
     for (const line of wrap(`  ${out.render(reason)}`, out.width, "    ")) out.write(`${out.yellow(line)}\n`);
   }
   const word = out.say(`run-is-${kind}`);
-  const paint = kind === "holds" ? out.green : kind === "excused" || kind === "unknown" ? out.yellow : out.red;
+  const paint = kind === "holds" ? String : kind === "excused" || kind === "unknown" ? out.yellow : out.red;
   out.write(`  ${highlighted(out.say("replay-verdict", { verdict: word, fingerprint }), word, paint)}\n`);
 }
 

@@ -1,6 +1,8 @@
+import { DATA_MARKS, stateOf } from "../../report/describe-data.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import { ListReporter } from "./list.ts";
+import { paintOf } from "./print-data.ts";
 
 /** Prints a mark for each finished seed, then the summary of {@link ListReporter}. */
 export class DotReporter extends ListReporter {
@@ -21,11 +23,12 @@ export class DotReporter extends ListReporter {
     super.end(report);
   }
 
-  private dot({ verdict }: SeedResult, unexpected: boolean): string {
+  private dot({ verdict, data }: SeedResult, unexpected: boolean): string {
     const { out } = this;
+    const state = stateOf(data);
     switch (verdict) {
       case "holds":
-        return out.green(".");
+        return paintOf(out, state)(state === "safe" ? "." : DATA_MARKS[state]);
       case "violated":
         return unexpected ? out.red("X") : out.yellow("x");
       case "excused":

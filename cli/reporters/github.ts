@@ -1,5 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
+import { DATA_MARKS } from "../../report/describe-data.ts";
 import { testedText } from "../../report/describe-tested.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import { formatMomentCode } from "../../report/timeline/moment-code.ts";
@@ -10,12 +11,14 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { storyLines } from "./print-story.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
 import {
+  agreementText,
   claimText,
   counted,
+  dataTexts,
   engineFailures,
   entryName,
-  expectationText,
   findingTitle,
+  markedState,
   markProblems,
   problemText,
   replayOf,
@@ -163,15 +166,14 @@ function claimRows({ claims, shard }: SuiteReport, out: Terminal): string[] {
 /** Formats the job's summary page in GitHub's Markdown. */
 function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal): string {
   const { language } = out;
-  const heads = (["entry", "expected", "seeds", "found", "tested"] as const).map((head) =>
-    out.say(`github-head-${head}`),
+  const heads = (["entry", "data", "expected", "seeds", "found", "tested"] as const).map((head) =>
+    out.say(head === "data" ? "data-row" : `github-head-${head}`),
   );
-  const marks = { met: "✔", missed: "✘", undecided: "?" };
   const lines = [
     `### Faultline: ${report.suite ?? report.options.scenario ?? ""} ${verdictText(report, language)}`,
     "",
     row(["", ...heads]),
-    "|---|---|---|---|---|---|",
+    "|---|---|---|---|---|---|---|",
     ...report.entries.map((entry) => {
       const found = entry.counts.findings.map(({ kind, claim, seeds, smallestSeed: smallest }) => {
         const title = findingTitle(kind, claim, language);
@@ -179,12 +181,13 @@ function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal
       });
       const cells = [
         entryName(entry),
-        expectationText(entry.expectation, language),
+        dataTexts(entry, language).join("\n"),
+        agreementText(entry, language),
         String(entry.counts.seeds),
         found.join("; "),
         testedText(entry.counts, language).join("\n"),
       ];
-      return row([marks[entry.agreement], ...cells.map(escapeCell)]);
+      return row([DATA_MARKS[markedState(entry)], ...cells.map(escapeCell)]);
     }),
     "",
     ...claimRows(report, out),

@@ -9,6 +9,7 @@ import type { Reporter } from "./reporter.ts";
 import {
   claimText,
   counted,
+  dataTexts,
   engineFailures,
   expectationText,
   findingTitle,
@@ -20,7 +21,8 @@ import {
 
 /**
  * Writes JUnit XML that Jenkins and most other tools accept. There is one test case for each scenario on each topology (its
- * class), for each unexpected seed, and for each judged claim. Undecided results count as skipped.
+ * class), for each unexpected seed, and for each judged claim. Undecided results count as skipped. A test case passes
+ * if it is as expected, also with harm to the data, so its output begins with what happened to the data.
  */
 export class JUnitReporter implements Reporter {
   private readonly out: Terminal;
@@ -54,7 +56,8 @@ export class JUnitReporter implements Reporter {
 function modeCase(report: SuiteReport, entry: SuiteReportEntry, time: number): TestCase {
   const seed = worstSeed(entry);
   const { scenario, topology, case: file, counts } = entry;
-  const output = [...(seed === undefined ? [] : [replayOf(report, entry, seed)]), ...testedText(counts, "en")];
+  const replay = seed === undefined ? [] : [replayOf(report, entry, seed)];
+  const output = [...dataTexts(entry, "en").map((text) => `data: ${text}`), ...replay, ...testedText(counts, "en")];
   return {
     classname: topology,
     name: file === null ? scenario : `${scenario} case ${file}`,

@@ -1,21 +1,24 @@
 import { comparisonsOf } from "../../report/comparison/compare.ts";
+import { DATA_MARKS, dataLabel, stateOf } from "../../report/describe-data.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import { isGap } from "../../runs/gaps.ts";
 import { isForeseen } from "../../runs/scenario.ts";
 import { problemText as crashProblemText, writeIndented } from "../crash/crash-failure.ts";
 import { printClaims } from "./print-claims.ts";
 import { printComparison } from "./print-comparison.ts";
+import { paintOf, printDataOfEntry, printDataOfSuite } from "./print-data.ts";
 import { printLastEvents } from "./print-last-events.ts";
 import { printTables } from "./print-tables.ts";
-import { countRow, printTested } from "./print-tested.ts";
+import { countRow, printTested, withSeed } from "./print-tested.ts";
 import { formatRate } from "../terminal/progress.ts";
-import { fit, wrap, type Terminal } from "../terminal/terminal.ts";
+import { displayWidth, wrap, type Terminal } from "../terminal/terminal.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import type { Reporter, RunTitle } from "./reporter.ts";
 import {
+  agreementText,
   entryName,
-  expectationText,
   findingTitle,
+  markedState,
   markProblems,
   nextCommand,
   problemText,
@@ -24,10 +27,15 @@ import {
 } from "./wording.ts";
 
 const FAILURES_SHOWN = 3;
-/** The number of names to print of entries that did not run. */
-const IDLE_SHOWN = 8;
+/** The number of names to print of entries that did not run, or were not as expected. */
+const NAMES_SHOWN = 8;
+/** What the last line leaves for its indent and the speed. */
+const SPEED_WIDTH = 32;
 
-/** Prints the findings of each mode for people, and the command to continue with. */
+/** A text and its colour, which is applied once the text has been measured. */
+type Part = readonly [text: string, paint: Terminal["red"]];
+
+/** Prints for people what happened to the data of each mode, its findings, and the command to continue with. */
 export class ListReporter implements Reporter {
   protected readonly out: Terminal;
   /** The failed runs with the smallest seeds. */
@@ -59,7 +67,8 @@ export class ListReporter implements Reporter {
     this.claims(report);
     this.marks(report);
     this.leftOut(report);
-    out.write(`${alone ? `  ${this.single(report, only)}` : `\n${this.summary(report)}`}   ${this.speed(report)}\n`);
+    if (!alone) this.overview(report);
+    out.write(`${alone ? `  ${this.single(report, only)}` : this.summary(report)}   ${this.speed(report)}\n`);
     if (alone && report.ended !== "interrupted") this.problems(only, "    ");
     const next = nextCommand(report);
     if (next !== undefined) out.write(`\n${out.say("console-replay")}\n  ${out.cyan(next)}\n`);
@@ -69,7 +78,8 @@ export class ListReporter implements Reporter {
     if (engine === undefined || (ended === "interrupted" && engine.failures.length === 0)) return;
     const { out } = this;
     const { failures, ...tried } = engine;
-    out.write(`\n${this.mark(failures.length === 0 ? "met" : "missed")} ${out.bold(out.say("run-engine"))}\n`);
+    const state = failures.length === 0 ? "safe" : "broken";
+    out.write(`\n${paintOf(out, state)(DATA_MARKS[state])} ${out.bold(out.say("run-engine"))}\n`);
     writeIndented(out, out.say("run-engine-tried", tried), 4);
     for (const { problem, command } of failures) {
       writeIndented(out, crashProblemText(out, problem), 4);
@@ -107,16 +117,11 @@ export class ListReporter implements Reporter {
     const all = entries.reduce((sum, { planned }) => sum + (planned ?? Infinity), 0);
     const left = all - done.reduce((sum, seeds) => sum + seeds, 0);
     if (left === 0) return;
-    const idle = entries.filter(({ counts }) => counts.seeds === 0).map(entryName);
-    const names = out.list(idle.slice(0, IDLE_SHOWN));
-    const more = idle.length - IDLE_SHOWN;
+    const idle = entries.filter(({ counts }) => counts.seeds === 0);
     const texts: string[] = [];
     if (all < Infinity) texts.push(out.say("run-left-out", { left, all }));
     else if (idle.length === 0) texts.push(out.say("run-left-out-some", { least: Math.min(...done) }));
-    if (idle.length > 0) {
-      const listed = more > 0 ? out.say("run-left-out-more", { names, count: more }) : names;
-      texts.push(out.say("run-left-out-entirely", { names: listed }));
-    }
+    if (idle.length > 0) texts.push(out.say("run-left-out-entirely", { names: this.someOf(idle) }));
     out.write("\n");
     for (const text of texts) out.write(`${wrap(`  ${text}`, out.width, "    ").map(out.yellow).join("\n")}\n`);
   }
@@ -156,36 +161,60 @@ export class ListReporter implements Reporter {
     const { out } = this;
     const cutShort = ended === "interrupted" && entry.agreement !== "missed";
     if (cutShort && entry.counts.seeds === 0) return;
-    const expectation = expectationText(entry.expectation, out.language);
-    // After ✘ or ?, a bare "holds" would read as the result.
-    const expected = entry.agreement === "met" ? expectation : out.say("run-expected", { expectation });
-    out.write(`\n${this.mark(entry.agreement)} ${out.bold(entryName(entry))} · ${expected}\n`);
+    out.write(`\n${this.headline(entry, [[entryName(entry), out.bold]])}\n`);
     this.counts(entry, "    ", suite !== null && entry.agreement === "met");
     if (!cutShort) this.problems(entry, "    ");
   }
 
-  private counts({ counts, expectation, problems }: SuiteReportEntry, indent: string, brief = false): void {
+  /**
+   * Says what happened to the data of an entry, and then whether that was expected: on a line of its own if one is too short.
+   *
+   * @param before what comes first, such as the entry's name
+   * @param room the width that the line may take
+   */
+  private headline(entry: SuiteReportEntry, before: readonly Part[], room = this.out.width): string {
     const { out } = this;
-    let label = out.say("run-is-violated");
-    const room = out.width - indent.length - 34;
-    for (const { kind, claim, seeds, smallestSeed } of counts.findings) {
-      const title = fit(findingTitle(kind, claim, out.language), Math.min(44, room));
+    const { data, agreement, counts } = entry;
+    const state = markedState(entry);
+    // Do not paint "safe" green beside a cross or a question mark.
+    const label: Part = [out.say(dataLabel(data)), state === stateOf(data) ? paintOf(out, state) : String];
+    const parts = counts.seeds === 0 ? before : [...before, label];
+    const agreed = agreementText(entry, out.language);
+    const fits = displayWidth([...parts.map(([text]) => text), agreed].join(" · ")) + 2 <= room;
+    const painted = parts.map(([text, paint]) => paint(text)).join(" · ");
+    const paint = { met: String, missed: out.red, undecided: out.yellow }[agreement];
+    const gap = parts.length === 0 ? "" : fits ? " · " : "\n    ";
+    return `${paintOf(out, state)(DATA_MARKS[state])} ${painted}${gap}${paint(agreed)}`;
+  }
+
+  private counts(entry: SuiteReportEntry, indent: string, brief = false): void {
+    const { out } = this;
+    const { counts, expectation, problems } = entry;
+    const print = (label: string, count: number, paint: Terminal["red"], text = "", seed?: number): void => {
+      for (const line of withSeed(out, indent + countRow(label, count), text, seed))
+        out.write(`${paint(line.trimEnd())}\n`);
+    };
+    printDataOfEntry(out, entry, indent);
+    for (const [at, { kind, claim, seeds, smallestSeed }] of counts.findings.entries()) {
       const paint = isForeseen(expectation, kind) ? out.yellow : out.red;
-      const line = `${countRow(label, seeds, paint)}   ${title} ${out.say("run-smallest-seed", { seed: smallestSeed })}`;
-      out.write(`${indent}${line}\n`);
-      label = "";
+      print(
+        at === 0 ? out.say("run-is-violated") : "",
+        seeds,
+        paint,
+        findingTitle(kind, claim, out.language),
+        smallestSeed,
+      );
     }
     const { holds, excused, unknown, failed } = counts.verdicts;
+    if (holds > 0 && problems.some(isGap)) print(out.say("tested-untested"), holds, out.yellow);
+    else if (holds > 0) print(out.say("run-is-holds"), holds, String, out.say("run-held"));
     const rows = [
-      problems.some(isGap)
-        ? (["tested-untested", holds, out.yellow] as const)
-        : (["run-is-holds", holds, out.green] as const),
       ["run-is-excused", excused, out.yellow],
       ["run-is-unknown", unknown, out.yellow],
       ["run-is-failed", failed, out.red],
     ] as const;
     for (const [name, count, paint] of rows) {
-      if (count > 0) out.write(`${indent}${countRow(out.say(name), count, paint)}\n`);
+      if (count > 0) print(out.say(name), count, paint);
     }
     printTested(out, counts, indent, brief);
   }
@@ -218,15 +247,27 @@ export class ListReporter implements Reporter {
   private single(report: SuiteReport, entry: SuiteReportEntry): string {
     const { out } = this;
     if (report.ended === "interrupted") return this.interruption(report);
-    const { expectation, agreement } = entry;
-    const expected = expectationText(expectation, out.language);
-    const expectedText =
-      expectation.kind === "violates" && agreement !== "met"
-        ? out.say("run-expected-within", { expectation: expected, seeds: expectation.withinSeeds })
-        : out.say("run-expected", { expectation: expected });
-    const bailed = report.ended === "bail" ? `${out.yellow(out.say("run-bailed"))} · ` : "";
-    const drifting = entry.nondeterministic.length > 0 ? `${out.red(out.say("run-nondeterministic"))} · ` : "";
-    return `${drifting}${bailed}${expectedText} ${this.mark(agreement)}`;
+    const bailed: Part[] = report.ended === "bail" ? [[out.say("run-bailed"), out.yellow]] : [];
+    const drifting: Part[] = entry.nondeterministic.length > 0 ? [[out.say("run-nondeterministic"), out.red]] : [];
+    return this.headline(entry, [...drifting, ...bailed], out.width - SPEED_WIDTH);
+  }
+
+  /** Prints what happened to the data of all entries. Expected violations have a cross too, so it names the unexpected. */
+  private overview({ entries }: SuiteReport): void {
+    const { out } = this;
+    out.write("\n");
+    printDataOfSuite(out, entries);
+    const missed = entries.filter(({ agreement }) => agreement === "missed");
+    if (missed.length === 0) return;
+    const text = out.say("run-not-met", { names: this.someOf(missed) });
+    out.write(`${wrap(text, out.width, "  ").map(out.red).join("\n")}\n`);
+  }
+
+  /** Names the first few entries, and counts the others. */
+  private someOf(entries: readonly SuiteReportEntry[]): string {
+    const names = this.out.list(entries.slice(0, NAMES_SHOWN).map(entryName));
+    const count = entries.length - NAMES_SHOWN;
+    return count > 0 ? this.out.say("run-left-out-more", { names, count }) : names;
   }
 
   /** Returns the last line for a suite. */
@@ -234,7 +275,7 @@ export class ListReporter implements Reporter {
     const { out } = this;
     if (report.ended === "interrupted") return this.interruption(report);
     const met = report.entries.filter(({ agreement }) => agreement === "met").length;
-    const paint = { "as-expected": out.green, undecided: out.yellow, unexpected: out.red, failed: out.red };
+    const paint = { "as-expected": out.bold, undecided: out.yellow, unexpected: out.red, failed: out.red };
     const bailed = report.ended === "bail" ? [out.say("run-bailed")] : [];
     const verdict = paint[report.verdict]([...bailed, verdictText(report, out.language)].join(" · "));
     return `${verdict} · ${out.say("run-met", { met, all: report.entries.length })}`;
@@ -253,10 +294,5 @@ export class ListReporter implements Reporter {
     const done = entries.reduce((sum, { counts }) => sum + counts.seeds, 0);
     const rate = formatRate(done / Math.max(timings.seconds, 0.001));
     return this.out.dim(this.out.say("console-speed", { seconds: timings.seconds.toFixed(1), rate }));
-  }
-
-  private mark(agreement: SuiteReportEntry["agreement"]): string {
-    const { out } = this;
-    return { met: out.green("✔"), missed: out.red("✘"), undecided: out.yellow("?") }[agreement];
   }
 }

@@ -3,9 +3,12 @@ import type { Cell, ComparedMode, Comparison } from "../../report/comparison/com
 import { digits, formatCell } from "../../report/comparison/format-cell.ts";
 import { designOf } from "../../report/comparison/grades.ts";
 import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
+import { DATA_MARKS, dataLabel, stateOf } from "../../report/describe-data.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import { counted } from "./wording.ts";
+import type { DataState } from "../../runs/judge/data-outcome.ts";
+import { paintOf } from "./print-data.ts";
+import { counted, markedState } from "./wording.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 
 /** A column on the terminal. It shows one or two columns of the comparison in the same unit. */
@@ -32,8 +35,8 @@ const COLUMNS: readonly Shown[] = [
 ];
 
 const MODE_WIDTH = 17;
-const CONSISTENCY_WIDTH = 22;
-/** Beside a longer name, such as the path of a design, not even the first word of the consistency would fit. */
+const DATA_WIDTH = 22;
+/** Beside a longer name, such as the path of a design, not even the first word about the data would fit. */
 const WIDEST_BESIDE = 28;
 
 /**
@@ -61,19 +64,19 @@ export function printCaution(out: Terminal): void {
   out.write(`${wrap(text, out.width, "").map(out.dim).join("\n")}\n`);
 }
 
-/** Says how many runs may still break a promise that none of these broke. */
+/** Says how many runs may still come to harm although none of these did. */
 function printRemainingDoubt(out: Terminal, modes: readonly ComparedMode[]): void {
-  const runs = modes.filter(({ consistency }) => consistency.held).map(({ entry }) => entry.counts.seeds);
+  const runs = modes.flatMap(({ entry }) => (markedState(entry) === "safe" ? (entry.data?.runs ?? []) : []));
   if (runs.length === 0) return;
   const fewest = Math.min(...runs);
   const doubt = out.say("compare-kept", { runs: counted("run", fewest, out), share: zeroFailureUpperBound(fewest) });
   out.write(`${wrap(doubt, out.width, "  ").map(out.dim).join("\n")}\n`);
 }
 
-/** Groups the columns that fit side by side. The first group shares its lines with the consistency. */
+/** Groups the columns that fit side by side. The first group shares its lines with what happened to the data. */
 function blocksOf(columns: readonly Shown[], width: number): Shown[][] {
   const blocks: Shown[][] = [[]];
-  let room = width - MODE_WIDTH - CONSISTENCY_WIDTH;
+  let room = width - MODE_WIDTH - DATA_WIDTH;
   for (const column of columns) {
     if (room < column.width) {
       blocks.push([]);
@@ -85,19 +88,14 @@ function blocksOf(columns: readonly Shown[], width: number): Shown[][] {
   return blocks;
 }
 
-function printBlock(
-  out: Terminal,
-  modes: readonly ComparedMode[],
-  columns: readonly Shown[],
-  withConsistency: boolean,
-): void {
-  for (const [row, title] of ["", out.say("head-consistency")].entries()) {
-    const left = withConsistency ? fit(title, CONSISTENCY_WIDTH) : "";
+function printBlock(out: Terminal, modes: readonly ComparedMode[], columns: readonly Shown[], withData: boolean): void {
+  for (const [row, title] of ["", out.say("data-row")].entries()) {
+    const left = withData ? fit(title, DATA_WIDTH) : "";
     const heads = columns.map((column) => right(out.say(column.head).split("|")[row] ?? "", column)).join("");
     out.write(`${out.dim(`${" ".repeat(MODE_WIDTH)}${left}${heads}`.trimEnd())}\n`);
   }
   for (const mode of withDesigns(out, modes)) {
-    printMode(out, mode, nameInDesign(mode.topology), columns, withConsistency);
+    printMode(out, mode, nameInDesign(mode.topology), columns, withData);
   }
 }
 
@@ -123,7 +121,7 @@ function printMode(
   mode: ComparedMode,
   name: string,
   columns: readonly Shown[],
-  withConsistency: boolean,
+  withData: boolean,
 ): void {
   const cells = new Map(mode.cells.map((cell) => [cell.column.id, cell]));
   const figures = columns.map((column) => {
@@ -131,7 +129,7 @@ function printMode(
     return column.ids[0] === "lost-writes" && (cells.get("lost-writes")?.value ?? 0) > 0 ? out.red(text) : text;
   });
   const spreads = columns.map((column) => right(spreadOf(cells.get(column.ids[0] as ColumnId), column), column));
-  const [left, leftBelow] = withConsistency ? nameWithConsistency(out, mode, name) : [nameAlone(name), ""];
+  const [left, leftBelow] = withData ? nameWithData(out, mode, name) : [nameAlone(name), ""];
   out.write(`${left}${figures.join("")}\n`);
   const spread = spreads.join("").trimEnd();
   const below = `${" ".repeat(MODE_WIDTH)}${leftBelow}${spread === "" ? "" : out.dim(spread)}`.trimEnd();
@@ -143,34 +141,42 @@ function nameAlone(name: string): string {
   return displayWidth(name) < MODE_WIDTH ? fit(name, MODE_WIDTH) : `${name}\n${" ".repeat(MODE_WIDTH)}`;
 }
 
-/** Begins a line with a mode's name and its consistency. @returns also what stands below the consistency */
-function nameWithConsistency(out: Terminal, mode: ComparedMode, name: string): [left: string, below: string] {
-  const [paint, text] = consistencyOf(out, mode);
+/** Begins a line with a mode's name and what happened to its data. @returns also the second line of that */
+function nameWithData(out: Terminal, mode: ComparedMode, name: string): [left: string, below: string] {
+  const [paint, text] = dataOf(out, mode);
   const inTwoLines = (room: number): [first: string, below: string] => {
     const [first = "", ...more] = wrap(text, room, "  ");
     return [paint(fit(first, room)), more.join(" ")];
   };
   // A long name takes room from the next column, or gets a line of its own if the text does not fit beside it.
   let left = name.padEnd(Math.max(MODE_WIDTH, displayWidth(name) + 1));
-  let [first, below] = inTwoLines(MODE_WIDTH + CONSISTENCY_WIDTH - displayWidth(left));
-  const crowded = displayWidth(name) > WIDEST_BESIDE || displayWidth(below) > CONSISTENCY_WIDTH;
+  let [first, below] = inTwoLines(MODE_WIDTH + DATA_WIDTH - displayWidth(left));
+  const crowded = displayWidth(name) > WIDEST_BESIDE || displayWidth(below) > DATA_WIDTH;
   if (displayWidth(left) > MODE_WIDTH && crowded) {
     left = nameAlone(name);
-    [first, below] = inTwoLines(CONSISTENCY_WIDTH);
+    [first, below] = inTwoLines(DATA_WIDTH);
   }
-  const fitted = fit(below, CONSISTENCY_WIDTH);
+  const fitted = fit(below, DATA_WIDTH);
   return [left + first, below === "" ? fitted : paint(fitted)];
 }
 
-/** Says whether a mode kept its promises. */
-function consistencyOf(
+/** Says what happened to the data of a mode, in which share of its runs, and in which seed first. */
+function dataOf(
   out: Terminal,
-  { consistency: { held, promised, broken } }: ComparedMode,
+  { entry, consistency: { broken } }: ComparedMode,
 ): [paint: Terminal["red"], text: string] {
-  if (held) return [out.green, `✔ ${out.render(promised)}`];
-  if (broken === undefined) return [out.yellow, `? ${out.say("verdict-undecided")}`];
-  const share = Math.max(1, Math.round(broken.share * 100));
-  return [out.red, `✘ ${share} % ${out.render(broken.title)} #${broken.seed}`];
+  const { data, counts } = entry;
+  const state = stateOf(data);
+  const marked = (shown: DataState, text: string): ReturnType<typeof dataOf> => [
+    paintOf(out, shown),
+    `${DATA_MARKS[shown]} ${text}`,
+  ];
+  const often = (share: number, text: string, seed: number): string =>
+    `${Math.max(1, Math.round(share * 100))} % ${text} #${seed}`;
+  const label = out.say(dataLabel(data));
+  if (data?.harm !== undefined) return marked(state, often(data.runs / counts.seeds, label, data.smallestSeed));
+  if (broken !== undefined) return marked("broken", often(broken.share, out.render(broken.title), broken.seed));
+  return state === markedState(entry) ? marked(state, label) : marked("untested", out.say("verdict-undecided"));
 }
 
 function figureOf(cell: Cell | undefined, { text }: Shown): string {

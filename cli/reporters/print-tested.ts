@@ -1,13 +1,28 @@
 import { testedLines, type TestedCounts } from "../../report/describe-tested.ts";
-import { fit, wrap, type Terminal } from "../terminal/terminal.ts";
+import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 
 const LABEL_WIDTH = 8;
 const COUNT_WIDTH = 6;
 const GAP = "   ";
+/** The longest harm, with what the mode promised about it, fits into this. */
+const TEXT_WIDTH = 52;
 
 /** Formats the beginning of a row of counts, so that verdicts, findings and evidence stand in the same columns. */
-export function countRow(label: string, count: number, paint = (text: string): string => text): string {
-  return `${paint(fit(label, LABEL_WIDTH))} ${String(count).padStart(COUNT_WIDTH)}`;
+export function countRow(label: string, count: number): string {
+  return `${fit(label, LABEL_WIDTH)} ${String(count).padStart(COUNT_WIDTH)}`;
+}
+
+/**
+ * Continues a row of counts with its text, and with the seed to replay in a column of its own if there is room.
+ *
+ * @param head the indented {@link countRow}, without colours
+ */
+export function withSeed(out: Terminal, head: string, text: string, seed: number | undefined): string[] {
+  const start = head + GAP;
+  const smallest = seed === undefined ? "" : ` ${out.say("run-smallest-seed", { seed })}`;
+  const aligned = start + fit(text, Math.max(TEXT_WIDTH, displayWidth(text))) + smallest;
+  if (seed !== undefined && displayWidth(aligned) <= out.width) return [aligned];
+  return wrap(start + text + (smallest && ` ·${smallest}`), out.width, " ".repeat(displayWidth(start)));
 }
 
 /** Prints which promises were judged, how many operations succeeded and which faults struck. */

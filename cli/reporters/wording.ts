@@ -1,11 +1,13 @@
 import { problemText as crashProblemText } from "../crash/crash-failure.ts";
 import { expectedText, openText, verdictWord } from "../../report/describe-claim.ts";
+import { dataRows, stateOf } from "../../report/describe-data.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, wordFor, type Language } from "../../report/messages/render.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { untestedFaults, type Problem } from "../../runs/agreement.ts";
+import type { DataState } from "../../runs/judge/data-outcome.ts";
 import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { worstFinding } from "../../runs/tally.ts";
@@ -30,6 +32,35 @@ export function findingTitle(kind: string, claim: string | undefined, language: 
 export function expectationText(expectation: Expectation, language: Language = "en"): string {
   if (expectation.kind === "holds") return say("expect-holds", {}, language);
   return say("expect-violates", { what: subjectOf(expectation, language) }, language);
+}
+
+/** Says whether an entry went as expected, and what was expected. */
+export function agreementText({ agreement, expectation }: SuiteReportEntry, language: Language): string {
+  const params = { expectation: expectationText(expectation, language) };
+  if (agreement === "met") {
+    return say(expectation.kind === "holds" ? "run-held-as-expected" : "run-violated-as-expected", params, language);
+  }
+  const expected =
+    expectation.kind === "holds"
+      ? say("run-expected", params, language)
+      : say("run-expected-within", { ...params, seeds: expectation.withinSeeds }, language);
+  return `${say(agreement === "missed" ? "run-unexpected" : "run-undecided", {}, language)} · ${expected}`;
+}
+
+/** Returns the state whose mark an entry gets: that of its data, unless the entry needs attention for another reason. */
+export function markedState({ data, agreement, nondeterministic }: SuiteReportEntry): DataState {
+  if (agreement === "missed" || nondeterministic.length > 0) return "broken";
+  return agreement === "undecided" && stateOf(data) === "safe" ? "untested" : stateOf(data);
+}
+
+/** Says what happened to the data of an entry, with a line for each harm and for the other runs. */
+export function dataTexts({ data, counts }: SuiteReportEntry, language: Language): string[] {
+  return dataRows(data, counts.seeds, language).map(({ text, runs, seed }) => {
+    const params = { text, runs: counted("run", runs, { language }) };
+    return seed === undefined
+      ? say("data-in-runs", params, language)
+      : say("data-in-runs-from", { ...params, seed }, language);
+  });
 }
 
 /** Returns the claim that a violation belongs to, or its title if it has none. */
@@ -141,16 +172,17 @@ export function replayOf(report: SuiteReport, entry: SuiteReportEntry, seed: num
   return replayCommand(scenarioWord(report, entry.scenario), entry.topology, seed);
 }
 
-/** Returns the seed of an entry to replay first, or undefined if all of them hold. */
+/** Returns the seed of an entry to replay first, or undefined if none broke a promise or came to harm. */
 export function worstSeed(entry: SuiteReportEntry): number | undefined {
   const failed = entry.unexpected.find(({ verdict }) => verdict === "failed");
-  return entry.nondeterministic[0]?.seed ?? failed?.seed ?? worstFinding(entry.counts, entry.expectation)?.smallestSeed;
+  const violating = worstFinding(entry.counts, entry.expectation) ?? entry.data?.harms[0];
+  return entry.nondeterministic[0]?.seed ?? failed?.seed ?? violating?.smallestSeed;
 }
 
 /** Returns the command to continue with, or undefined if no seed needs attention. */
 export function nextCommand(report: SuiteReport): string | undefined {
-  const rank = ({ agreement, nondeterministic }: SuiteReportEntry): number =>
-    nondeterministic.length > 0 ? 0 : agreement === "missed" ? 1 : 2;
+  const rank = ({ agreement, nondeterministic, counts }: SuiteReportEntry): number =>
+    nondeterministic.length > 0 ? 0 : agreement === "missed" ? 1 : counts.findings.length > 0 ? 2 : 3;
   for (const entry of [...report.entries].sort((a, b) => rank(a) - rank(b))) {
     const seed = worstSeed(entry);
     if (seed !== undefined) return replayOf(report, entry, seed);

@@ -13,6 +13,7 @@ import { RetainedTrace } from "../../sim/trace.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { caseFileName, writeCase } from "../../cli/files/case-file.ts";
 import { OutputError } from "../../cli/files/output-file.ts";
+import { printDataOfRun } from "../../cli/reporters/print-data.ts";
 import { printStory } from "../../cli/reporters/print-story.ts";
 import { textTerminal } from "../../cli/terminal/terminal.ts";
 import { wordFor } from "./subjects.ts";
@@ -57,6 +58,7 @@ export async function describeFailure(
   const sizes =
     small === failing ? "" : `, shrunk from ${planSize(failing)} operations and faults to ${planSize(small)}`;
   out.write(`${head}${sizes}\n`);
+  printDataOfRun(out, traced.data);
   const story = await storyOfRun({ topology: design, plan: small, report: traced, trace }, finding, runner);
   if (story !== undefined) printStory(out, story);
   const { fingerprint } = traced;

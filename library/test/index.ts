@@ -1,11 +1,13 @@
 /** The public module "faultline/test": runs scenarios and plans from a test of vitest, node:test or jest. */
 import * as fc from "fast-check";
+import { dataResult, type DataResult, type HarmResult } from "../../report/data-result.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { render } from "../../report/messages/render.ts";
 import { judgeCounts } from "../../runs/agreement.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { activationsOf, type FaultActivation } from "../../runs/faults/fault-report.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
+import type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outcome.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";
@@ -22,7 +24,18 @@ import { describeBriefly, describeFailure, runQuickly, type FailureOptions } fro
 import { KnownPlans, originOf } from "./known-plans.ts";
 import { designNamed, registered, scenarioOf, scenarioAtOnce } from "./subjects.ts";
 
-export type { Design, FindingKind, Plan, ScenarioFile, Verdict };
+export type {
+  DataResult,
+  DataState,
+  Design,
+  FindingKind,
+  Harm,
+  HarmResult,
+  UntestedReason,
+  Plan,
+  ScenarioFile,
+  Verdict,
+};
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */
 export type ScenarioGiven = string | ScenarioFile;
@@ -44,7 +57,7 @@ export class FaultlineError extends Error {
 }
 
 /**
- * Runs seeds of a scenario, and resolves if the design has kept all its promises.
+ * Runs seeds of a scenario, and resolves if the design has kept all its promises. Harm that it allows does not count.
  *
  * @throws FaultlineError at the first seed that breaks one, with the story of its shrunk plan; also if the runs tested nothing
  */
@@ -94,7 +107,9 @@ function checkCount(name: string, value: number, min: number): void {
 
 /** How one run went. */
 export interface PlanResult {
-  /** "unknown" also if no operation succeeded or no promise applied. "failed": the run could not be judged. */
+  /** What happened to the data. A run that holds may still have lost writes, if its design allows that. */
+  readonly data: DataResult;
+  /** Whether the design kept its own promises. "unknown" also if no operation succeeded or no promise applied. "failed": the run could not be judged. */
   readonly verdict: Verdict;
   readonly findings: readonly { readonly kind: FindingKind; readonly text: string }[];
   /** Why the run proves less than it was meant to, for example because none of its faults struck. */
@@ -135,6 +150,7 @@ export async function runPlan(plan: Plan, options: { readonly topology?: DesignG
   const isEmpty = (origin?.kind ?? "drawn") === "drawn" && gaps.some(({ kind }) => kind !== "fault-never-fired");
   const remarks = [...report.undecided, ...gaps.map(gapMessage)].map((message) => render(message));
   return {
+    data: dataResult(report.data, "en"),
     verdict: isEmpty ? "unknown" : report.verdict,
     findings: report.findings.map(({ kind, message }) => ({ kind, text: render(message) })),
     remarks: report.failure === undefined ? remarks : [report.failure.message],

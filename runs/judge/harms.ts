@@ -123,7 +123,9 @@ function shownByReads(evidence: Evidence, registers: readonly Operation[]): Inst
 
 function instanceOf(finding: Finding, operations: readonly RecordedOperation[], write?: number): Instance {
   const read = finding.operation;
-  return { read, write, key: operations[read ?? -1]?.key, finding: () => finding };
+  // Of an operation on several keys, only the message says which is meant.
+  const { account, key = account } = finding.message.params;
+  return { read, write, key: operations[read ?? -1]?.key ?? key?.toString(), finding: () => finding };
 }
 
 /** How long the missed change had been acknowledged when the read began; negative if it had not been. */
@@ -151,7 +153,7 @@ function findingOfFlaw(flaw: ReadFlaw, operations: readonly RecordedOperation[])
   };
 }
 
-/** A register has one instance however many of its writes are lost; a sum has one for at least one change. */
+/** A register has one instance however many of its writes are lost; a counter, or all accounts together, count as one. */
 function countLost(
   lost: readonly Instance[],
   { operations, healing }: Evidence,
@@ -159,7 +161,7 @@ function countLost(
 ): number {
   const settled = registers.filter(({ index, f }) => f !== "read" || operations[index]?.by === "verifier");
   const others = lost.filter(({ read = -1 }) => operations[read]?.workload !== "register");
-  const changes = new Set(others.map(({ read, write }) => write ?? read));
+  const changes = new Set(others.map(({ read = -1, write }) => write ?? operations[read]?.key));
   return lostWrites(settled, { since: healing?.at }).length + changes.size;
 }
 

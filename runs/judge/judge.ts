@@ -83,7 +83,11 @@ export function judge(evidence: Evidence): Judgement {
   findings.sort((a, b) => a.time - b.time || (a.operation ?? 0) - (b.operation ?? 0));
   // A search that no promise asked for does not change the verdict if it ends without an answer.
   const unanswered: Message[] = [];
-  const disorder = (): Finding[] => [...orders.disorderOfAll(unanswered), ...incompleteAnswers(evidence)];
+  const disorder = (): Finding[] => {
+    const incomplete = incompleteAnswers(evidence);
+    // The checkers cannot read an answer that lacks a part.
+    return incomplete.length > 0 ? incomplete : orders.disorderOfAll(unanswered);
+  };
   const harms = findHarms(evidence, { registers, findings, disorder });
   const blindSpot = unanswered.length > 0 ? "undecided" : blindSpotOf(evidence, registers);
   return { findings, undecided, promises: promiseStatuses(evidence), harms, blindSpot };

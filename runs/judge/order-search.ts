@@ -1,5 +1,6 @@
 import { BoundError } from "../../checkers/bound.ts";
 import { HistoryError } from "../../checkers/history.ts";
+import { ModelError } from "../../checkers/linearizability/model.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { CheckResult } from "../../checkers/verdict.ts";
 import { wronglyOverdrawn } from "../../checkers/workloads/impossible-balances.ts";
@@ -45,7 +46,7 @@ export class OrderSearch {
     try {
       return this.disorder({}, undecided);
     } catch (error) {
-      if (!(error instanceof HistoryError || error instanceof BoundError)) throw error;
+      if (!(error instanceof HistoryError || error instanceof ModelError || error instanceof BoundError)) throw error;
       undecided.push({ id: "data-is-undecided", params: {} });
       return [];
     }

@@ -136,9 +136,9 @@ describe("a command", () => {
       const all = [...(scenarios.get("chosen-sync")?.expectations.keys() ?? [])];
       expect(all.length).toBeGreaterThan(2);
       for (const topology of all) expect(out).toContain(` · ${topology}`);
-      expect(out).toMatch(/consistency kept .* p50\/p99/);
-      // Its clients only write, so no order is put to the test.
-      expect(out).toMatch(/^single +✔ only other promises +[\d.]/m);
+      expect(out).toMatch(/ data .* p50\/p99/);
+      // Its clients only write, so nothing could show harm.
+      expect(out).toMatch(/^single +\? untested +[\d.]/m);
       const chosen = await answer(
         "run chosen-sync --seeds 1 --workers 1 --topology single --topology raft:lease --reporter json",
       );
@@ -150,13 +150,16 @@ describe("a command", () => {
   test("run prints its findings and a command that replays one of them", { tags: ["slow"] }, async () => {
     const run = await faultline("run compaction-race --topology shared-disk:as-written --seeds 4 --workers 1");
     expect(run.code).toBe(0);
-    expect(run.out).toContain("expected: violates SD-2 ✔");
+    expect(run.out).toContain("✘ reads fail · violates SD-2, as expected");
     const line = /^replay:\n {2}npx faultline (.*)$/m.exec(run.out)?.[1] ?? "";
     const replay = await faultline(line);
     expect(replay.code).toBe(1);
     expect(replay.err).toBe("");
     expect(replay.out).toContain("plan: primary, replica-1, replica-2, disk; 3 clients");
     expect(replay.out).toMatch(/ · SD-2\n[^]*Why: replica-\d [^]*primary deleted \d{6}\.sst/);
+    expect(replay.out).toMatch(
+      /✘ .*failed on .*, which this mode promised to prevent\n {2}~ .*old data, which this mode allows/,
+    );
     expect(replay.out).toMatch(/verdict violated · fingerprint [0-9a-f]{4} [0-9a-f]{4} [0-9a-f]{4} [0-9a-f]{4}/);
     const timeline = replay.out.split("\n").filter((text) => / ms {2}/.test(text));
     expect(timeline.length).toBeGreaterThan(3);
@@ -187,6 +190,11 @@ describe("a command", () => {
     expect(code).toBe(1);
     const replayed = JSON.parse(out) as Readonly<Record<string, unknown>>;
     expect(replayed).toMatchObject({ scenario: "compaction-race", seed: 3, verdict: "violated" });
+    const harms = [
+      { harm: "failed-reads", allowed: false },
+      { harm: "stale-reads", allowed: true },
+    ];
+    expect(replayed).toMatchObject({ data: { state: "broken", harms } });
     expect(replayed["findings"]).toContainEqual(expect.objectContaining({ kind: "table-vanished", claim: "SD-2" }));
     expect(replayed["events"]).toContainEqual(expect.objectContaining({ violation: true }));
   });
@@ -194,7 +202,7 @@ describe("a command", () => {
   test("replay exits with 0 if the run holds, and warns if another build found the seed", async () => {
     const replay = await answer("replay compaction-race --topology single --seed 1 --build 0000000");
     expect(replay.code).toBe(0);
-    expect(replay.out).toContain("verdict holds");
+    expect(replay.out).toMatch(/✔ safe: [^]*verdict holds/);
     expect(replay.err).toMatch(/this is build [0-9a-f]{7}, the seed was found by 0000000/);
   });
 

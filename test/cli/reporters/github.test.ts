@@ -33,7 +33,9 @@ test("ten errors become annotations, and the job's summary lists the others", ()
   );
   const summary = readFileSync(file, "utf8");
   expect(summary).toMatch(/^# another step's\n### Faultline: ci some runs could not be judged\n/);
-  expect(summary).toContain("| ✘ | compaction-race · shared-disk:as-written | violates SD-2 | 30 |");
+  expect(summary).toMatch(
+    /\| ✘ \| compaction-race · shared-disk:as-written \| safe: .* \| not as expected · .*SD-2.* \| 30 \|/,
+  );
   expect(summary).toContain("6 more than the annotations show:");
   expect(summary).toContain("- compaction-race on single: seed 15: 100% wrong, · seed: 15");
 });

@@ -56,7 +56,8 @@ test("a JUnit parser finds a case for each mode and each unexpected seed, with t
   expect([met?.failure, met?.error, met?.skipped]).toEqual([undefined, undefined, undefined]);
   expect(met?.["system-out"]?.[0]).toContain("--seed 4");
   expect(undecided?.skipped).toHaveLength(1);
-  expect(Object.keys(valid ?? {}).sort()).toEqual(["classname", "name", "time"]);
+  expect(Object.keys(valid ?? {}).sort()).toEqual(["classname", "name", "system-out", "time"]);
+  expect(valid?.["system-out"]?.[0]).toMatch(/^data: safe/);
 });
 
 test("characters that XML does not allow are shown as codes, and all others are kept", () => {

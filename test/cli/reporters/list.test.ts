@@ -3,7 +3,9 @@ import { DotReporter } from "../../../cli/reporters/dot.ts";
 import { ListReporter } from "../../../cli/reporters/list.ts";
 import { textTerminal } from "../../../cli/terminal/terminal.ts";
 import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
-import { failing, holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
+import { mergeReports } from "../../../report/merge-reports.ts";
+import { readSuiteReport } from "../../../report/suite-report.ts";
+import { failing, holding, losing, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
 
 const vanished = { kind: "table-vanished", claim: "SD-2" } as const;
 const TITLE = { name: "compaction-race", details: ["single", "3 seeds"] };
@@ -40,7 +42,7 @@ test("no line is wider than 100 columns, and the last line is the command to run
   reporter.result(result(failing(2, long)), true);
   reporter.end(report);
   for (const line of buffer.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
-  expect(buffer.text).toContain("✘ compaction-race · single · expected: holds");
+  expect(buffer.text).toContain("✘ compaction-race · single · breaks a promise · not as expected · expected: holds");
   expect(buffer.text).toContain("faults        0   struck, from 0 of 6 kinds; never: bit-rot,");
   expect(buffer.text).toContain("some runs could not be judged · 0 of 2 expectations met");
   expect(buffer.text).toMatch(
@@ -63,6 +65,41 @@ test("a kind of fault that never struck is named, even if the expectation is met
   expect(printed(30)).toContain("    but never tested with disk-full: none of 30 planned faults struck\n");
 });
 
+test("a mode that keeps its promises and loses writes gets no tick, and its seed is the one to replay", () => {
+  const buffer = textTerminal();
+  const lossy = { ...single, topology: "wal-stream:async" };
+  const report = reportOf([
+    [single, [holding(1)]],
+    [lossy, [holding(1), losing(2)]],
+  ]);
+  new ListReporter(buffer).end({ ...report, suite: null });
+  expect(buffer.text).toContain("✔ compaction-race · single · safe");
+  expect(buffer.text).toMatch(
+    /~ compaction-race · wal-stream:async · loses writes · kept its promises, as expected\n +data +1 +loses writes, which this mode allows +smallest seed 2\n/,
+  );
+  expect(buffer.text).toMatch(/async +~ 50 % loses writes #2/);
+  expect(buffer.text).toContain("~ the data came to harm that the mode allows in 1 of 2 entries\nas expected");
+  expect(buffer.text).toContain("--topology wal-stream:async --seed 2");
+});
+
+test("an expected violation gets a cross, and only the unexpected ones are named at the end", () => {
+  const buffer = textTerminal();
+  new ListReporter(buffer).end(reportOf([shared, single].map((subject) => [subject, [violating(1, vanished)]])));
+  expect(buffer.text).toContain(
+    "✘ compaction-race · shared-disk:as-written · breaks a promise · violates SD-2, as expected",
+  );
+  expect(buffer.text).toContain("\nnot as expected: compaction-race · single\n");
+});
+
+test("an older report, which has not recorded what happened to the data, is never called safe", () => {
+  const buffer = textTerminal();
+  const report = reportOf([[single, [holding(1)]]]);
+  const older = { ...report, entries: report.entries.map(({ data: _, ...entry }) => entry) };
+  new ListReporter(buffer).end(mergeReports([{ name: "older", report: readSuiteReport(older) }]));
+  expect(buffer.text).toContain("? not recorded · kept its promises, as expected");
+  expect(buffer.text).not.toMatch(/✔|safe/);
+});
+
 test("the table says in full what a design with a long name broke", () => {
   const buffer = textTerminal();
   const own = { ...single, topology: "/home/me/designs/chain.mjs" };
@@ -71,8 +108,9 @@ test("the table says in full what a design with a long name broke", () => {
     [single, [holding(1)]],
   ]);
   new ListReporter(buffer).end({ ...report, suite: null });
-  const table = buffer.text.slice(buffer.text.indexOf("consistency kept"));
-  expect(table.replaceAll(/\s+/g, " ")).toContain("/home/me/designs/chain.mjs ✘ 100 % acknowledged write lost #1");
+  expect(buffer.text.replaceAll(/\s+/g, " ")).toContain(
+    "/home/me/designs/chain.mjs ✘ 100 % acknowledged write lost #1",
+  );
 });
 
 test("the dot reporter prints a dot for each seed, a hundred in a line, and then the list", () => {
@@ -80,10 +118,11 @@ test("the dot reporter prints a dot for each seed, a hundred in a line, and then
   const reporter = new DotReporter(buffer);
   reporter.begin(TITLE);
   for (let seed = 1; seed <= 101; seed++) reporter.result(result(holding(seed)), false);
+  reporter.result(result(losing(105)), false);
   reporter.result(result(violating(102, vanished)), false);
   reporter.result(result(violating(103, vanished)), true);
   reporter.result(result(failing(104, "broken")), true);
   reporter.end(reportOf([[single, [holding(1)]]]));
-  expect(buffer.text).toContain(`\n${".".repeat(100)}\n.xX!\n`);
-  expect(buffer.text).toContain("expected: holds ✔");
+  expect(buffer.text).toContain(`\n${".".repeat(100)}\n.~xX!\n`);
+  expect(buffer.text).toContain("✔ safe · kept its promises, as expected");
 });

@@ -39,7 +39,10 @@ describe("runs that tested nothing", () => {
     expect(readFileSync(at("junit.xml"), "utf8")).toMatch(
       new RegExp(`<skipped [^>]*${reason}.*ops 180 succeeded`, "s"),
     );
-    expect(JSON.parse(readFileSync(at("report.json"), "utf8"))).toMatchObject({ verdict: "undecided" });
+    expect(JSON.parse(readFileSync(at("report.json"), "utf8"))).toMatchObject({
+      verdict: "undecided",
+      entries: [{ data: { state: "untested", reason: "no-fault" } }],
+    });
 
     const replayed = await answer(`replay ${words} --seed 1 --json`);
     expect(replayed.code).toBe(2);

@@ -65,7 +65,7 @@ describe("a suite", () => {
     const all = cases + modes;
     const size = `${cases} cases, ${modes} entries · ${all} seeds · 1 worker`;
     expect(out).toMatch(new RegExp(`^suite ci · ${size} · build [0-9a-f]{7}\\n`));
-    expect(out).toContain(`✔ stale-manifest · ${topology} · violates SD-3`);
+    expect(out).toContain(`✘ stale-manifest · ${topology} · stale reads · violates SD-3, as expected`);
     expect(out).toMatch(new RegExp(`(as expected|undecided) · \\d+ of ${all} expectations met`));
     expect(out).toMatch(/replay:\n {2}npx faultline replay .* --build [0-9a-f]{7}\n$/);
     for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
@@ -88,7 +88,7 @@ describe("a suite", () => {
   test("leaves an expectation undecided in one shard, which fails the run unless a blob is written", async () => {
     const alone = await answer("run compaction-race --topology shared-disk:as-written --seeds 4 --shard 1/4");
     expect(alone.code).toBe(2);
-    expect(alone.out).toContain("expected: violates SD-2 within 50 seeds ?");
+    expect(alone.out).toContain("undecided · expected: violates SD-2 within 50 seeds");
     expect(alone.out).toContain(english["problem-one-shard-only"]);
     const kept = await answer(
       `run compaction-race --topology shared-disk:as-written --seeds 4 --shard 1/4 --blob ${at("alone.blob")}`,
@@ -155,7 +155,7 @@ describe("reports", () => {
     expect(code).toBe(0);
     expect(out).toContain("\n.\n");
     expect(read("deep/er/report.json").verdict).toBe("as-expected");
-    expect(readFileSync(at("list.txt"), "utf8")).toContain("expected: holds ✔");
+    expect(readFileSync(at("list.txt"), "utf8")).toContain("✔ safe · kept its promises, as expected");
     expect(readdirSync(at("deep/er"))).toEqual(["report.json"]);
   });
 
@@ -196,7 +196,7 @@ describe("a run ends", () => {
     const words = `run ${join(FIXTURES, "careless.mjs")} --topology shared-disk:as-written --seeds 1000 --bail --workers 1`;
     const { code, out } = await answer(`${words} --reporter list --reporter json=${at("bail.json")}`);
     expect(code).toBe(1);
-    expect(out).toContain("stopped at the first unexpected seed · expected: holds ✘");
+    expect(out).toMatch(/✘ stopped at the first unexpected seed · reads fail\s+not as expected/);
     const { ended, entries } = read("bail.json");
     expect(ended).toBe("bail");
     expect(entries[0]?.unexpected).toHaveLength(1);

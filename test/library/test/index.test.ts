@@ -8,6 +8,7 @@ import { parseCase } from "../../../runs/case.ts";
 import { single } from "../../../topologies/single/single.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { answer } from "../../cli/support/faultline.ts";
+import { clientDoing, planOf, read, write } from "../../runs/support/scripted.ts";
 import forgetful from "./forgetful.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-test-"));
@@ -41,6 +42,7 @@ describe("assertHolds", () => {
     const cases = join(folder, "own");
     const message = await messageOf(assertHolds({}, { topology: forgetful, cases }));
     expect(message).toContain("but no node ever stored it");
+    expect(message).toMatch(/✘ .*, which this mode promised to prevent/);
     expect(message).not.toContain("--topology");
     const saved = parseCase(JSON.parse(readFileSync(join(cases, readdirSync(cases)[0]), "utf8")));
     expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");
@@ -144,4 +146,11 @@ describe("runPlan", () => {
     const result = await runPlan({ ...plan, clients: plan.clients.map((client) => ({ ...client, steps: [] })) });
     expect(result).toMatchObject({ verdict: "unknown", remarks: [expect.any(String) as string] });
   });
+});
+
+test("the result of a plan that holds still says that its data came to harm", async () => {
+  const plan = planOf([clientDoing("client", [write("k", "a"), write("k", "b"), write("k", "c"), read("k")])]);
+  const { verdict, data } = await runPlan(plan, { topology: { ...forgetful, promises: ["values-written"] } });
+  expect(verdict).toBe("holds");
+  expect(data).toMatchObject({ state: "allowed", harms: [{ harm: "stale-reads", key: "k", read: 3, write: 2 }] });
 });

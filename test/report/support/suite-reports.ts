@@ -5,6 +5,7 @@ import type { Claim } from "../../../scenarios/claims/claim.ts";
 import { metricsFor } from "../../../scenarios/claims/entries-for.ts";
 import { judgeClaim } from "../../../scenarios/claims/judge-claim.ts";
 import { fillTable, type TableDefinition } from "../../../runs/comparison-table.ts";
+import { UNJUDGED } from "../../../runs/judge/data-outcome.ts";
 import type { Shard } from "../../../runs/suite.ts";
 
 export const single: EntrySubject = {
@@ -25,6 +26,7 @@ export const shared: EntrySubject = {
 export function holding(seed: number): RecordedRun {
   return {
     seed,
+    data: { state: "safe", harms: [] },
     verdict: "holds",
     findings: [],
     faults: [],
@@ -35,11 +37,16 @@ export function holding(seed: number): RecordedRun {
 }
 
 export function violating(seed: number, ...findings: RecordedRun["findings"]): RecordedRun {
-  return { ...holding(seed), verdict: "violated", findings };
+  return { ...holding(seed), data: { state: "broken", harms: [] }, verdict: "violated", findings };
+}
+
+/** A run that keeps its promises and loses writes. */
+export function losing(seed: number): RecordedRun {
+  return { ...holding(seed), data: { state: "allowed", harms: [{ harm: "lost-writes", allowed: true }] } };
 }
 
 export function failing(seed: number, message: string): RecordedRun {
-  return { ...holding(seed), verdict: "failed", fingerprint: "", failure: { message } };
+  return { ...holding(seed), data: UNJUDGED, verdict: "failed", fingerprint: "", failure: { message } };
 }
 
 /** Options of a report besides its entries. */

@@ -1,0 +1,37 @@
+import type { DataOutcome, DataState, Harm, UntestedReason } from "../runs/judge/data-outcome.ts";
+import { render, type Language } from "./messages/render.ts";
+
+/** What happened to the data of one run, by the same checks for every design. */
+export interface DataResult {
+  readonly state: DataState;
+  /** Why the state is "untested". */
+  readonly reason?: UntestedReason;
+  /** Those that the mode does not allow first, then the worst first. */
+  readonly harms: readonly HarmResult[];
+}
+
+/** A harm to the data, with one instance of it. */
+export interface HarmResult {
+  readonly harm: Harm;
+  /** False if the mode promised to prevent it. */
+  readonly allowed: boolean;
+  /** How many writes were lost, or how many operations were answered so, at least. */
+  readonly count: number;
+  /** The instance, in a sentence. */
+  readonly text: string;
+  readonly key: string | null;
+  /** The operation that shows it, by its index among all operations in order of invocation. */
+  readonly read: number | null;
+  /** The change that was lost or missed, if the history says which. */
+  readonly write: number | null;
+}
+
+/** Converts the outcome of a run to the form in which programs get it. */
+export function dataResult({ harms, ...state }: DataOutcome, language: Language): DataResult {
+  return {
+    ...state,
+    harms: harms.map(({ harm, allowed, count, evidence: { finding, key = null, read = null, write = null } }) => {
+      return { harm, allowed, count, text: render(finding.message, language), key, read, write };
+    }),
+  };
+}
