@@ -32,6 +32,7 @@ import { listAppend } from "./list-append.ts";
 import { longOutages } from "./long-outages.ts";
 import { failover } from "./failover.ts";
 import { hardFailover } from "./hard-failover.ts";
+import { HAZARDS } from "./hazards/all.ts";
 import { raftScenarios } from "./raft/all.ts";
 import { rankedScenarios } from "./ranked.ts";
 import { register } from "./register.ts";
@@ -72,6 +73,7 @@ export const plainScenarios: readonly Scenario[] = [
   ...raftScenarios,
   ...shardedScenarios,
   ...rankedScenarios,
+  ...HAZARDS.map(({ scenario }) => scenario),
 ];
 
 /** Every scenario, by name, in the order in which they are listed. */

@@ -1,55 +1,36 @@
-import { topologies } from "./catalogue.ts";
-import { compactionRace } from "./compaction-race.ts";
-import { failover } from "./failover.ts";
-import { expectFinding } from "./shared-disk/expectations.ts";
-import type { Expectation, Scenario } from "../runs/scenario.ts";
-import { violates } from "./expectations.ts";
+import type { Scenario } from "../runs/scenario.ts";
 import type { Suite, SuiteEntry } from "../runs/suite.ts";
+import { HAZARDS } from "./hazards/all.ts";
+import { WITHIN_SEEDS } from "./hazards/expectations.ts";
+import { crashHazard } from "./hazards/lost-primary.ts";
+import { suiteCases } from "./kept-cases.ts";
 
-/** The number of seeds per mode, small enough to finish within a minute. */
-const SEEDS = 12;
+/** The rows of the table of hazards, in groups that share a heading. Each design is there as proposed and as corrected. */
+export const COMPARED_MODES = {
+  single: ["single"],
+  "shared-disk": ["shared-disk:as-written", "shared-disk:careful"],
+  "wal-async": ["wal-stream:async"],
+  "wal-semi": ["wal-stream:semi:as-written", "wal-stream:semi", "wal-stream:semi:supervised"],
+  raft: ["raft:as-written", "raft:read-index", "raft:lease"],
+  sharded: ["sharded:as-written", "sharded:read-index"],
+} as const;
 
-/** Replicas apply the same write at different times, so one may show it before another does. */
-const EARLY_READS = violates("nonlinearizable", "WS-9", SEEDS);
+const compared: readonly string[] = Object.values(COMPARED_MODES).flat();
 
-/** Expectations for modes that the scenarios themselves do not mention. */
-const FORESEEN: ReadonlyMap<Scenario, ReadonlyMap<string, Expectation>> = new Map([
-  [
-    failover,
-    new Map([
-      ["shared-disk:as-written", expectFinding("table-vanished", "SD-2", SEEDS)],
-      ["wal-stream:full:as-written", EARLY_READS],
-    ]),
-  ],
-  [compactionRace, new Map([["wal-stream:full:as-written", EARLY_READS]])],
-]);
-
-/** Modes that show their violation too rarely in a scenario for so few seeds: whether they hold there would be luck. */
-const LEFT_OUT: ReadonlyMap<Scenario, ReadonlySet<string>> = new Map([
-  [compactionRace, new Set(["sharded:as-written"])],
-]);
-
-/** Nobody orders an upgrade in these scenarios, so modes for upgrades would repeat the runs of the design that they begin with. */
-const isUpgrade = (topology: string): boolean => topology.startsWith("upgrade:");
-
-/** Runs a scenario on every topology in every mode, but for those left out. */
-function everywhere(scenario: Scenario): SuiteEntry[] {
-  const chosen = [...topologies.keys()].filter(
-    (topology) => !isUpgrade(topology) && LEFT_OUT.get(scenario)?.has(topology) !== true,
-  );
-  return chosen.map((topology) => {
-    const foreseen = scenario.expectations.get(topology) ?? FORESEEN.get(scenario)?.get(topology) ?? { kind: "holds" };
-    return { scenario: scenario.name, topologies: [topology], seeds: SEEDS, expectation: foreseen };
-  });
+function entryOf({ name }: Scenario, topologies: readonly string[]): SuiteEntry {
+  return { scenario: name, topologies, seeds: WITHIN_SEEDS };
 }
 
 /**
- * Runs every topology in every mode with the same plans. The figures of the comparison come from a scenario with all
- * kinds of faults and an operator on call. The other scenario is the document's first problem, which needs no faults.
+ * Runs the modes of the table under the four hazards, and the saved cases. The other modes meet only the crash. It comes
+ * first, because `faultline why` explains the first scenario of a report unless it is told another.
  */
 export const comparison: Suite = {
   name: "comparison",
-  summary: "every design in every mode under the same faults: what npm start compares",
-  entries: [failover, compactionRace].flatMap(everywhere),
-  cases: [],
+  summary: "every design under the four hazards: what npm start compares",
+  entries: [
+    entryOf(crashHazard, [...new Set([...compared, ...crashHazard.expectations.keys()])]),
+    ...HAZARDS.filter(({ scenario }) => scenario !== crashHazard).map(({ scenario }) => entryOf(scenario, compared)),
+  ],
+  cases: suiteCases(),
 };

@@ -8,6 +8,7 @@ import { raftClaims } from "./claims/raft.ts";
 import { sharedDiskClaims } from "./claims/shared-disk.ts";
 import { shardedClaims } from "./claims/sharded.ts";
 import { walStreamClaims } from "./claims/wal-stream.ts";
+import { HAZARDS } from "./hazards/all.ts";
 import { suiteCases } from "./kept-cases.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { shardBalance } from "./sharded/shard-balance.ts";
@@ -98,6 +99,7 @@ const ci: Suite = {
     { scenario: "upgrade-to-raft", seeds: 1 },
     { scenario: "add-replicas", seeds: 2 },
     { scenario: "upgrade-to-shards-struck", seeds: 1 },
+    ...HAZARDS.map(({ scenario }) => ({ scenario: scenario.name, seeds: 2 })),
   ]),
   cases,
   exploresEngine: true,
@@ -111,6 +113,7 @@ const nightly: Suite = {
   name: "nightly",
   summary: "the same with thousands of seeds: for a night, or for several machines",
   entries: withCarefulModes([
+    ...HAZARDS.map(({ scenario }) => ({ scenario: scenario.name, seeds: NIGHTLY_SEEDS })),
     { scenario: "compaction-race", seeds: 2500 },
     { scenario: "stale-manifest", seeds: 2500 },
     { scenario: "torn-manifest", seeds: 500 },

@@ -2,6 +2,7 @@ import { runAtCommit } from "../replay/at-commit.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { parseMoment } from "../terminal/duration.ts";
 import { checkOutputFolder } from "../files/output-folder.ts";
+import { REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
 import { TRACE_RUN_FORM } from "../files/trace-options.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { defineCommand } from "../terminal/command.ts";
@@ -20,6 +21,13 @@ export const replay = defineCommand({
       },
     },
     { usage: "CASE.json", help: "help-replay-case" },
+    {
+      usage: "CELL",
+      help: "help-replay-cell",
+      options: {
+        report: { value: "REPORT.json", help: "help-report-file", params: { path: `${REPORT_FOLDER}/${REPORT_JSON}` } },
+      },
+    },
     {
       usage: "CODE",
       help: "help-replay-code",

@@ -18,7 +18,7 @@ import { Progress } from "../terminal/progress.ts";
 import { WORKERS_OPTION } from "../terminal/syntax.ts";
 import { workerProgram } from "../workers/worker-program.ts";
 
-/** Runs all designs under the same faults, recommends one, and writes a report page with the evidence. */
+/** Runs all designs under the four hazards, recommends one, and writes a report page with the evidence. */
 export const start = defineCommand({
   name: "start",
   forms: [
@@ -74,7 +74,7 @@ export const start = defineCommand({
     const [json, html] = [join(folder, REPORT_JSON), join(folder, REPORT_HTML)];
     writeOutput(json, `${JSON.stringify(whole)}\n`);
     writeOutput(html, reportPage(whole));
-    printOverview(out, report, comparedBy(whole), html);
+    printOverview(out, report, comparedBy(whole), folder);
     return exitCodeOf(report);
   },
 });

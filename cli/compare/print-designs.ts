@@ -33,17 +33,6 @@ export function printDesigns(out: Terminal, rows: readonly DesignRow[], measurem
   }
 }
 
-/** Prints some figures of designs, one line for each design. */
-export function printSummary(out: Terminal, rows: readonly DesignRow[], ids: readonly FigureId[]): void {
-  const columns = ids.map((id) =>
-    columnOf(
-      out.say(id === "writes-back" ? "head-summary-rto" : `head-measured-${id}`),
-      rows.map((row) => [cellText(row, id, out.language).value, ""]),
-    ),
-  );
-  printTable(out, rows, columns);
-}
-
 function detailedColumn(out: Terminal, id: FigureId, rows: readonly DesignRow[]): Column {
   const best = bestIn(id, rows);
   const cells = rows.map((row): [string, string] => {

@@ -4,6 +4,7 @@ import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
+import { cellRun, isCellAddress } from "./cell-run.ts";
 import { codedRun } from "./coded-run.ts";
 import { mainFinding } from "./main-finding.ts";
 import { isCaseFile, planSubject, readSubject } from "../files/read-case.ts";
@@ -14,7 +15,7 @@ import type { CommandContext } from "../terminal/command.ts";
 import type { Subject } from "./replay-plan.ts";
 
 /**
- * Finds the run that the arguments of a command name: a seed, a saved case or plan, or the code of a moment.
+ * Finds the run that the arguments of a command name: a seed, a saved case or plan, a cell of the table of hazards, or the code of a moment.
  *
  * @throws UsageError
  */
@@ -24,7 +25,14 @@ export async function subjectOf(
   values: Readonly<Record<string, string | boolean | undefined>>,
   context: CommandContext,
 ): Promise<Subject> {
-  const { topology, seed } = values as Record<string, string | undefined>;
+  const { topology, seed, report } = values as Record<string, string | undefined>;
+  if (word !== undefined && isCellAddress(word)) {
+    const cell = cellRun(word, report);
+    const chosen = { topology: topology ?? cell.topology, seed: seed ?? String(cell.seed) };
+    const subject = await subjectOf(command, cell.case ?? cell.scenario, cell.case === null ? chosen : values, context);
+    // Another topology or seed gives another run, which need not have the cell's harm.
+    return topology === undefined && seed === undefined ? { ...subject, named: cell.harm } : subject;
+  }
   const coded = word === undefined ? undefined : codedRun(word);
   if (coded !== undefined) {
     if ("clients" in coded) return planSubject(text("replay-seed", { seed: coded.seed }), coded);

@@ -54,8 +54,17 @@ export function becauseText({ fitting: [first, ...others] }: Choice, language: L
   return first === undefined ? "" : sayIn(language)(`choice-because-${reasonFor(first, others)}`);
 }
 
-/** Says in one sentence which design to choose, on what system, and for which needs. */
-export function overviewText({ fitting: [first] }: Choice, { machines, needs }: System, language: Language): string {
+/**
+ * Says in one sentence which design to choose, on what system, and for which needs.
+ *
+ * @param design what the reader knows the chosen design as
+ */
+export function overviewText(
+  { fitting: [first] }: Choice,
+  { machines, needs }: System,
+  design: string,
+  language: Language,
+): string {
   const say = sayIn(language);
   const params = {
     where: say(machines.zones === 1 ? "where-one-zone" : "where-zones", {
@@ -66,7 +75,7 @@ export function overviewText({ fitting: [first] }: Choice, { machines, needs }: 
     rto: format(needs.writesBackWithin, "ns"),
   };
   if (first === undefined) return say("overview-none", params);
-  const sentence = say("overview-choose", { ...params, design: first.topology.id });
+  const sentence = say("overview-choose", { ...params, design });
   return usesLeases(first) ? say("overview-lease", { sentence }) : sentence;
 }
 

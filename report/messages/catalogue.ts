@@ -34,7 +34,7 @@ const TOPOLOGIES: ReadonlyMap<string, string> = new Map([
 
 /** Summaries of suites in Simplified Chinese. */
 const SUITES: ReadonlyMap<string, string> = new Map([
-  ["comparison", "所有方案的所有模式经历同样的故障，即 npm start 的对比"],
+  ["comparison", "所有方案经历同样的四种险情，即 npm start 的对比"],
   ["ci", "用于每次提交：各方案共同的场景，加上最能体现各方案特点的场景，每个大多运行至多十个种子"],
   ["nightly", "同样的场景，数千个种子：适合运行一整夜，或分到多台机器"],
   ["careful", "对所有补齐措施的模式运行 100,000 个带故障的种子，任何一个都不应报警：需要几个小时"],
@@ -162,6 +162,10 @@ const SCENARIOS: ReadonlyMap<string, string> = new Map([
   ["longer-log", "旧主节点带着很长但未复制的日志返回，而它的继任者恰好永久宕机"],
   ["unread-entries", "两个主节点先后留下无人读过的日志，并在各自的继任者宕机时返回"],
   ["hard-failover", "一个从节点落后；随后主节点在客户端仍可访问时被取代，或永久宕机，或全部节点同时掉电"],
+  ["hazard-compaction", "较慢的从节点还在读取 SSTable，Compaction 已将其替换"],
+  ["hazard-manifest", "从节点所用的 Manifest 已被主节点替换"],
+  ["hazard-partition", "网络先隔离一个从节点，再隔离主节点；主节点被取代之后，客户端又能访问它"],
+  ["hazard-crash", "从节点相继宕机，随后主节点掉电；从节点先恢复"],
   ["restarted-primary", "主节点被隔离，独自重启，随后永久宕机"],
   ["late-renewals", "主节点续约过迟或无法续约，由各节点自行替换"],
   ["returning-primary", "旧主节点带着未复制的日志尾部重新加入；随后新主节点与从节点断连，接着自己也永久宕机"],

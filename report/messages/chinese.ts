@@ -20,6 +20,7 @@ import { faultsChinese } from "./faults.ts";
 import { filesChinese } from "./files.ts";
 import { firstStepsChinese } from "./first-steps.ts";
 import { hardwareChinese } from "./hardware.ts";
+import { hazardsChinese } from "./hazards.ts";
 import { helpChinese } from "./help.ts";
 import { lessonsChinese } from "./lessons.ts";
 import { linearizabilityChinese } from "./linearizability.ts";
@@ -231,6 +232,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...faultsChinese,
   ...filesChinese,
   ...hardwareChinese,
+  ...hazardsChinese,
   ...helpChinese,
   ...firstStepsChinese,
   ...lessonsChinese,

@@ -42,14 +42,10 @@ export const consoleEnglish = {
   "console-progress-unexpected": "{unexpected} unexpected",
   "console-progress-left": "{time} left",
 
-  "start-held":
-    "{count} modes kept every promise through crashes, partitions and disk faults, in at least {runs} each (up to {share} of runs could still fail):",
-  "start-broke":
-    "{count} modes broke one, as expected. “as-written” follows the evaluated proposal to the letter, to show its flaws:",
-  "start-broke-others": "{count} modes broke a promise:",
-  "start-undecided": "Undecided, with so few runs: {names}",
-  "start-table": "Latencies at {rate:count} ops/s. RTO: time without writes. RPO: the last writes that a failure lost.",
+  "start-row": "row {number} ({group}, {row})",
+  "start-undecided": "Expectations that these runs leave undecided: {count} of {all}.",
   "start-unexpected": "not as expected: {entry}: {problem}",
+  "start-next-cell": "see any cell's worst run:",
   "start-next-violation": "see a violation:",
   "start-next-figures": "all figures:",
   "start-next-system": "another system:",
@@ -258,13 +254,10 @@ export const consoleChinese: Readonly<Record<keyof typeof consoleEnglish, string
   "console-progress-unexpected": "{unexpected} 个不符合预期",
   "console-progress-left": "还需 {time}",
 
-  "start-held":
-    "{count} 种模式在崩溃、网络分区和磁盘故障下均未发现违例（每种至少 {runs}，违例率的 95% 置信上限为 {share}）：",
-  "start-broke": "{count} 种模式出现违例，符合预期。as-written 模式完全照原文实现，用来暴露原方案的缺陷：",
-  "start-broke-others": "{count} 种模式出现违例：",
-  "start-undecided": "运行太少，尚无定论：{names}",
-  "start-table": "延迟在 {rate:count} ops/s 的负载下测得。RTO：恢复写入所需的时间。RPO：数据丢失窗口。",
+  "start-row": "第 {number} 行（{group}，{row}）",
+  "start-undecided": "{all} 项预期中有 {count} 项尚无定论。",
   "start-unexpected": "不符合预期：{entry}：{problem}",
+  "start-next-cell": "看任一格最坏的运行：",
   "start-next-violation": "重放一次违例：",
   "start-next-figures": "全部指标：",
   "start-next-system": "换一种部署方式：",

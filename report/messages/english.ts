@@ -19,6 +19,7 @@ import { faultsEnglish } from "./faults.ts";
 import { filesEnglish } from "./files.ts";
 import { firstStepsEnglish } from "./first-steps.ts";
 import { hardwareEnglish } from "./hardware.ts";
+import { hazardsEnglish } from "./hazards.ts";
 import { helpEnglish } from "./help.ts";
 import { lessonsEnglish } from "./lessons.ts";
 import { linearizabilityEnglish } from "./linearizability.ts";
@@ -246,6 +247,7 @@ const messages = {
   ...faultsEnglish,
   ...filesEnglish,
   ...hardwareEnglish,
+  ...hazardsEnglish,
   ...helpEnglish,
   ...firstStepsEnglish,
   ...lessonsEnglish,

@@ -93,7 +93,7 @@ const numbered = [...topologies.keys()].map(
   (id, index) => [id, firstSeed === undefined ? {} : { seed: firstSeed - 1 + index }] as const,
 );
 
-/** hazards.test.ts has the careful modes of the four designs. These two show what the same situations do without their care. */
+/** hazards/ has the careful modes of the four designs. These two show what the same situations do without their care. */
 const withoutCare = numbered.filter(([id]) => id === "single" || id === "shared-disk:as-written");
 
 describe.each(withoutCare)("%s", (id, seeded) => {

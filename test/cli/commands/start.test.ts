@@ -4,9 +4,7 @@ import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { printOverview } from "../../../cli/compare/print-overview.ts";
-import { displayWidth, textTerminal } from "../../../cli/terminal/terminal.ts";
-import { comparedBy } from "../../../evaluation/saved/shipped.ts";
+import { displayWidth } from "../../../cli/terminal/terminal.ts";
 import { COLUMN_IDS } from "../../../report/comparison/columns.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { topologies } from "../../../scenarios/catalogue.ts";
@@ -33,10 +31,11 @@ describe("faultline start", () => {
     expect([0, 2], started.out).toContain(started.code);
   });
 
-  test("fits on one screen: a recommendation first, and finally where the report is", () => {
+  test("fits on one screen: the table first, then a recommendation, and finally where the report is", () => {
     const lines = started.out.trimEnd().split("\n");
-    expect(lines.length).toBeLessThanOrEqual(40);
-    expect(lines[2]).toMatch(/^Choose [a-z:-]+ for 3 machines in one rack/);
+    expect(lines.length).toBeLessThanOrEqual(36);
+    expect(lines[2]).toBe("What happened to the data");
+    expect(started.out).toMatch(/\nChoose row \d+ \([^)]+\) for 3 machines in one rack/);
     // Each command is on a line of its own, so that users can copy it.
     for (const line of lines.filter((each) => !each.includes("npx ") && !each.includes(folder))) {
       expect(displayWidth(line), line).toBeLessThanOrEqual(100);
@@ -44,23 +43,17 @@ describe("faultline start", () => {
     expect(lines.at(-1)).toContain(html);
   });
 
-  test.each([
-    ["README.md", "en"],
-    ["README.zh-CN.md", "zh-CN"],
-  ] as const)("has the recommendation and the table that %s shows", (readme, language) => {
-    const out = textTerminal(language);
-    printOverview(out, readSuiteReport(JSON.parse(readFileSync(json, "utf8"))), comparedBy({}), html);
-    const [recommendation = "", , table = ""] = out.text.trim().split("\n\n");
-    const shown = readFileSync(new URL(`../../../${readme}`, import.meta.url), "utf8");
-    expect(table).toContain("raft:lease");
-    for (const part of [recommendation, table]) expect(shown).toContain(part);
+  test("offers a command that opens the worst run of a cell", async () => {
+    const [, words = ""] = /npx faultline (replay D4 .*)\n/.exec(started.out) ?? [];
+    const { out, err } = await answer(words);
+    expect(err).toBe("");
+    expect(out).toMatch(/hazard-crash.*wal-stream:async.*seed 1/);
   });
 
   test.each([
     ["README.md", "en"],
     ["README.zh-CN.md", "zh-CN"],
-  ])("offers a short failure, and %s shows the story of one", async (readme, language) => {
-    expect(started.out).toMatch(/npx faultline replay scenarios\/cases\/[a-z-]+\.json\n/);
+  ])("%s shows the story of a short failure", async (readme, language) => {
     const { out, err } = await answer(`replay scenarios/cases/vanishing-table.json --lang ${language}`);
     const [, title, steps] = out.split("\n\n").map((part) => part.replaceAll(/^ {2}/gm, ""));
     expect(err).toBe("");
@@ -76,27 +69,14 @@ describe("faultline start", () => {
     ]);
   });
 
-  test("gives each mode one verdict, and says in plain words what broke", () => {
-    const verdicts = started.out.split("\n\n")[2] ?? "";
-    const [held, broken] = [/✔ (\d+) modes kept/, /✘ (\d+) modes broke/].map((line) =>
-      Number(line.exec(verdicts)?.[1]),
-    );
-    const open = /\? Undecided, with so few runs: (.*)/s.exec(verdicts)?.[1]?.split(/[,;]/) ?? [];
-    expect((held as number) + (broken as number) + open.length).toBe(compared.length);
-    expect(verdicts).toMatch(/raft:as-written +A read returned an outdated value\n/);
-  });
-
-  test("says how little a single seed proves, and claims nothing where an expected violation has not shown yet", () => {
-    expect(started.out.replaceAll(/\s+/g, " ")).toMatch(
-      /in at least 2 runs each \(up to 78 % of runs could still fail\)/,
-    );
-    expect(started.out).toMatch(/\? Undecided, with so few runs: .*as-written/);
+  test("says how little a single seed proves", () => {
+    expect(started.out).toContain("✔ no harm in one run");
   });
 
   test("writes a report that lists every run with its fingerprint", () => {
     const report = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
     expect(new Set(report.entries.map(({ topology }) => topology))).toEqual(new Set(compared));
-    for (const { runs, scenario, topology } of report.entries) {
+    for (const { runs, scenario, topology } of report.entries.filter((entry) => entry.case === null)) {
       expect(
         runs?.map(({ seed }) => seed),
         `${scenario} on ${topology}`,
@@ -155,7 +135,7 @@ describe("faultline why", () => {
       expect(code, metric).toBe(0);
       expect(out).toMatch(/based on +1 run, seeds 1 to 1\n/);
       expect(out).toMatch(/definition +\w/);
-      expect(out).toContain("npx faultline replay failover --topology raft:as-written --seed 1 --build ");
+      expect(out).toContain("npx faultline replay hazard-crash --topology raft:as-written --seed 1 --build ");
       for (const line of out.split("\n").slice(0, -3)) expect(displayWidth(line), line).toBeLessThanOrEqual(100);
     }
   });

@@ -38,7 +38,7 @@ function during(scenario: Scenario, name: string, classes: readonly DrawnKind[],
   };
 }
 
-/** Raft's own situations, each in one of the two modes. ../hazards.test.ts has those of all designs. */
+/** Raft's own situations, each in one of the two modes. ../hazards/ has those of all designs. */
 const SITUATIONS: readonly (readonly [mode: string, scenario: Scenario])[] = [
   ["raft:read-index", during(chaos, "unreliable links", ["swizzle-clog", "packet-loss", "duplication", "reordering"])],
   ["raft:read-index", during(chaos, "stalled disks", ["disk-stall", "disk-slow", "kill"])],

@@ -80,7 +80,7 @@ function planOf(topology: string, seed: number, faults: readonly PlannedFault[])
 
 const run = (plan: Plan): Promise<RunReport> => runPlan(plan, { drain: new NodeDrain() });
 
-// ../hazards.test.ts has crashes and partitions.
+// ../hazards/ has crashes and partitions.
 test("every mode keeps its promises if one disk is lost", async () => {
   const property = fc.asyncProperty(
     mode,

@@ -1,0 +1,92 @@
+import { DATA_MARKS } from "../../report/describe-data.ts";
+import { columnLetter, HAZARD_FIGURES, type HazardTable } from "../../report/hazard-table.ts";
+import {
+  cellWords,
+  figureHead,
+  groupName,
+  hazardName,
+  legendOf,
+  rowFigure,
+  rowName,
+} from "../../report/hazard-text.ts";
+import type { DataState } from "../../runs/judge/data-outcome.ts";
+import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
+
+interface Column {
+  /** Two lines. */
+  readonly head: readonly string[];
+  /** One for each row. */
+  readonly texts: readonly string[];
+  /** The states of a hazard's cells. A column of figures has none, and is aligned to the right. */
+  readonly states?: readonly DataState[];
+}
+
+/** Prints the table of hazards with its legend. Figures that do not fit into the window are left out. */
+export function printHazards(out: Terminal, table: HazardTable): void {
+  const { rows } = table;
+  const labels = rows.map((row) => `${String(row.number).padStart(2)} ${rowName(row, out.language)}`);
+  const labelWidth = Math.max(...labels.map(displayWidth));
+  const columns = [...hazardColumns(out, table), ...figureColumns(out, table)];
+  const spare = (): number => columns.reduce((rest, column) => rest - 1 - widthOf(column), out.width - labelWidth);
+  while (spare() < 0 && columns.length > table.hazards.length) columns.pop();
+  // Columns are one space apart, and two as far as the window allows.
+  const gaps = columns.map((_, at) => (at < spare() ? "  " : " "));
+  const printLine = (label: string, textIn: (column: Column) => string): void => {
+    out.write(
+      `${(fit(label, labelWidth) + columns.map((column, at) => gaps[at] + textIn(column)).join("")).trimEnd()}\n`,
+    );
+  };
+
+  out.write(`${out.bold(out.say("data-title"))}\n`);
+  for (const line of [0, 1]) printLine("", (column) => aligned(column, column.head[line] ?? "", out.bold));
+  for (const [at, row] of rows.entries()) {
+    if (row.group !== rows[at - 1]?.group) out.write(`${out.bold(groupName(row, out.language))}\n`);
+    printLine(labels[at] ?? "", (column) => aligned(column, column.texts[at] ?? "", paintOf(out, column.states?.[at])));
+  }
+  printLegend(out, table);
+}
+
+function hazardColumns({ language }: Terminal, { hazards, rows }: HazardTable): Column[] {
+  return hazards.map((hazard, at) => {
+    const cells = rows.flatMap((row) => row.cells[at] ?? []);
+    const [first, ...rest] = hazardName(hazard, language).split(" ");
+    return {
+      head: [`${columnLetter(at)} ${first}`, `  ${rest.join(" ")}`],
+      texts: cells.map((cell) => `${DATA_MARKS[cell.state]} ${cellWords(cell, language)}`),
+      states: cells.map(({ state }) => state),
+    };
+  });
+}
+
+function figureColumns({ language }: Terminal, { rows }: HazardTable): Column[] {
+  return HAZARD_FIGURES.map((id) => ({
+    head: figureHead(id, language).split("|"),
+    texts: rows.map((row) => rowFigure(row, id, language)),
+  }));
+}
+
+function widthOf({ head, texts }: Column): number {
+  return Math.max(...[...head, ...texts].map(displayWidth));
+}
+
+/** Only the text is painted, so that the spaces at the end of a line can be removed. */
+function aligned(column: Column, text: string, paint: Terminal["dim"]): string {
+  const space = " ".repeat(widthOf(column) - displayWidth(text));
+  const painted = text.trim() === "" ? text : paint(text);
+  return column.states === undefined ? space + painted : painted + space;
+}
+
+function paintOf(out: Terminal, state: DataState | undefined): Terminal["dim"] {
+  if (state === undefined) return (text) => text;
+  return { safe: out.green, allowed: out.yellow, broken: out.red, untested: out.dim }[state];
+}
+
+function printLegend(out: Terminal, table: HazardTable): void {
+  const parts = legendOf(table, out.language).map(({ state, text }) => ({
+    state,
+    text: `${DATA_MARKS[state]} ${text}`,
+  }));
+  const isOneLine = displayWidth(parts.map(({ text }) => text).join("   ")) <= out.width;
+  out.write(`${parts.map(({ state, text }) => paintOf(out, state)(text)).join(isOneLine ? "   " : "\n")}\n`);
+  if (table.recorded) out.write(`${wrap(out.say("hazard-recorded"), out.width, "").map(out.dim).join("\n")}\n`);
+}

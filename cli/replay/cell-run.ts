@@ -1,0 +1,28 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { comparedBy } from "../../evaluation/saved/shipped.ts";
+import { buildHazardTable, type CellRun } from "../../report/hazard-table.ts";
+import type { Harm } from "../../runs/judge/data-outcome.ts";
+import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+
+/** Whether a word has the form of a cell's address, such as "D5". */
+export function isCellAddress(word: string): boolean {
+  return /^[a-z]\d+$/i.test(word);
+}
+
+/**
+ * Finds the worst run of a cell in the table of hazards, and the harm that the cell names.
+ *
+ * @param path of the report. Default: the one that `faultline start` writes; without it, the recorded runs
+ * @throws UsageError
+ */
+export function cellRun(address: string, path: string | undefined): CellRun & { readonly harm: Harm | undefined } {
+  const place = path ?? join(REPORT_FOLDER, REPORT_JSON);
+  const report = path !== undefined || existsSync(place) ? readSavedReport(place) : undefined;
+  const cells = buildHazardTable(report, comparedBy({})).rows.flatMap((row) => row.cells);
+  const cell = cells.find((each) => each.address === address.toUpperCase());
+  if (cell?.run === undefined)
+    throw new UsageError(text("error-no-cell", { address, last: cells.at(-1)?.address ?? "" }));
+  return { ...cell.run, harm: cell.harm };
+}

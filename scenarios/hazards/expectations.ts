@@ -1,0 +1,36 @@
+import type { Expectation, FindingKind } from "../../runs/scenario.ts";
+import { hold, violates } from "../expectations.ts";
+import { CAREFUL as CAREFUL_RAFT } from "../raft/expectations.ts";
+import { asWritten as shardedAsWritten, CAREFUL as CAREFUL_SHARDED } from "../sharded/expectations.ts";
+
+type Expected = readonly [topology: string, expectation: Expectation];
+
+/** A flaw that shows in half of the seeds is missed by so many once in a thousand tries. */
+export const WITHIN_SEEDS = 10;
+
+/** The modes that keep their promises under every hazard. */
+const CAREFUL_MODES: readonly string[] = [
+  "single",
+  "shared-disk:careful",
+  ...["wal-stream:async", "wal-stream:semi", "wal-stream:full", "wal-stream:semi:supervised"],
+  ...CAREFUL_RAFT,
+  ...CAREFUL_SHARDED,
+  "sharded:wal-stream",
+];
+
+/** Expects a finding that outdated or lost values cause, and allows the others that they cause. */
+export function outdated(finding: FindingKind, claim: string): Expectation {
+  const kinds: readonly FindingKind[] = ["nonlinearizable", "lost-write", "resurrected-value", "session-broken"];
+  return violates(finding, claim, WITHIN_SEEDS, ...kinds.filter((kind) => kind !== finding));
+}
+
+/** Returns the expectations of a hazard for every mode: first those that are its own, then those that all hazards share. */
+export function expectationsWith(...own: readonly Expected[]): Map<string, Expectation> {
+  const shared: Expected[] = [
+    ...hold(...CAREFUL_MODES, "shared-disk:as-written", "wal-stream:async:as-written", "wal-stream:semi:as-written"),
+    ["wal-stream:full:as-written", outdated("nonlinearizable", "WS-9")],
+    ["raft:as-written", outdated("nonlinearizable", "RA-2")],
+    shardedAsWritten(WITHIN_SEEDS),
+  ];
+  return new Map([...own, ...shared.filter(([topology]) => !own.some(([named]) => named === topology))]);
+}

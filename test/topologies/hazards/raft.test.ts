@@ -1,0 +1,6 @@
+import { describe } from "vitest";
+import { testUnderHazards } from "./property.ts";
+
+describe("Raft keeps its promises", () => {
+  testUnderHazards("raft:read-index", "raft:lease");
+});

@@ -1,0 +1,6 @@
+import { describe } from "vitest";
+import { testUnderHazards } from "./property.ts";
+
+describe("WAL streaming keeps its promises", () => {
+  testUnderHazards("wal-stream:semi", "wal-stream:async", "wal-stream:full");
+});
