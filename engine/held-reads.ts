@@ -5,6 +5,7 @@ import type { IteratorOptions } from "./iterator-bounds.ts";
 import type { Memtable } from "./memtable.ts";
 import { RangeCoverage } from "./range-coverage.ts";
 import { MergingIterator } from "./table/merging-iterator.ts";
+import { joinNumbers } from "./table/table-file.ts";
 import type { Version } from "./version/version.ts";
 
 /** Reads from the tables of a version. Each holds the version until it ends, so that the files of its tables stay. */
@@ -26,6 +27,7 @@ export class HeldReads {
       return (await result) ?? undefined;
     } finally {
       version.release();
+      if (this.context.host.recorder !== undefined) this.traceReleased(version);
       this.onRelease();
     }
   }
@@ -51,5 +53,12 @@ export class HeldReads {
 
   closeIterators(): void {
     for (const iterator of [...this.iterators]) iterator.close();
+  }
+
+  /** Nothing else in a trace proves that a read was the reason why a replaced table stayed. */
+  private traceReleased(version: Version): void {
+    const files = version.files().filter(({ references }) => references === 0);
+    if (files.length > 0)
+      this.context.trace({ kind: "tables-released", version: version.number, files: joinNumbers(files) });
   }
 }

@@ -88,5 +88,11 @@ export type EngineEvent =
       /** The last version whose edit is complete; 0 when there is none. */
       readonly version: number;
     }
+  | {
+      /** In a recorded run: a get has ended that was the last to hold these tables, which a newer version has replaced. */
+      readonly kind: "tables-released";
+      readonly version: number;
+      readonly files: string;
+    }
   | { readonly kind: "table-opened"; readonly file: string }
   | { readonly kind: "table-missing"; readonly file: string; readonly version: number; readonly reason: string };

@@ -60,6 +60,7 @@ export const traceEnglish = {
   "trace-checkpoint-created": "creates checkpoint {checkpoint:name}, up to write {sequence}",
   "trace-database-close-failed": "could not close the database: {reason}",
   "trace-file-delete-started": "starts deleting {file}",
+  "trace-tables-released": "ends a read of version {version}, and only now releases tables {files}",
 
   "trace-change-noticed": "notices that {file} changed",
   "trace-deposed": "is no longer primary: {by} has taken over",
@@ -149,6 +150,7 @@ export const traceChinese: Readonly<Record<keyof typeof traceEnglish, string>> =
   "trace-checkpoint-created": "创建检查点 {checkpoint:name}，到第 {sequence} 次写入",
   "trace-database-close-failed": "无法关闭数据库：{reason}",
   "trace-file-delete-started": "开始删除 {file}",
+  "trace-tables-released": "读完版本 {version}，此时才释放 SSTable {files}",
 
   "trace-change-noticed": "发现 {file} 有变化",
   "trace-deposed": "被 {by} 取代，不再是主节点",
