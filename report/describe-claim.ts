@@ -2,6 +2,8 @@ import type { Message } from "../checkers/message.ts";
 import { baselineOf, isCompared, type Claim, type Observation } from "../scenarios/claims/claim.ts";
 import { standingOf, type JudgedClaim, type JudgedObservation } from "../scenarios/claims/judge-claim.ts";
 import { unitOf, type Measure } from "../runs/metrics/measure.ts";
+import type { Harm } from "../runs/judge/data-outcome.ts";
+import type { FindingKind } from "../runs/scenario.ts";
 import { hasFlipped } from "./judge-suite.ts";
 import { quoting } from "./document/quoted-figures.ts";
 import { roundFigure } from "./document/round-figure.ts";
@@ -101,7 +103,41 @@ export function evidenceCommand(observation: JudgedObservation): string | undefi
   if (isCompared(observation)) return `compare --system ${scenario}`;
   // No single run shows that something never happens.
   if (figure.value === 0) return `run ${scenario} --topology ${topology} --seeds ${observation.seeds}`;
-  return `replay ${scenario} --topology ${topology} --seed ${figure.seed}`;
+  const shown = evidenceShows(observation);
+  return `replay ${scenario} --topology ${topology} --seed ${figure.seed}${shown === undefined ? "" : ` --finding ${shown}`}`;
+}
+
+/** The metrics and ratios that are above 0 only in a run with a harm. */
+const HARM_OF_FIGURE: ReadonlyMap<string, Harm> = new Map([
+  ["lost-writes", "lost-writes"],
+  ["dirty-reads", "wrong-answers"],
+  ["mixed-scans", "wrong-answers"],
+  ["partial-scans", "wrong-answers"],
+  ["opens-after-deletion-failed", "failed-reads"],
+  ["stale-reads", "stale-reads"],
+  ["stale-scans", "stale-reads"],
+  ["replica-staleness", "stale-reads"],
+  ["stale-replica-read-share", "stale-reads"],
+]);
+
+/** Returns the finding or the harm whose story is the evidence for a figure; undefined for one such as a latency. */
+export function evidenceShows({ measure, figure }: JudgedObservation): FindingKind | Harm | undefined {
+  if (figure === null || figure.value === 0 || measure.of === "comparison") return undefined;
+  if (measure.of === "finding") return measure.finding;
+  // A metric such as "lost-writes/semi" counts a part of its family.
+  const [name = ""] = (measure.of === "metric" ? measure.metric : measure.ratio).split("/");
+  return HARM_OF_FIGURE.get(name);
+}
+
+/** Invites the reader to watch the run behind a figure, and names what it shows. */
+export function evidenceTitle(observation: JudgedObservation, language: Language): string {
+  const { topology, figure, measure } = observation;
+  const shown = evidenceShows(observation);
+  const what =
+    shown === undefined
+      ? measureTitle(measure, language)
+      : say(language, measure.of === "finding" ? `title-${shown}` : `story-harm-${shown}`);
+  return say(language, "claim-proof-run", { what, topology, seed: figure?.seed ?? 1 });
 }
 
 /** Says with what a figure was compared: "at least 22 ms", or "at least ..., and less than ...". */

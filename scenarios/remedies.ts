@@ -1,57 +1,95 @@
 import type { Message } from "../checkers/message.ts";
+import type { Harm } from "../runs/judge/data-outcome.ts";
 import type { FindingKind } from "../runs/scenario.ts";
 
-/** The repair of a mode that exists to show a flaw. */
-interface Repair {
-  /** The mode with the flaw. */
-  readonly of: string;
-  /** The findings that it prevents; by default, all. */
-  readonly prevents?: readonly FindingKind[];
+/** A change of the design that may prevent what went wrong, and the mode that has it. */
+export interface Repair {
+  readonly message: Message;
+  readonly topology: string;
+}
+
+/** What went wrong in a run. */
+export interface Trouble {
+  /** The broken promise; undefined if the mode allows the harm. */
+  readonly finding: FindingKind | undefined;
+  /** Undefined if the broken promise is not about data. */
+  readonly harm: Harm | undefined;
+}
+
+interface Rule {
+  /** The modes that it is for. */
+  readonly of: readonly string[];
+  /** The harms that it is for, whether they are allowed or not. By default, it is for every broken promise. */
+  readonly prevents?: readonly Harm[];
   /** The name of its sentence in the message catalogues. */
   readonly advice: string;
   readonly topology: string;
 }
 
-/** The first that fits applies. */
-const REPAIRS: readonly Repair[] = [
+/** Repairs that keep the design. The first that fits applies. */
+const WITHIN_DESIGN: readonly Rule[] = [
   {
-    of: "shared-disk:as-written",
-    prevents: ["table-vanished", "table-stale", "table-missing", "partial-read"],
+    of: ["shared-disk:as-written"],
+    prevents: ["failed-reads"],
     advice: "keep-tables",
     topology: "shared-disk:careful",
   },
+  { of: ["shared-disk:as-written"], advice: "all-mitigations", topology: "shared-disk:careful" },
   {
-    of: "shared-disk:as-written",
-    prevents: ["unflushed-read", "stale-version", "stale-read", "mixed-read"],
-    advice: "read-the-log",
-    topology: "shared-disk:careful",
+    of: ["wal-stream:async", "wal-stream:async:as-written"],
+    prevents: ["lost-writes"],
+    advice: "wait-for-replica",
+    topology: "wal-stream:semi",
   },
-  { of: "shared-disk:as-written", advice: "all-mitigations", topology: "shared-disk:careful" },
-  { of: "wal-stream:async:as-written", advice: "number-entries", topology: "wal-stream:async" },
+  { of: ["wal-stream:async:as-written"], advice: "number-entries", topology: "wal-stream:async" },
   {
-    of: "wal-stream:semi:as-written",
-    prevents: ["lost-write"],
+    of: ["wal-stream:semi:as-written"],
+    prevents: ["lost-writes"],
     advice: "promote-most-advanced",
     topology: "wal-stream:semi",
   },
-  { of: "wal-stream:semi:as-written", advice: "wait-then-show", topology: "wal-stream:semi" },
-  { of: "wal-stream:full:as-written", advice: "read-from-primary", topology: "wal-stream:full" },
-  { of: "raft:as-written", advice: "commit-and-confirm", topology: "raft:read-index" },
-  { of: "raft:leader", advice: "confirm-leader", topology: "raft:read-index" },
-  { of: "sharded:as-written", advice: "routes-and-confirm", topology: "sharded:read-index" },
+  { of: ["wal-stream:semi:as-written"], advice: "wait-then-show", topology: "wal-stream:semi" },
+  { of: ["wal-stream:full:as-written"], advice: "wait-then-show", topology: "wal-stream:full" },
+  { of: ["raft:as-written"], advice: "commit-and-confirm", topology: "raft:read-index" },
+  { of: ["raft:leader"], advice: "confirm-leader", topology: "raft:read-index" },
+  { of: ["sharded:as-written"], advice: "routes-and-confirm", topology: "sharded:read-index" },
 ];
 
-/** Returns how to repair a mode that has a flaw on purpose, and the mode with that repair; undefined for other modes. */
-export function remedyFor(mode: string, finding: FindingKind): { message: Message; topology: string } | undefined {
+/** The mode that promises to prevent every harm, for each design. An upgrade and a user's design have none. */
+const STRONGEST: ReadonlyMap<string, string> = new Map([
+  ["single", "raft:read-index"],
+  ["shared-disk", "raft:read-index"],
+  ["wal-stream", "raft:read-index"],
+  ["raft", "raft:read-index"],
+  ["sharded", "sharded:read-index"],
+]);
+
+/** What that mode does about a harm. */
+const STRONGEST_ADVICE: Partial<Record<Harm, string>> = {
+  "lost-writes": "commit-first",
+  "wrong-answers": "commit-and-confirm",
+  "stale-reads": "confirm-and-wait",
+};
+
+/** Returns the repairs to try, the smallest change first. Only running the plan again shows which of them cures. */
+export function repairsFor(mode: string, { finding, harm }: Trouble): Repair[] {
   const [base = ""] = mode.split("+");
-  const remedy = (advice: string, topology: string) => ({
+  const repair = (advice: string, topology: string): Repair => ({
     message: { id: `story-remedy-${advice}`, params: {} },
     topology,
   });
-  const repairs = REPAIRS.filter(({ of }) => of === base);
-  // A switch or a planted bug has spoilt a sound mode.
-  if (repairs.length === 0) return base === mode ? undefined : remedy("without-switch", base);
-  // A mode that has some mitigations already needs no advice about one of them.
-  const repair = base === mode ? repairs.find(({ prevents }) => prevents?.includes(finding) !== false) : repairs.at(-1);
-  return repair && remedy(repair.advice, repair.topology);
+  const rules = WITHIN_DESIGN.filter(({ of }) => of.includes(base));
+  const general = rules.find(({ prevents }) => prevents === undefined);
+  const special = rules.find(({ prevents }) => harm !== undefined && prevents?.includes(harm) === true);
+  const repairs: Repair[] = [];
+  if (base !== mode && finding !== undefined) {
+    // A mode that has some mitigations already needs no advice about one of them, and a sound one was spoilt by its switch.
+    repairs.push(general === undefined ? repair("without-switch", base) : repair(general.advice, general.topology));
+  } else {
+    const rule = special ?? (finding === undefined ? undefined : general);
+    if (rule !== undefined) repairs.push(repair(rule.advice, rule.topology));
+  }
+  const [strongest, advice] = [STRONGEST.get(base.split(":")[0] ?? ""), harm && STRONGEST_ADVICE[harm]];
+  const isNew = strongest !== mode && repairs.every(({ topology }) => topology !== strongest);
+  return strongest !== undefined && advice !== undefined && isNew ? [...repairs, repair(advice, strongest)] : repairs;
 }

@@ -1,25 +1,33 @@
+import { findingNamed } from "../../report/story/topic.ts";
+import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Finding } from "../../runs/scenario.ts";
 import type { Subject } from "./replay-plan.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
 /**
- * Returns the finding to explain: one of the requested kind, else the one that a link names or a saved case shows, else the most important one.
+ * Returns the finding to explain: one of the requested kind, else the one that a link names or a saved case shows, else the
+ * most important one. For the name of a harm, it is the evidence of that harm.
  *
- * @throws UsageError if the run has no finding of the requested kind
+ * @throws UsageError if the run has no finding or harm of the requested kind
  */
 export function mainFinding(
-  findings: readonly Finding[],
+  report: Pick<RunReport, "findings" | "data">,
   { expectation, shows, named }: Pick<Subject, "expectation" | "shows" | "named">,
   kind: string | undefined,
 ): Finding | undefined {
+  const { findings, data } = report;
   if (kind === undefined) {
     const saved = findings.find((found) => found.kind === shows?.finding && found.claim === shows.claim);
-    return findings.find((found) => found.kind === named) ?? saved ?? selectFinding(findings, expectation);
+    return findingNamed(report, named) ?? saved ?? selectFinding(findings, expectation);
   }
-  const asked = findings.find((found) => found.kind === kind || nameOfFinding(found) === kind);
+  const asked = findingNamed(report, kind) ?? findings.find((found) => nameOfFinding(found) === kind);
   if (asked !== undefined) return asked;
-  const kinds = [...new Set(findings.flatMap((found) => [found.kind, nameOfFinding(found)]))];
-  throw new UsageError(text("error-no-finding", { kind }), text("error-findings", { kinds: kinds.join(", ") || "–" }));
+  const names = [
+    ...findings.flatMap((found) => [found.kind, nameOfFinding(found)]),
+    ...data.harms.map(({ harm }) => harm),
+  ];
+  const kinds = [...new Set(names)].join(", ") || "–";
+  throw new UsageError(text("error-no-finding", { kind }), text("error-findings", { kinds }));
 }
 
 /** Returns the word by which `--finding` tells a finding from others: its kind, or the name of its invariant. */

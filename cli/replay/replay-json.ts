@@ -18,7 +18,7 @@ const SCHEMA = "faultline-replay/1";
 export interface Replayed {
   readonly plan: Plan;
   readonly report: RunReport;
-  /** What led to the finding; undefined if there is nothing to explain. */
+  /** What happened to the data, or what led to the finding; undefined if there is nothing to explain. */
   readonly story: Story | undefined;
   /** The events that options have asked for; undefined if the story's steps are all that the replay would print. */
   readonly timeline: Timeline | undefined;
@@ -68,15 +68,30 @@ export function replayJson({ plan, report, story, timeline }: Replayed, language
 }
 
 function storyJson(story: Story, language: Language): object {
-  const { finding = null, claim = null, title, steps, why, explained, remedy, machines, keys } = story;
+  const {
+    finding = null,
+    claim = null,
+    harm = null,
+    safe,
+    title,
+    steps,
+    why,
+    explained,
+    remedy,
+    machines,
+    keys,
+  } = story;
   return {
     finding,
     claim,
+    harm,
+    safe,
     title: render(title, language),
-    steps: steps.map(({ time, hosts, wrong, label = null, message }) => ({
+    steps: steps.map(({ time, hosts, wrong, protects = false, label = null, message }) => ({
       time,
       hosts,
       wrong,
+      protects,
       label,
       text: render(message, language),
     })),
@@ -85,7 +100,13 @@ function storyJson(story: Story, language: Language): object {
     remedy:
       remedy === undefined
         ? null
-        : { text: render(remedy.message, language), topology: remedy.topology, holds: remedy.holds ?? null },
+        : {
+            text: render(remedy.message, language),
+            topology: remedy.topology,
+            holds: remedy.holds ?? null,
+            cures: remedy.cures ?? null,
+            result: render(remedy.result, language),
+          },
     machines,
     keys,
   };

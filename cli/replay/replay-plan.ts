@@ -47,7 +47,7 @@ export interface Subject {
   readonly expectation: Expectation;
   /** What a saved case shows, which is explained first. */
   readonly shows?: Case["shows"];
-  /** The kind of finding that a link names, which is explained first. */
+  /** The kind of finding or the harm that a link names, which is explained first. */
   readonly named?: string | undefined;
 }
 
@@ -122,7 +122,7 @@ export async function replayPlan(
   }
   if (interrupted.aborted) return ExitCode.INTERRUPTED;
   if (view.history !== undefined) exportHistory(out, view.history, topology, shownIn.operations);
-  const finding = mainFinding(shownIn.findings, subject, view.finding);
+  const finding = mainFinding(shownIn, subject, view.finding);
   const traced = { topology, plan: report.shownBy ?? plan, report: shownIn, trace };
   const story = await storyOfRun(traced, finding, { drain: new NodeDrain(), databases });
   const isWhole = view.all || view.host !== undefined || view.from !== undefined || view.to !== undefined;

@@ -69,14 +69,16 @@ export async function subjectOf(
  */
 export function violationOf(subject: Subject, report: RunReport, kind: string | undefined): Finding {
   const { name } = subject;
-  const { findings, failure, verdict } = report;
+  const { data, failure, verdict } = report;
   if (failure !== undefined) {
     throw new UsageError(text("error-not-judged", { reason: failure.message }, { subject: name }));
   }
   if (verdict !== "violated") {
     throw new UsageError(text("error-no-violation", {}, { subject: name, verdict: text(`run-is-${verdict}`) }));
   }
-  return mainFinding(findings, subject, kind) as Finding;
+  // A harm that the mode allows is no violation, so there would be nothing to shrink or to search for.
+  const harms = data.harms.filter(({ allowed }) => !allowed);
+  return mainFinding({ ...report, data: { ...data, harms } }, subject, kind) as Finding;
 }
 
 export function noteOtherBuild(

@@ -68,8 +68,15 @@ function printClaim(out: Terminal, claim: JudgedClaim, note: string | undefined)
     const mark = observation.aside === true ? ASIDE_MARK : marks[observation.outcome];
     printLine(out, describeObservation(observation, out.language), (text) => text, mark);
     const command = evidenceCommand(observation);
-    if (command !== undefined) printLine(out, command, out.cyan, " ");
+    if (command !== undefined) printCommand(out, command);
   }
+}
+
+/** A long command goes on after a backslash, so that it can still be copied into a shell. */
+function printCommand(out: Terminal, command: string): void {
+  const lines = wrap(command, out.width - INDENT - 4, "  ");
+  for (const [at, line] of lines.entries())
+    out.write(`${" ".repeat(INDENT + 2)}${out.cyan(at < lines.length - 1 ? `${line} \\` : line)}\n`);
 }
 
 function printHead(out: Terminal, claim: Claim, notes: readonly string[]): void {

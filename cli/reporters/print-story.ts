@@ -1,3 +1,4 @@
+import { DATA_MARKS } from "../../report/describe-data.ts";
 import { formatMoment } from "../../report/format.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import type { Story, StoryStep } from "../../report/story/story.ts";
@@ -6,20 +7,26 @@ import { wrap, type Terminal } from "../terminal/terminal.ts";
 /** Prints a story: its title, its steps beside a line for each machine, the cause and the remedy. */
 export function printStory(out: Terminal, story: Story): void {
   const { title, claim, steps, machines } = story;
-  out.write(`\n  ${out.bold(out.render(title))}${claim === undefined ? "" : ` · ${claim}`}\n\n`);
+  const notes = [...(isAllowed(story) ? [out.say("story-allowed")] : []), ...(claim === undefined ? [] : [claim])];
+  out.write(`\n  ${[out.bold(out.render(title)), ...notes].join(" · ")}\n\n`);
+  const paint = isAllowed(story) ? out.yellow : out.red;
   const moments = steps.map(({ time }) => formatMoment(time));
   const width = Math.max(0, ...moments.map(({ length }) => length));
   const margin = " ".repeat(width + 7);
   // Names are too wide to stand side by side above lines that leave room for the text.
   for (const [at, machine] of machines.entries()) out.write(`${margin}${out.dim(`${"│ ".repeat(at)}┌`)} ${machine}\n`);
   for (const [at, step] of steps.entries()) {
-    const lines = wrap(textOf(step, out), Math.max(20, out.width - margin.length - 2 * machines.length - 1), "  ");
+    const lines = wrap(
+      textOf(step, story, out),
+      Math.max(20, out.width - margin.length - 2 * machines.length - 1),
+      "  ",
+    );
     for (const [row, line] of lines.entries()) {
       const left =
         row === 0
           ? `  ${at + 1}  ${out.dim((moments[at] ?? "").padStart(width))}  ${lanesOf(step, machines)}`
           : margin + out.dim(machines.map(() => "│").join(" "));
-      out.write(`${left}  ${step.wrong ? out.red(line) : line}\n`);
+      out.write(`${left}  ${step.wrong ? paint(line) : step.protects ? out.green(line) : line}\n`);
     }
   }
   if (steps.length > 0) out.write("\n");
@@ -29,29 +36,33 @@ export function printStory(out: Terminal, story: Story): void {
 
 /** Returns a story as plain lines, for a place whose font has no columns. */
 export function storyLines(story: Story, out: Terminal): string[] {
-  const steps = story.steps.map((step, at) => `${at + 1}. ${formatMoment(step.time)} ${textOf(step, out)}`);
+  const steps = story.steps.map((step, at) => `${at + 1}. ${formatMoment(step.time)} ${textOf(step, story, out)}`);
   return [out.render(story.title), ...steps, ...conclusionOf(story, out)];
 }
 
-function textOf({ label, message, wrong }: StoryStep, out: Terminal): string {
-  return `${label === undefined ? "" : `${label} `}${out.render(message)}${wrong ? " ✘" : ""}`;
+function isAllowed({ finding, harm }: Story): boolean {
+  return finding === undefined && harm !== undefined;
+}
+
+function textOf({ label, message, wrong, protects }: StoryStep, story: Story, out: Terminal): string {
+  const mark = wrong ? DATA_MARKS[isAllowed(story) ? "allowed" : "broken"] : protects && DATA_MARKS.safe;
+  return `${label === undefined ? "" : `${label} `}${out.render(message)}${mark === undefined ? "" : ` ${mark}`}`;
 }
 
 /** Returns the cause and the remedy. Without a cause, it says what was seen and how to go on. */
-function conclusionOf({ steps, why, explained, remedy }: Story, out: Terminal): string[] {
+function conclusionOf({ steps, why, explained, safe, remedy }: Story, out: Terminal): string[] {
   const labelled = (label: MessageId, text: string): string => out.say(label) + out.colon + text;
   const sentence = out.render(why);
   const isTold = steps.some(({ message }) => out.render(message).includes(sentence));
   const seen = [...(isTold ? [] : [labelled("story-seen", sentence)]), out.say("story-dig")];
-  const cause = explained ? [labelled("story-why", sentence)] : seen;
+  const cause = explained ? [labelled(safe ? "story-why-safe" : "story-why", sentence)] : seen;
   if (remedy === undefined) return cause;
-  const outcome = out.say(
-    remedy.holds === undefined ? "story-remedy-mode" : remedy.holds ? "story-remedy-holds" : "story-remedy-fails",
-    { topology: remedy.topology },
-  );
   return [
     ...cause,
-    labelled("story-remedy", `${out.render(remedy.message)}${out.language === "en" ? " " : ""}${outcome}`),
+    labelled(
+      "story-remedy",
+      `${out.render(remedy.message)}${out.language === "en" ? " " : ""}${out.render(remedy.result)}`,
+    ),
   ];
 }
 

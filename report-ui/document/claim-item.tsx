@@ -6,6 +6,8 @@ import {
   describeNeed,
   describeObservation,
   evidenceCommand,
+  evidenceShows,
+  evidenceTitle,
   labelledSentence,
   measureTitle,
   OUTCOME_MARKS,
@@ -112,8 +114,8 @@ function Proof({ observation }: { readonly observation: JudgedObservation }) {
     );
   }
   return (
-    <SeedLink of={{ scenario, topology, seed: figure.seed }}>
-      <span aria-hidden="true">▶</span> {page.say("claim-proof-run", { seed: figure.seed, topology })}
+    <SeedLink of={{ scenario, topology, seed: figure.seed }} finding={evidenceShows(observation)}>
+      <span aria-hidden="true">▶</span> {evidenceTitle(observation, page.language.value)}
     </SeedLink>
   );
 }
@@ -133,7 +135,7 @@ function Test({ observation }: { readonly observation: JudgedObservation }) {
       <p>
         {figure === null ? describeNeed(observation, language) : describeObservation(observation, language)}{" "}
         {awaits === undefined && measure.of !== "comparison" && (
-          <SeedLink of={{ scenario, topology, seed }}>
+          <SeedLink of={{ scenario, topology, seed }} finding={evidenceShows(observation)}>
             {figure === null ? page.say("claim-run-seed") : page.say("claim-see-seed", { seed })}
           </SeedLink>
         )}

@@ -1,4 +1,5 @@
 import { storyOfRun } from "../../report/story/story-of-run.ts";
+import { findingNamed } from "../../report/story/topic.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { Drain } from "../../host/drain.ts";
@@ -147,10 +148,10 @@ async function run(
   return { report, recording };
 }
 
-/** Returns a finding of the requested kind, or else the most important one. */
-function chosenFinding(plan: Plan, { findings }: RunReport, kind: string | undefined): Finding | undefined {
+/** Returns the requested kind of finding or harm, or else the most important finding. */
+function chosenFinding(plan: Plan, report: RunReport, kind: string | undefined): Finding | undefined {
   const expectation: Expectation = scenarios.get(plan.scenario)?.expectations.get(plan.topology) ?? { kind: "holds" };
-  return findings.find((finding) => finding.kind === kind) ?? selectFinding(findings, expectation);
+  return findingNamed(report, kind) ?? selectFinding(report.findings, expectation);
 }
 
 function inWords(finding: Finding): OutcomeFinding {

@@ -37,6 +37,7 @@ import { planChinese } from "./plan.ts";
 import { runScreensChinese } from "./run-screens.ts";
 import { storedChinese } from "./stored.ts";
 import { storyChinese } from "./story.ts";
+import { protectionChinese } from "./protection.ts";
 import { storyScreenChinese } from "./story-screen.ts";
 import { tableClaimsChinese } from "./table-claims.ts";
 import { testedChinese } from "./tested.ts";
@@ -246,6 +247,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...runScreensChinese,
   ...storedChinese,
   ...storyChinese,
+  ...protectionChinese,
   ...storyScreenChinese,
   ...dataChinese,
   ...testedChinese,

@@ -36,6 +36,7 @@ import { planEnglish } from "./plan.ts";
 import { runScreensEnglish } from "./run-screens.ts";
 import { storedEnglish } from "./stored.ts";
 import { storyEnglish } from "./story.ts";
+import { protectionEnglish } from "./protection.ts";
 import { storyScreenEnglish } from "./story-screen.ts";
 import { tableClaimsEnglish } from "./table-claims.ts";
 import { testedEnglish } from "./tested.ts";
@@ -261,6 +262,7 @@ const messages = {
   ...runScreensEnglish,
   ...storedEnglish,
   ...storyEnglish,
+  ...protectionEnglish,
   ...storyScreenEnglish,
   ...dataEnglish,
   ...testedEnglish,

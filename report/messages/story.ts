@@ -8,6 +8,8 @@ export const storyEnglish = {
   "story-host-in-group": "{host} (group {group})",
   "story-stored": "{replica:nested} stores {key} = {value:value} (was {before:value})",
   "story-deleted": "{replica:nested} deletes {key} (was {before:value})",
+  "story-taken-back": "{replica:nested} takes {key} = {before:value} back, and has {value:value} again",
+  "story-checks-file": "{host} last checks {file} on the shared disk",
   "story-cleared": "{replica:nested} drops {key}, which it no longer owns",
   "story-stored-after": "{host} stores {key} = {value:value}, from an entry after {reached}",
   "story-restarts": "{replica:nested} has restarted: {fields:nested}",
@@ -37,6 +39,7 @@ export const storyEnglish = {
 
   "story-why": "Why",
   "story-seen": "Seen",
+  "story-allowed": "this mode allows that",
   "story-dig":
     "The run shows no single cause. With the same arguments, faultline shrink removes what is not needed, and faultline cause finds the moment that decided it.",
   "story-why-never-stored": "The change of {key} was reported as done, but no node ever stored it.",
@@ -58,7 +61,7 @@ export const storyEnglish = {
     "{key} had moved to group {group}, which has {value:value}, but {host} still answered for group {other}, its former owner.",
   "story-why-other-group": "{key} = {value:value} was stored in group {group}, but {host} answered from group {other}.",
   "story-why-left-behind":
-    "Only {holders} had {key} = {value:value} when {successor} took over without it, so the change was lost.",
+    "{successor} took over without {key} = {value:value}, which only {holders} had applied, so the change was lost.",
   "story-why-all-lost":
     "{writer} had stored {key} = {value:value}, but no node had it any more when {successor} took over.",
   "story-why-deposed-writer":
@@ -75,7 +78,7 @@ export const storyEnglish = {
   "story-why-former-leader":
     "{host} answered from its own data as if it still led, but {successor} had taken over and stored {key} = {value:value}.",
   "story-why-lagged":
-    "{host} answered without {key} = {value:value}, which only {holders} had when the read began. It reached {host} {lag:duration} after {writer}.",
+    "{host} answered without {key} = {value:value}, which only {holders} had applied when the read began. {host} applied it {lag:duration} after {writer}.",
   "story-why-never-arrived":
     "{key} = {value:value} reached only {holders}. It never got to {host}, and nothing made up for that.",
   "story-why-table-skipped":
@@ -88,6 +91,9 @@ export const storyEnglish = {
     "{host} answered from what it had loaded earlier. It had not looked at the primary's files since {key} = {value:value} was stored, {age:duration} before the read.",
   "story-why-only-in-log":
     "{host} had looked at the primary's files, but {key} = {value:value} was only in the primary's memory and WAL, in no table yet.",
+  "story-why-log-behind":
+    "{host} follows the primary's WAL, but answered from a state without {key} = {value:value}, which was stored {age:duration} before the read.",
+  "story-in-table": "{host} has flushed {key} = {value:value} to a table",
   "story-why-older-files":
     "{key} = {value:value} was in a table on the shared disk, but {host} answered from an older version.",
   "story-why-file-deleted": "{host} still needed {file}, which {deleter} had begun to delete {gap:duration} earlier.",
@@ -99,7 +105,8 @@ export const storyEnglish = {
   "story-why-refused-but-stored":
     "The client was told that its change of {key} had failed ({code}), but {host} stored it all the same.",
   "story-why-shown-early": "{host} showed a change of {key} that had not been acknowledged. {why:nested}",
-  "story-why-not-there": "{host} answered without {key} = {value:value}, which only {holders} had when the read began.",
+  "story-why-not-there":
+    "{host} answered without {key} = {value:value}, which only {holders} had applied when the read began.",
   "story-unsure": "{event:nested} (outcome unknown: {code})",
   "story-why-changed-meanwhile":
     "The transaction of {client} had read {key} = {shown:value}, and another one could change that to {value:value} before it ended.",
@@ -125,18 +132,30 @@ export const storyEnglish = {
   "story-remedy-holds": "The same plan holds on {topology}.",
   "story-remedy-mode": "That is {topology}.",
   "story-remedy-fails": "That is {topology}, but this plan does not hold there either.",
+  "story-remedy-cures": "On {topology}, the same plan has no {harm:nested}.",
+  "story-remedy-cures-but": "On {topology}, the same plan has no {harm:nested}, but it has {other:nested}.",
+  "story-remedy-allows":
+    "On {topology}, the same plan still has {harm:nested}, and holds only because that mode allows them.",
+  "story-remedy-both": "{cure:nested} {weaker:nested}",
+  "story-harm-lost-writes": "lost writes",
+  "story-harm-diverged-replicas": "replicas that differ",
+  "story-harm-wrong-answers": "wrong answers",
+  "story-harm-failed-reads": "failed reads",
+  "story-harm-stale-reads": "stale reads",
+  "story-remedy-wait-for-replica":
+    "Acknowledge a write only when a replica has it too, and promote the replica with the longest log.",
+  "story-remedy-commit-first":
+    "Acknowledge a write only when a majority has it, and let only a node that has all such writes take over.",
+  "story-remedy-confirm-and-wait":
+    "Before a node answers a read, let it ask a confirmed leader what is committed, and wait until it has applied that.",
   "story-remedy-keep-tables":
     "Let replicas lease the tables that they read, and delete a table only when no lease covers it.",
-  "story-remedy-read-the-log":
-    "Let replicas read the manifest and the primary's WAL past their caches before they answer.",
   "story-remedy-all-mitigations": "No single mitigation is enough: use all of them together.",
   "story-remedy-without-switch": "Do without the change that the name of this mode adds to its base.",
   "story-remedy-number-entries":
     "Give each entry a position, so that a replica notices a gap and asks for what it has missed.",
   "story-remedy-promote-most-advanced": "Ask the replicas how far they are, and promote the one with the longest log.",
   "story-remedy-wait-then-show": "Wait for the replicas first, and only then let readers see a write.",
-  "story-remedy-read-from-primary":
-    "Show a write only once the replicas have it. They still apply it at different times, so read from the primary or within a session.",
   "story-remedy-commit-and-confirm":
     "Acknowledge a write only when it is committed, and answer a read only after a majority has confirmed the leader.",
   "story-remedy-confirm-leader": "Answer a read only after a majority has confirmed the leader.",
@@ -192,6 +211,8 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-host-in-group": "{host}（分组 {group}）",
   "story-stored": "{replica:nested} 写入 {key} = {value:value}（原值：{before:value}）",
   "story-deleted": "{replica:nested} 删除 {key}（原值：{before:value}）",
+  "story-taken-back": "{replica:nested} 撤销 {key} = {before:value}（退回：{value:value}）",
+  "story-checks-file": "{host} 最后一次查看共享磁盘上的 {file}",
   "story-cleared": "{replica:nested} 不再负责 {key}，将其清除",
   "story-stored-after": "{host} 写入 {key} = {value:value}，它来自第 {reached} 条之后的日志",
   "story-restarts": "{replica:nested} 重启完毕：{fields:nested}",
@@ -220,6 +241,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
 
   "story-why": "原因",
   "story-seen": "现象",
+  "story-allowed": "此模式允许这种情况",
   "story-dig":
     "这次运行看不出唯一的原因。用同样的参数，faultline shrink 可以去掉无关的步骤，faultline cause 可以定位根因时刻。",
   "story-why-never-stored": "客户端收到了 {key} 写入成功的响应，但没有任何节点真正写入。",
@@ -239,7 +261,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
     "目标分组 {other} 已经收到 {key} = {value:value}，却被迁移中更旧的一批数据覆盖成 {old:value}。",
   "story-why-old-owner": "{key} 已迁到分组 {group}（值为 {value:value}），{host} 却仍用源分组 {other} 的数据响应。",
   "story-why-other-group": "{key} = {value:value} 在分组 {group}，{host} 读的却是分组 {other}。",
-  "story-why-left-behind": "{successor} 接任时没有 {key} = {value:value}，只有 {holders} 有，这条变更因此丢失。",
+  "story-why-left-behind": "{successor} 接任时没有 {key} = {value:value}，只有 {holders} 应用过它，这条变更因此丢失。",
   "story-why-all-lost": "{writer} 写入过 {key} = {value:value}，但 {successor} 接任时已经没有节点保存着它。",
   "story-why-deposed-writer":
     "{writer} 被 {successor} 取代之后仍接受了 {key} = {value:value}，新的 Leader 从未得到这条变更。",
@@ -252,7 +274,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-why-former-leader":
     "{host} 以为自己仍是 Leader，直接返回了本地数据；其实 {successor} 已经接任，并写入了 {key} = {value:value}。",
   "story-why-lagged":
-    "读开始时只有 {holders} 有 {key} = {value:value}，{host} 没等它到达就返回了结果。这条写入在 {host} 上比在 {writer} 上晚 {lag:duration}。",
+    "读开始时只有 {holders} 应用了 {key} = {value:value}，{host} 返回的结果里没有它。{host} 比 {writer} 晚 {lag:duration} 才应用这条写入。",
   "story-why-never-arrived": "{key} = {value:value} 只到达了 {holders}，始终没有到达 {host}，事后也没有补上。",
   "story-why-table-skipped": "{host} 找不到所需的 SSTable，却没有报错，跳过它返回了结果。",
   "story-why-old-epoch":
@@ -262,6 +284,9 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
     "{host} 返回的是早先加载的数据。{key} = {value:value} 在读之前 {age:duration} 就已写入，此后它没有再查看主节点的文件。",
   "story-why-only-in-log":
     "{host} 查看过主节点的文件，但 {key} = {value:value} 当时只在主节点的内存和 WAL 里，还没有写入 SSTable。",
+  "story-why-log-behind":
+    "{host} 会跟读主节点的 WAL，但返回结果时还没有读到 {key} = {value:value}，而它在读之前 {age:duration} 就已写入。",
+  "story-in-table": "{host} 已把 {key} = {value:value} 刷入 SSTable",
   "story-why-older-files": "{key} = {value:value} 已在共享磁盘的 SSTable 里，{host} 读的却是旧版本。",
   "story-why-file-deleted": "{host} 还需要 {file}，而 {deleter} 在 {gap:duration} 之前已开始删除它。",
   "story-why-file-dropped": "{host} 还需要 {file}，而 {deleter} 在 {gap:duration} 之前已把它移出数据库。",
@@ -269,7 +294,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-why-twice": "对 {key} 的同一条变更执行了两次：{host} 再次应用，得到 {value:value}。",
   "story-why-refused-but-stored": "客户端得知对 {key} 的变更已失败（{code}），{host} 却照样写入了它。",
   "story-why-shown-early": "对 {key} 的变更尚未确认，{host} 就让它可见了。{why:nested}",
-  "story-why-not-there": "读请求发出时只有 {holders} 有 {key} = {value:value}，{host} 还没收到就返回了结果。",
+  "story-why-not-there": "读开始时只有 {holders} 应用了 {key} = {value:value}，{host} 返回的结果里没有它。",
   "story-unsure": "{event:nested}（结果未知：{code}）",
   "story-why-changed-meanwhile":
     "{client} 的事务读到 {key} = {shown:value}，在它结束之前，另一个事务却能把它改成 {value:value}。",
@@ -292,15 +317,25 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-remedy-holds": "换成 {topology}，同一计划没有违例。",
   "story-remedy-mode": "{topology} 就是这样做的。",
   "story-remedy-fails": "{topology} 就是这样做的，不过这个计划在它上面也没有通过。",
+  "story-remedy-cures": "换成 {topology}，同一计划不再出现{harm:nested}。",
+  "story-remedy-cures-but": "换成 {topology}，同一计划不再出现{harm:nested}，但会出现{other:nested}。",
+  "story-remedy-allows": "换成 {topology}，同一计划仍会出现{harm:nested}；没有违例只是因为该模式允许这种情况。",
+  "story-remedy-both": "{cure:nested}{weaker:nested}",
+  "story-harm-lost-writes": "写入丢失",
+  "story-harm-diverged-replicas": "副本不一致",
+  "story-harm-wrong-answers": "错误结果",
+  "story-harm-failed-reads": "读取失败",
+  "story-harm-stale-reads": "读到旧值的情况",
+  "story-remedy-wait-for-replica": "等一个从节点也收到写入后再确认，并提升日志最长的从节点。",
+  "story-remedy-commit-first": "多数派都收到写入后再确认，并且只让拥有全部这些写入的节点接任。",
+  "story-remedy-confirm-and-wait":
+    "节点处理读请求前，先向身份已获确认的 Leader 询问提交位置，等自己应用到该位置再返回。",
   "story-remedy-keep-tables": "从节点为正在读的 SSTable 申请租约，租约释放后才能删除文件。",
-  "story-remedy-read-the-log": "从节点处理读请求前，绕过缓存读取 Manifest 和主节点的 WAL。",
   "story-remedy-all-mitigations": "只加一项防护措施不够，必须全部启用。",
   "story-remedy-without-switch": "撤销此模式对基础模式所做的改动。",
   "story-remedy-number-entries": "给每条日志编号，从节点就能发现缺口并补齐。",
   "story-remedy-promote-most-advanced": "先询问各从节点的进度，提升日志最长的那一个。",
   "story-remedy-wait-then-show": "等从节点确认后，再让写入可见。",
-  "story-remedy-read-from-primary":
-    "从节点确认后才让写入可见。各节点应用的时刻仍有先后，所以要从主节点读，或在会话内读。",
   "story-remedy-commit-and-confirm": "写入提交后才返回成功；处理读请求前，先向多数派确认 Leader 身份。",
   "story-remedy-confirm-leader": "处理读请求前，先向多数派确认 Leader 身份。",
   "story-remedy-routes-and-confirm": "按键范围路由到分片；处理读请求前，先向多数派确认该分片的 Leader 身份。",

@@ -2,6 +2,7 @@ import type { Message } from "../../checkers/message.ts";
 import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { isRoutineMessage } from "../timeline/message-name.ts";
 import { messageOf } from "../timeline/record-message.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 
@@ -16,6 +17,8 @@ export interface Clue {
   readonly message?: Message | undefined;
   /** Whether the finding shows in it. */
   readonly wrong?: boolean;
+  /** Whether the design protects the data in it. */
+  readonly protects?: boolean;
   readonly label?: string | undefined;
 }
 
@@ -75,28 +78,33 @@ export function isDown({ data }: TraceRecord): boolean {
   return DOWN.has(data.kind);
 }
 
+export function isTakeover({ data }: TraceRecord): boolean {
+  return data.kind === "became-leader" || data.kind === "epoch-began";
+}
+
+/** Finds the first message after a record that did not get from its host to another node. */
+export function lostMessage(run: ToldRun, first: TraceRecord, to: string, until: number): Clue[] {
+  const lost = recordsIn(run, first.time, until).find((record) => {
+    const { kind, from, to: receiver, peer } = record.data;
+    if (kind === "connection-refused" || kind === "connection-reset") return record.host === first.host && peer === to;
+    const isStopped = kind === "message-dropped" || kind === "message-held";
+    const group = / g(\d+)\b/.exec(String(record.data["name"]))?.[1];
+    const isOfOthers = group !== undefined && ![Number(group), undefined].includes(first.data["group"] as number);
+    return isStopped && from === first.host && receiver === to && !isRoutineMessage(record) && !isOfOthers;
+  });
+  return clueAt(lost, Weight.IMPORTANT);
+}
+
 /**
  * Returns the faults that were at work on some hosts during a span of time, the latest first. A fault that struck several
  * hosts at once is one clue.
  */
 export function faultClues(run: ToldRun, hosts: readonly string[], from: number, to: number, weight: number): Clue[] {
-  const past = recordsIn(run, 0, to);
-  const struck = past.filter(
-    (record) => isDown(record) || (record.data.kind === "fault-began" && record.data["fault"] !== "operator"),
-  );
-  const isOver = ({ host, index, data }: TraceRecord): boolean =>
-    past.some(
-      (later) =>
-        later.index > index &&
-        later.time < from &&
-        later.host === host &&
-        (later.data.kind === "fault-ended"
-          ? later.data["fault"] === data["fault"]
-          : later.data.kind === "host-started"),
-    );
+  const ends = endsOfFaults(recordsIn(run, 0, to));
+  const struck = [...ends.keys()];
   const clues = new Map<number, Clue>();
   for (const record of struck) {
-    if (!hosts.includes(record.host) || (record.time < from && isOver(record))) continue;
+    if (!hosts.includes(record.host) || (ends.get(record) ?? Infinity) < from) continue;
     // "Loses power" says more than the fault of that name, which is traced just before it.
     const { kind, fault } = record.data;
     const alike = struck.filter(
@@ -107,4 +115,29 @@ export function faultClues(run: ToldRun, hosts: readonly string[], from: number,
     clues.set(record.time, { record, weight, message });
   }
   return [...clues.values()].reverse();
+}
+
+/** Returns when each fault ended, or Infinity. Faults of one kind that overlap on a host count as one, as a reader sees them. */
+function endsOfFaults(records: readonly TraceRecord[]): Map<TraceRecord, number> {
+  const ends = new Map<TraceRecord, number>();
+  const active = new Map<string, { readonly first: TraceRecord; count: number }>();
+  const down = new Map<string, TraceRecord[]>();
+  for (const record of records) {
+    const { host, time, data } = record;
+    if (isDown(record)) {
+      ends.set(record, Infinity);
+      down.set(host, [...(down.get(host) ?? []), record]);
+    } else if (data.kind === "host-started") {
+      for (const each of down.get(host) ?? []) ends.set(each, time);
+      down.delete(host);
+    } else if ((data.kind === "fault-began" || data.kind === "fault-ended") && data["fault"] !== "operator") {
+      const name = `${host} ${String(data["fault"])}`;
+      const fault = active.get(name) ?? { first: record, count: 0 };
+      fault.count += data.kind === "fault-began" ? 1 : -1;
+      if (fault.count >= 0) ends.set(fault.first, fault.count === 0 ? time : Infinity);
+      if (fault.count > 0) active.set(name, fault);
+      else active.delete(name);
+    }
+  }
+  return ends;
 }

@@ -1,7 +1,7 @@
 import { traceOfRead } from "../../runs/judge/operation-trace.ts";
 import type { FindingKind, Finding, Shown, Telling } from "../../runs/scenario.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { endOf, Weight, type Trail } from "./clues.ts";
+import { clueAt, endOf, Weight, type Trail } from "./clues.ts";
 import { followFailedCall } from "./shared-disk/failed-call.ts";
 import { explainForeignWriter } from "./shared-disk/foreign-writer.ts";
 import { explainLocked } from "./shared-disk/locked.ts";
@@ -33,8 +33,10 @@ function followRead(run: ToldRun, finding: Finding): Trail | undefined {
   if (telling === undefined) return undefined;
   // A failed read says more on the node, where it names the file, and a wrong one at the client, where it has the value.
   const record = read.outcome === "ok" ? answer : served;
+  const trail = trailOf({ ...telling, claim: telling.claim, record }, true);
   return {
-    ...trailOf({ ...telling, claim: telling.claim, record }, true),
+    ...trail,
+    clues: [...trail.clues, ...clueAt(answer, Weight.IMPORTANT)],
     keys: read.key === undefined ? [] : [read.key],
   };
 }

@@ -2,8 +2,19 @@ import type { Message } from "../../checkers/message.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { placeOf } from "../../topologies/position.ts";
-import { isRoutineMessage } from "../timeline/message-name.ts";
-import { clueAt, eventAt, faultClues, isDown, told, Weight, type Clue, type Trail } from "./clues.ts";
+import {
+  clueAt,
+  eventAt,
+  faultClues,
+  isDown,
+  isTakeover,
+  lostMessage,
+  told,
+  Weight,
+  type Clue,
+  type Trail,
+} from "./clues.ts";
+import { stillLeads } from "./leaders.ts";
 import { type Lineage, ancestorsOf, includes, isOn, replicaOf, type Holding } from "./lineage.ts";
 import type { Miss, StoredMiss } from "./miss.ts";
 import { missedInMove } from "./missed-in-move.ts";
@@ -11,8 +22,6 @@ import { changeClues, commandsIn, namesKey } from "./shard-steps.ts";
 import { holdingClue, storeClue, valueOf } from "./value-clues.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 import { fromFiles } from "./shared-disk/missed-in-files.ts";
-
-const TAKEOVERS: ReadonlySet<string> = new Set(["became-leader", "epoch-began"]);
 
 /** Follows a change from the node that stored it first to the event that kept it from another, or undid it. */
 export async function followMiss(run: ToldRun, miss: Miss): Promise<Trail> {
@@ -41,7 +50,7 @@ async function neverStored(run: ToldRun, { lineage, change, at }: Miss, params: 
   if (!isVisible(run, lineage)) return { clues: [], why: await notCommitted(run, change, params) };
   const { invoked, node = "", completed } = change;
   const takeover = recordsIn(run, invoked, at.time).find(
-    ({ host, data }) => TAKEOVERS.has(data.kind) && host !== node && data["group"] === undefined,
+    (each) => isTakeover(each) && each.host !== node && each.data["group"] === undefined,
   );
   const until = takeover?.time ?? Math.min(completed, at.time);
   return {
@@ -95,9 +104,7 @@ async function notCommitted(
 function takenOver(miss: StoredMiss): Trail | undefined {
   const { run, lineage, change, first, at, params } = miss;
   const { group } = replicaOf(first);
-  const takeovers = recordsIn(run, 0, at.time).filter(
-    ({ data }) => TAKEOVERS.has(data.kind) && data["group"] === group,
-  );
+  const takeovers = recordsIn(run, 0, at.time).filter((each) => isTakeover(each) && each.data["group"] === group);
   const lacks = (record: TraceRecord): boolean => {
     const own = lineage.holdings.filter((each) => isOn(each, replicaOf(record)));
     const before = own.findLast((each) => each.record.index < record.index);
@@ -110,7 +117,6 @@ function takenOver(miss: StoredMiss): Trail | undefined {
   const takeover = isDeposed ? before : takeovers.find((record) => record.index > first.index && lacks(record));
   if (takeover === undefined) return undefined;
   const holders = holdersOf(miss, takeover.index);
-  const hosts = [first.host, takeover.host];
   const lost = lostBy(miss).find(({ record }) => record.index > Math.min(takeover.index, first.index));
   const successor = takeover.host;
   const [from, to] = [Math.min(change.invoked, takeover.time), Math.max(first.time, takeover.time)];
@@ -121,7 +127,9 @@ function takenOver(miss: StoredMiss): Trail | undefined {
       ...holdingClue(lineage, lost, kind === "all-lost" ? Weight.ESSENTIAL : Weight.HELPFUL),
       ...lostMessage(run, first, successor, takeover.time),
       ...dataEvents(run, successor, first.time, takeover.time),
-      ...faultClues(run, hosts, from, to, Weight.IMPORTANT).slice(0, 2),
+      // What took the writer out, and what kept the change from its successor.
+      ...faultClues(run, [first.host], from, to, Weight.IMPORTANT).slice(0, 1),
+      ...faultClues(run, [successor], first.time, kind === "all-lost" ? to : first.time, Weight.IMPORTANT).slice(0, 1),
     ],
     why: told(`why-${kind}`, { ...params, successor, holders: holders.join(", ") }),
   };
@@ -175,14 +183,11 @@ function notArrived(miss: StoredMiss): Trail {
     return { clues: holdingClue(lineage, arrival, Weight.ESSENTIAL), why: told("why-older-state", params) };
   }
   const leaders = recordsIn(run, 0, first.time).filter(
-    ({ data }) => TAKEOVERS.has(data.kind) && data["group"] === replica.group,
+    (each) => isTakeover(each) && each.data["group"] === replica.group,
   );
   const [former, successor] = [leaders.findLast((each) => each.host === host), leaders.at(-1)];
-  const hasLearned = recordsIn(run, former?.time ?? 0, since).some(
-    (each) => isOn(replicaOf(each), replica) && (STEPS_DOWN.has(each.data.kind) || isDown(each)) && each !== former,
-  );
   const late = holdingClue(lineage, arrival, Weight.IMPORTANT);
-  if (former !== undefined && successor !== undefined && successor.host !== host && !hasLearned) {
+  if (former !== undefined && successor !== undefined && successor.host !== host && stillLeads(run, replica, since)) {
     return {
       clues: [
         ...clueAt(successor, Weight.ESSENTIAL),
@@ -222,8 +227,6 @@ function neverSent({ run, first, at }: StoredMiss, to: string, params: Message["
   };
 }
 
-const STEPS_DOWN: ReadonlySet<string> = new Set(["role-changed", "stepped-down", "demoted", "became-replica"]);
-
 /** Returns the nodes that have the change at a record. */
 function holdersOf({ lineage, change }: StoredMiss, index: number): string[] {
   const holders = lineage.heldAt(index).filter(({ version }) => includes(version, change));
@@ -236,17 +239,6 @@ function lostBy({ lineage, change, at }: StoredMiss): Holding[] {
     ({ record, before, version, how }) =>
       record.index < at.index && how !== "cleared" && includes(before, change) && !includes(version, change),
   );
-}
-
-/** Finds the first message after a store that did not get from the writer to another node. */
-function lostMessage(run: ToldRun, first: TraceRecord, to: string, until: number): Clue[] {
-  const lost = recordsIn(run, first.time, until).find((record) => {
-    const { kind, from, to: receiver, peer } = record.data;
-    if (kind === "connection-refused" || kind === "connection-reset") return record.host === first.host && peer === to;
-    const isStopped = kind === "message-dropped" || kind === "message-held";
-    return isStopped && from === first.host && receiver === to && !isRoutineMessage(record);
-  });
-  return clueAt(lost, Weight.IMPORTANT);
 }
 
 /** The events in which a node gives up entries or data. */

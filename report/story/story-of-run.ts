@@ -1,16 +1,16 @@
-import { conclusionOf } from "../../runs/gaps.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
-import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
+import { runPlanOn, type RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
-import { remedyFor } from "../../scenarios/remedies.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
 import type { RetainedTrace } from "../../sim/trace.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { FieldHistory, type FieldChange } from "./field-history.ts";
-import type { Remedy, Story } from "./story.ts";
-import { tellFinding, tellIllustration } from "./tell.ts";
+import type { Story } from "./story.ts";
+import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
 import type { ToldRun } from "./told-run.ts";
+import { breaksPromise, harmShownBy, withEvidence } from "./topic.ts";
+import { tryRemedy, type Runner } from "./try-remedy.ts";
 
 /** A run whose whole trace was kept. */
 export interface TracedRun {
@@ -20,18 +20,16 @@ export interface TracedRun {
   readonly trace: RetainedTrace;
 }
 
-/** What further runs of the plan need. */
-export type Runner = Pick<RunPlanOptions, "drain" | "databases">;
-
 /**
- * Tells the story of one of a run's findings. This may run the plan again: to see how the states of nodes changed, and to
- * try the remedy.
+ * Tells the story of a run. This may run the plan again: to see how the states of nodes changed, and to try the remedy.
  *
- * @param finding undefined for a run that holds, which has a story only if its scenario illustrates something
+ * @param chosen one of the run's findings, or the evidence of one of its harms. By default, the story is about what the
+ * scenario illustrates, else about the worst harm, else about how the data was protected.
+ * @returns undefined if the run shows none of these
  */
 export async function storyOfRun(
   traced: TracedRun,
-  finding: Finding | undefined,
+  chosen: Finding | undefined,
   runner: Runner,
 ): Promise<Story | undefined> {
   const { topology, plan, report, trace } = traced;
@@ -46,10 +44,15 @@ export async function storyOfRun(
     },
     fieldsUntil: (event) => fieldsUntil(traced, event, runner),
   };
-  if (finding !== undefined)
-    return { ...(await tellFinding(run, finding)), remedy: await tried(plan, finding, runner) };
-  const shown = scenarios.get(plan.scenario)?.illustrate?.(trace);
-  return shown && tellIllustration(run, shown);
+  const shown = chosen === undefined ? scenarios.get(plan.scenario)?.illustrate?.(trace) : undefined;
+  if (shown !== undefined) return tellIllustration(run, shown);
+  const finding = chosen ?? report.data.harms[0]?.evidence.finding;
+  if (finding === undefined) return report.data.state === "safe" ? tellProtection(run) : undefined;
+  const harm = harmShownBy(report, finding);
+  const proven = withEvidence(finding, harm);
+  const story = await tellFinding(run, proven, harm, breaksPromise(report, finding));
+  const read = report.operations[proven.operation ?? -1];
+  return { ...story, remedy: await tryRemedy(plan, { finding: story.finding, harm: harm?.harm }, read, runner) };
 }
 
 async function fieldsUntil({ topology, plan }: TracedRun, last: number, runner: Runner): Promise<FieldChange[]> {
@@ -65,14 +68,4 @@ async function fieldsUntil({ topology, plan }: TracedRun, last: number, runner: 
     },
   });
   return history.changes;
-}
-
-async function tried(plan: Plan, { kind }: Finding, runner: Runner): Promise<Remedy | undefined> {
-  const remedy = remedyFor(plan.topology, kind);
-  const repaired = remedy && topologyNamed(remedy.topology);
-  if (remedy === undefined || repaired === undefined) return undefined;
-  const report = await runPlanOn(repaired, { ...plan, topology: repaired.id }, { ...runner, unmeasured: true });
-  const { verdict } = conclusionOf(report);
-  // A plan that tests nothing there proves nothing either way.
-  return verdict === "holds" || verdict === "violated" ? { ...remedy, holds: verdict === "holds" } : remedy;
 }

@@ -1,10 +1,11 @@
 import type { Message } from "../../checkers/message.ts";
+import type { Harm } from "../../runs/judge/data-outcome.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 
 /** A reader follows this many steps at a glance. */
 export const MAX_STEPS = 7;
 
-/** One thing that happened on the way to a finding. */
+/** One thing that happened in a story. */
 export interface StoryStep {
   /** The index of the trace record that shows it. */
   readonly record: number;
@@ -13,31 +14,44 @@ export interface StoryStep {
   /** The machines that the step names; the first is the one on which it happened. */
   readonly hosts: readonly string[];
   readonly message: Message;
-  /** Whether this is the step in which the finding shows. */
+  /** Whether this is the step in which the finding or the harm shows, also if the mode allows that harm. */
   readonly wrong: boolean;
+  /** Present in the step of a safe run in which the design protects the data. */
+  readonly protects?: true;
   /** What the evaluated document calls this moment, such as "T2". */
   readonly label?: string;
 }
 
-/** How a mode that exists to show a flaw is repaired. */
+/** What prevents the harm or the finding of a story, and what came of trying it on the same plan. */
 export interface Remedy {
   readonly message: Message;
   /** The mode with the repair. */
   readonly topology: string;
-  /** Whether the same plan holds on that mode; undefined if its run there decided nothing. */
+  /** Whether the same plan keeps that mode's promises; undefined if its run there decided nothing. */
   readonly holds?: boolean;
+  /**
+   * Whether the harm is gone in that run, whatever the mode promises. A finding that is no harm to data is cured if the run
+   * holds. Undefined if the run decided nothing.
+   */
+  readonly cures?: boolean;
+  /** Says so, and names a mode that would hold only because it promises less. */
+  readonly result: Message;
 }
 
-/** Why a run broke a promise. It is plain data, which the terminal, JSON, annotations and the page all show. */
+/** What happened to the data of a run, or why it broke a promise. It is plain data, which the terminal, JSON, annotations and the page all show. */
 export interface Story {
-  /** Undefined if nothing is wrong, and the story only illustrates what the scenario is about. */
+  /** Undefined if the story is about no broken promise. */
   readonly finding: FindingKind | undefined;
+  /** The harm to data that it shows. One that the mode allows comes without a finding. */
+  readonly harm: { readonly harm: Harm; readonly allowed: boolean } | undefined;
+  /** Whether it shows how a safe run protected its data. With none of these three, it illustrates its scenario. */
+  readonly safe: boolean;
   /** The evaluated document's claim that it concerns. */
   readonly claim: string | undefined;
   readonly title: Message;
   /** In order of time; at most {@link MAX_STEPS}. */
   readonly steps: readonly StoryStep[];
-  /** One sentence: the cause, or what was seen if the run does not show the cause. */
+  /** One sentence: the cause, what protected the data, or what was seen if the run does not show the cause. */
   readonly why: Message;
   /** Whether `why` names a cause. */
   readonly explained: boolean;
@@ -48,7 +62,7 @@ export interface Story {
   readonly keys: readonly string[];
 }
 
-/** Returns the step in which the finding shows, or the last one if nothing is wrong. */
+/** Returns the step in which the harm shows or the data is protected, or else the last one. */
 export function decisiveStep(story: Story | undefined): StoryStep | undefined {
-  return story?.steps.find(({ wrong }) => wrong) ?? story?.steps.at(-1);
+  return story?.steps.find(({ wrong, protects }) => wrong || protects) ?? story?.steps.at(-1);
 }

@@ -4,7 +4,7 @@ import { traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { clueAt, endOf, eventAt, told, type Clue } from "./clues.ts";
-import { replicaOf, type Holding, type Lineage, type Version } from "./lineage.ts";
+import { ancestorsOf, replicaOf, type Holding, type Lineage, type Version } from "./lineage.ts";
 import { shownValue } from "./observations.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 
@@ -22,15 +22,9 @@ export function holdingClue(lineage: Lineage, holding: Holding | undefined, weig
   if (holding === undefined) return [];
   const { record, version, before, how } = holding;
   const params = { key: lineage.place.key, value: valueOf(lineage, version), before: valueOf(lineage, before) };
-  return [
-    {
-      record,
-      weight,
-      message: told(how === "stored" && version.value === NOTHING ? "deleted" : how, params, {
-        replica: nameOf(record),
-      }),
-    },
-  ];
+  const isUndone = version !== before && ancestorsOf(before).includes(version);
+  const id = how !== "stored" ? how : isUndone ? "taken-back" : version.value === NOTHING ? "deleted" : how;
+  return [{ record, weight, message: told(id, params, { replica: nameOf(record) }) }];
 }
 
 function nameOf(record: TraceRecord): Message {

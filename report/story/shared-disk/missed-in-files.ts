@@ -23,9 +23,18 @@ export function fromFiles(
   const flushed = recordsIn(run, first.time, Infinity).find(
     (record) => record.host === first.host && Number(record.data["flushed"]) >= Number(first.data["sequence"]),
   );
-  const asked = own.findLast(({ data }) => isFileAnswer(data));
+  const asked = own.findLast(({ data }) => fileIn(data) !== undefined);
+  const checked = clueAt(
+    asked,
+    Weight.IMPORTANT,
+    asked && told("checks-file", { host, file: fileIn(asked.data) ?? "" }),
+  );
   const trail = (id: string, ...clues: Clue[][]): Trail => ({
-    clues: [...clues.flat(), ...clueAt(looked, Weight.HELPFUL), ...obstacles],
+    clues: [
+      ...clues.flat(),
+      ...clueAt(looked?.data["files"] === "" ? undefined : looked, Weight.HELPFUL),
+      ...obstacles,
+    ],
     why: told(id, { ...params, age: since - first.time }),
   });
   if (misled?.data.kind === "table-missing") return trail("why-table-skipped", clueAt(misled, Weight.ESSENTIAL));
@@ -33,18 +42,21 @@ export function fromFiles(
     ({ data, time }) =>
       data.kind === "message-delivered" && run.machines.disks.includes(String(data["from"])) && time > first.time,
   );
-  if (!hasLooked) return trail("why-not-looked", clueAt(asked, Weight.IMPORTANT));
+  if (!hasLooked) return trail("why-not-looked", checked);
   if (began !== undefined && began.host !== host && Number(followed?.data["epoch"] ?? 1) < Number(began.data["epoch"]))
     return trail("why-old-epoch", clueAt(followed, Weight.ESSENTIAL), clueAt(began, Weight.ESSENTIAL));
   if (misled !== undefined) return trail("why-cached", clueAt(misled, Weight.ESSENTIAL));
-  if ((asked?.time ?? 0) < first.time) return trail("why-not-looked", clueAt(asked, Weight.IMPORTANT));
+  if ((asked?.time ?? 0) < first.time) return trail("why-not-looked", checked);
+  // That a write is in no table yet explains nothing if the replica reads the log too.
+  if (own.some(({ data }) => fileIn(data)?.endsWith(".log") === true)) return trail("why-log-behind", checked);
   return trail(
     (flushed?.time ?? Infinity) > (asked?.time ?? 0) ? "why-only-in-log" : "why-older-files",
-    clueAt(asked, Weight.IMPORTANT),
-    clueAt(flushed, Weight.IMPORTANT),
+    checked,
+    clueAt(flushed, Weight.IMPORTANT, told("in-table", { ...params, host: first.host })),
   );
 }
 
-function isFileAnswer({ kind, name }: TraceRecord["data"]): boolean {
-  return kind === "message-delivered" && /MANIFEST|\.log/.test(String(name));
+/** Returns the manifest or log that an answer of the disk is about. */
+function fileIn({ kind, name }: TraceRecord["data"]): string | undefined {
+  return kind === "message-delivered" ? /MANIFEST\S*|\S*\.log/.exec(String(name))?.[0] : undefined;
 }

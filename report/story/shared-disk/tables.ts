@@ -2,6 +2,7 @@ import type { Finding, Telling } from "../../../runs/scenario.ts";
 import { namesFile } from "../../../scenarios/shared-disk/names-file.ts";
 import { printedLabels, printedSteps } from "../../../scenarios/shared-disk/printed-steps.ts";
 import type { RetainedTrace, TraceRecord } from "../../../sim/trace.ts";
+import { tablesIn } from "../table-events.ts";
 
 /** Explains which newer version the reader did not see. */
 export function explainStale(finding: Finding, record: TraceRecord, trace: RetainedTrace): Telling | undefined {
@@ -38,7 +39,13 @@ export function explainVanished(finding: Finding, record: TraceRecord, trace: Re
   };
   const telling = { message: { id: `explain-${finding.kind}`, params }, context: [taken, unlinked] };
   const steps = printedSteps(trace.records, record);
-  if (steps === undefined) return telling;
+  if (steps === undefined) {
+    const table = String(Number.parseInt(file, 10));
+    const compaction = before.findLast(
+      ({ data }) => data.kind === "compaction-finished" && tablesIn(data["inputs"]).includes(table),
+    );
+    return compaction === undefined ? telling : { ...telling, context: [...telling.context, compaction] };
+  }
   const { compaction, installed, manifest } = steps;
   return {
     ...telling,

@@ -77,7 +77,9 @@ describe("the list reporter", () => {
     expect(text).toMatch(
       /✔ as the document draws it[^]*“read failed:\s+SSTable\s+vanished”:\s+50 %\s+\([\d.]+ %\s+to\s+[\d.]+ %\);\s+more/,
     );
-    expect(text).toContain("replay compaction-race --topology shared-disk:as-written --seed 3\n");
+    expect(text).toMatch(
+      /replay compaction-race --topology shared-disk:as-written --seed 3 --finding \\\n +table-vanished\n/,
+    );
     expect(text).toMatch(/✘ as the document draws it[^]*vanished”:\s+0 %/);
     expect(listed(reported(pinned("qualified")), "zh-CN")).toContain("有条件成立 · 预期：有条件成立");
   });

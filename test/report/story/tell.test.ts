@@ -134,7 +134,7 @@ test(
 test("a vanished table is that of the client's own read, and was deleted before it", async () => {
   const { story, trace, report } = await firstTold("compaction-race", "shared-disk:as-written", "table-vanished");
   const records: TraceRecord[] = story.steps.map(({ record }) => trace.records[record]);
-  const failed = records.at(-1);
+  const failed = records[story.steps.findIndex(({ wrong }) => wrong)];
   expect(failed.data).toMatchObject({ kind: "get-failed", key: report.findings[0].message.params["key"] });
   expect(trace.causalPast(failed.event)).toContain(records.find(({ data }) => data.kind === "file-unlinked").event);
 });

@@ -73,7 +73,7 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
     fields.push({ host: writer, group: undefined, name: "commit", after: commit, event, text: why });
   }
   const [, late, key, value, holders] =
-    new RegExp(String.raw`^(\S+) answered without (\S+) = ${VALUE}, which only (.+) had when`).exec(why) ?? [];
+    new RegExp(String.raw`^(\S+) answered without (\S+) = ${VALUE}, which only (.+) had applied when`).exec(why) ?? [];
   if (late !== undefined) {
     const until = story.steps.find((step) => step.wrong).time;
     check(!holders.split(", ").includes(late), why);

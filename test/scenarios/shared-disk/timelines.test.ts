@@ -24,7 +24,7 @@ async function shownBy(
   const scenario = scenarios.get(name) as Scenario;
   for (let seed = 1; seed <= seeds; seed++) {
     const { story, trace } = await told(drawPlan(scenario, topology, seed), kind ?? null);
-    if (story !== undefined)
+    if (story !== undefined && (kind !== undefined || (story.harm === undefined && !story.safe)))
       return { ...story, kinds: story.steps.map(({ record }) => trace.records[record].data.kind) };
   }
   throw new Error(`${name} on ${topology} shows nothing in ${seeds} seeds`);

@@ -1,0 +1,22 @@
+import type { TraceRecord } from "../../sim/trace.ts";
+import { isDown, isTakeover } from "./clues.ts";
+import { isOn, replicaOf, type Replica } from "./lineage.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+const STEPS_DOWN: ReadonlySet<string> = new Set([
+  "role-changed",
+  "stepped-down",
+  "demoted",
+  "deposed",
+  "became-replica",
+]);
+
+/** Whether a replica has taken the lead, and has neither given it up nor gone down by a time. Another may lead as well. */
+export function stillLeads(run: ToldRun, replica: Replica, time: number): boolean {
+  const changesRole = (record: TraceRecord): boolean =>
+    isDown(record)
+      ? record.host === replica.host
+      : (isTakeover(record) || STEPS_DOWN.has(record.data.kind)) && isOn(replicaOf(record), replica);
+  const last = recordsIn(run, 0, time).findLast(changesRole);
+  return last !== undefined && isTakeover(last);
+}

@@ -1,0 +1,147 @@
+import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
+import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import { clueAt, endOf, eventAt, faultClues, isTakeover, lostMessage, told, Weight, type Clue } from "../clues.ts";
+import { stillLeads } from "../leaders.ts";
+import { ancestorsOf, includes, replicaOf } from "../lineage.ts";
+import { observationsOf } from "../observations.ts";
+import { recordsIn } from "../told-run.ts";
+import { holdingClue, operationClue, valueOf } from "../value-clues.ts";
+import { MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
+
+/** Finds a request that reached a node whose answer would have been wrong, and that the node did not give. */
+
+/** A client's request, as one node received it. */
+interface Request {
+  readonly operation: RecordedOperation;
+  readonly arrival: TraceRecord;
+  /** What the node sent back, if anything. */
+  readonly reply: TraceRecord | undefined;
+}
+
+/**
+ * Finds a read that reached a node which lacked an acknowledged write, and did not get the old value.
+ *
+ * @param outages only nodes that one of these has struck before count; by default, all do
+ */
+export function heldBackRead(run: SafeRun, outages?: readonly TraceRecord[]): Protection | undefined {
+  const found = requestsOf(run, "read", outages).flatMap((request) => outdated(run, request) ?? []);
+  return found.toSorted((a, b) => b.danger - a.danger)[0];
+}
+
+/** Finds a write that reached a leader whose messages no longer got to its successor, and that it did not acknowledge. */
+export function heldBackWrite(run: SafeRun, outages: readonly TraceRecord[]): Protection | undefined {
+  for (const { operation, arrival, reply } of requestsOf(run, "write", outages)) {
+    const { host, time } = arrival;
+    if (reply?.data["outcome"] === "ok" || (operation.outcome === "ok" && operation.node === host)) continue;
+    const lineage = run.lineageOf({ space: "register", key: operation.key ?? "" });
+    const [group] = lineage.holdings.filter((each) => each.host === host).map((each) => each.group);
+    const takeover = recordsIn(run, time, Infinity).find((each) => isTakeover(each) && each.data["group"] === group);
+    if (takeover === undefined || takeover.host === host || !stillLeads(run, { host, group }, time)) continue;
+    const lost = lostMessage(run, arrival, takeover.host, takeover.time);
+    if (lost.length === 0) continue;
+    return {
+      title: told("title-write-held-back"),
+      clues: [
+        ...faultClues(run, [host], time, time, Weight.ESSENTIAL).slice(0, 1),
+        ...clueAt(arrival, Weight.ESSENTIAL),
+        ...lost.map((clue) => ({ ...clue, protects: true })),
+        ...clueAt(takeover, Weight.ESSENTIAL),
+        ...clueAt(reply, Weight.IMPORTANT),
+        ...clueAt(endOf(run, operation), Weight.ESSENTIAL),
+      ],
+      why: told("held-back-write", { host, key: lineage.place.key, successor: takeover.host }),
+      keys: [lineage.place.key],
+    };
+  }
+  return undefined;
+}
+
+/** Tells what became of a read if its node had an older value than the last acknowledged one. */
+function outdated(run: SafeRun, { operation: read, arrival, reply }: Request) {
+  const { host, index, time } = arrival;
+  const lineage = run.lineageOf({ space: "register", key: read.key ?? "" });
+  const change = lineage.changes.findLast(({ outcome, completed }) => outcome === "ok" && completed <= read.invoked);
+  const version = change && lineage.versionBy(change);
+  if (change === undefined || version?.record === undefined) return undefined;
+  const replica = { host, group: replicaOf(version.record).group };
+  const own = lineage.holdings.filter((each) => each.host === host);
+  const held = own.findLast(({ record }) => record.index < index);
+  const old = held?.version ?? lineage.root;
+  const leads = stillLeads(run, replica, time);
+  // A node that never stores the key is no replica of it, and a replica of a shared disk reads what another has stored.
+  const isReplica = own.length > 0 && own.every(({ group }) => group === replica.group);
+  if (!isReplica || (run.machines.disks.length > 0 && !leads)) return undefined;
+  if (old.value === version.value || !ancestorsOf(version).includes(old)) return undefined;
+  const [seen] = observationsOf(read);
+  const answer = seen && lineage.versionSeen(read, seen);
+  if (read.outcome === "ok" && (answer === undefined || !includes(answer, change))) return undefined;
+  const end = endOf(run, read);
+  const caughtUp = own.find((each) => each.record.index > index && each.version === answer);
+  const waited = read.outcome === "ok" && read.node === host ? caughtUp : undefined;
+  const hasAnswered = reply?.data["outcome"] === "ok" || (read.outcome === "ok" && read.node === host);
+  if (end === undefined || read.returned === undefined || (hasAnswered && waited === undefined)) return undefined;
+  const { key } = lineage.place;
+  const params = { host, key, old: valueOf(lineage, old), value: valueOf(lineage, version), writer: change.node ?? "" };
+  const asked: Clue = {
+    record: arrival,
+    weight: Weight.ESSENTIAL,
+    message: told("while-old", params, { event: eventAt(arrival) }),
+  };
+  const [action] = waited ? holdingClue(lineage, waited, Weight.ESSENTIAL) : clueAt(reply, Weight.ESSENTIAL);
+  const isInTime = action !== undefined && action.record.index < end.index;
+  const successor = recordsIn(run, 0, time).findLast(
+    (each) => isTakeover(each) && each.data["group"] === replica.group,
+  );
+  const isDeposed = leads && successor !== undefined && successor.host !== host;
+  const result =
+    waited !== undefined
+      ? told("held-back-waited", { wait: waited.record.time - time, got: valueOf(lineage, waited.version) })
+      : answer === undefined
+        ? told("held-back-failed", { code: read.error ?? "" })
+        : told("held-back-elsewhere", { node: read.node ?? "", got: valueOf(lineage, answer) });
+  return {
+    // That a follower sends a client on to the leader says least about a design.
+    danger: isDeposed ? 2 : waited !== undefined || reply === undefined ? 1 : 0,
+    title: told(isDeposed ? "title-deposed-held-back" : "title-read-held-back"),
+    clues: [
+      ...faultClues(run, [host], version.record.time, time, Weight.IMPORTANT).slice(0, 1),
+      ...clueAt(isDeposed ? successor : undefined, Weight.ESSENTIAL),
+      ...operationClue(run, change, Weight.ESSENTIAL),
+      ...(isInTime ? [asked, { ...action, protects: true }] : [{ ...asked, protects: true }]),
+      ...clueAt(end, Weight.ESSENTIAL),
+    ],
+    why: told("held-back-read", params, { result }),
+    keys: [key],
+  };
+}
+
+/** Returns the first requests of a kind, each time that one reached a node. */
+function requestsOf(run: SafeRun, op: "read" | "write", outages?: readonly TraceRecord[]): Request[] {
+  const requests: Request[] = [];
+  const keys = new Set<string | undefined>();
+  for (const operation of run.operations) {
+    const { invoked, returned, key } = operation;
+    if (operation.op !== op || returned === undefined || (keys.size >= MAX_TRIED && !keys.has(key))) continue;
+    const during = recordsIn(run, invoked, returned.time);
+    const client = traceOfCall(operation, during)?.host;
+    // A sharded design appends the group to the name.
+    const isAbout = ({ data }: TraceRecord): boolean => `${String(data["name"])} `.startsWith(`${op} ${key ?? ""} `);
+    for (const arrival of during) {
+      const { host, index, data } = arrival;
+      if (data.kind !== "message-delivered" || data["from"] !== client || !isAbout(arrival)) continue;
+      if (outages?.some((outage) => outage.host === host && outage.index < index) === false) continue;
+      // The reply may come after the client has given up.
+      const reply = firstAfter(run, index, (each) => each.host === host && each.data["to"] === client && isAbout(each));
+      keys.add(key);
+      requests.push({ operation, arrival, reply });
+    }
+  }
+  return requests;
+}
+
+function firstAfter(run: SafeRun, index: number, fits: (record: TraceRecord) => boolean): TraceRecord | undefined {
+  const { records } = run.trace;
+  for (let at = index + 1; at < records.length; at++) if (fits(records[at] as TraceRecord)) return records[at];
+  return undefined;
+}

@@ -1,0 +1,179 @@
+import { tableName } from "../../../engine/base/file-names.ts";
+import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import { clueAt, faultClues, isDown, isTakeover, told, Weight, type Clue } from "../clues.ts";
+import { replicaOf, type Lineage, type Version } from "../lineage.ts";
+import { effectsOf, isAt, observationsOf } from "../observations.ts";
+import { arrivalsOf, commandsIn } from "../shard-steps.ts";
+import { dropsTable } from "../table-events.ts";
+import { recordsIn } from "../told-run.ts";
+import { holdingClue, operationClue, storeClue, valueOf } from "../value-clues.ts";
+import { MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
+
+/** Follows an acknowledged write through what could have lost it, to a read that returned it. */
+
+/** An acknowledged change, and the version that it produced. */
+interface Written {
+  readonly change: RecordedOperation;
+  readonly lineage: Lineage;
+  readonly version: Version;
+  /** Where the version was stored first. */
+  readonly first: TraceRecord;
+}
+
+/** Finds a write that a node had acknowledged when one of the faults struck it, and that a read returned afterwards. */
+export function keptThrough(run: SafeRun, faults: readonly TraceRecord[]): Protection | undefined {
+  let tried = 0;
+  for (const fault of faults) {
+    const acknowledged = changesUntil(run, fault.time).filter(({ node }) => node === fault.host);
+    for (const change of acknowledged) {
+      if (++tried > MAX_TRIED) return undefined;
+      const written = writtenBy(run, change);
+      const found = written && survival(run, written, fault);
+      if (found !== undefined) return found;
+    }
+  }
+  return undefined;
+}
+
+/** Finds a write that one group had acknowledged, and that a read returned after its key had moved to another. */
+export function keptInMove(run: SafeRun): Protection | undefined {
+  const commands = commandsIn(run.trace.records);
+  const moved = commands.find(({ data }) => data.kind === "shard-hand-over" && data["group"] === data["owner"]);
+  for (const change of changesUntil(run, moved?.time ?? 0).slice(0, MAX_TRIED)) {
+    const written = writtenBy(run, change);
+    if (written === undefined) continue;
+    const { lineage, version, first } = written;
+    const { group } = replicaOf(first);
+    const arrival = arrivalsOf(commands, lineage.place.key).find(({ index }) => index > first.index);
+    const other = arrival?.data["group"];
+    const copy = lineage.holdings.find((each) => each.version === version && each.group === other);
+    const [read] = arrival === undefined ? [] : readsOf(run, written, arrival.time);
+    if (arrival === undefined || copy === undefined || read === undefined || other === group) continue;
+    const steps = [
+      ...holdingClue(lineage, copy, Weight.ESSENTIAL).map((clue) => ({ ...clue, protects: true })),
+      ...clueAt(arrival, Weight.ESSENTIAL),
+    ];
+    return protection(run, written, read, "moved", steps, { group: String(group), other: String(other) });
+  }
+  return undefined;
+}
+
+/** Finds a write that a read returned after a compaction had replaced the table to which it had been flushed. */
+export function keptInCompaction(run: SafeRun): Protection | undefined {
+  const changes = run.operations.filter(({ op, outcome }) => op === "write" && outcome === "ok");
+  for (const written of changes.slice(-MAX_TRIED).flatMap((change) => writtenBy(run, change) ?? [])) {
+    const read = readsOf(run, written, 0).at(-1);
+    const stored = written.lineage.holdings.findLast(
+      ({ host, version, how }) => host === read?.node && version === written.version && how === "stored",
+    )?.record;
+    if (read === undefined || stored === undefined) continue;
+    const own = recordsIn(run, stored.time, read.invoked).filter(
+      ({ host, data }) => host === stored.host && data["database"] === stored.data["database"],
+    );
+    // After a restart, the same number may belong to another write.
+    const later = own.filter(({ incarnation }) => incarnation === stored.incarnation);
+    const installed = later.filter(({ data }) => data.kind === "version-installed");
+    const flush = installed.find(({ data }) => Number(data["flushed"]) >= Number(stored.data["sequence"]));
+    const table = String(flush?.data["added"]);
+    const replaced = installed.find(({ data }) => dropsTable(data, table));
+    const file = tableName(Number(table));
+    const deleted = later.find(({ data }) => data.kind === "file-deleted" && data["file"] === file);
+    if (flush === undefined || replaced === undefined || deleted === undefined) continue;
+    const params = { host: stored.host, deleter: stored.host, file, key: written.lineage.place.key };
+    const steps = [
+      ...clueAt(flush, Weight.ESSENTIAL, told("flushed-to", params)),
+      { record: replaced, weight: Weight.ESSENTIAL, message: told("table-replaced", params), protects: true },
+      ...clueAt(deleted, Weight.ESSENTIAL),
+    ];
+    return protection(run, written, read, "compacted", steps, params);
+  }
+  return undefined;
+}
+
+/** Tells how a write got past a fault: with a successor, with a restart, or because the node was left alone. */
+function survival(run: SafeRun, written: Written, fault: TraceRecord): Protection | undefined {
+  const { lineage, version, first } = written;
+  const { group } = replicaOf(first);
+  const later = recordsIn(run, fault.time, Infinity).filter(({ index }) => index > fault.index);
+  const own = later.filter(({ host }) => host === fault.host);
+  const takeover = later.find((record) => isTakeover(record) && record.data["group"] === group);
+  const struck = faultClues(run, [fault.host], fault.time, fault.time, Weight.ESSENTIAL).filter(
+    ({ record }) => record.time === fault.time,
+  );
+  const params = { value: valueOf(lineage, version), key: lineage.place.key };
+  const readFrom = ({ host, time }: TraceRecord) => readsOf(run, written, time).find(({ node }) => node === host);
+  if (takeover !== undefined && takeover.host !== fault.host) {
+    const read = readFrom(takeover);
+    const copy = lineage.holdings.find((each) => each.version === version && each.host === takeover.host);
+    const step = { record: takeover, weight: Weight.ESSENTIAL, protects: true };
+    const steps = [...struck, step, ...holdingClue(lineage, copy, Weight.IMPORTANT)];
+    return read && protection(run, written, read, "taken-over", steps, { successor: takeover.host });
+  }
+  const back = own.find(({ data }) =>
+    isDown(fault) ? data.kind === "host-started" : data.kind === "fault-ended" && data["fault"] === fault.data["fault"],
+  );
+  const read = back && readFrom(back);
+  if (back === undefined || read === undefined) return undefined;
+  if (!isDown(fault)) {
+    const step = { record: back, weight: Weight.ESSENTIAL, protects: true };
+    return protection(run, written, read, "outlasted", [...struck, step]);
+  }
+  const regained = own.filter(({ index, time }) => index > back.index && time <= read.completed);
+  const replayed = regained.findLast(
+    ({ data }) => data.kind === "key-replayed" && data["key"] === params.key && data["value"] === version.value,
+  );
+  const again = lineage.holdings.find((each) => each.version === version && regained.includes(each.record));
+  const [found] = [...clueAt(replayed, Weight.ESSENTIAL), ...holdingClue(lineage, again, Weight.ESSENTIAL)];
+  const restart = { record: back, weight: Weight.ESSENTIAL };
+  const steps = found === undefined ? [{ ...restart, protects: true }] : [restart, { ...found, protects: true }];
+  return protection(run, written, read, replayed === undefined ? "restarted" : "replayed", [...struck, ...steps]);
+}
+
+function protection(
+  run: SafeRun,
+  { change, lineage, version }: Written,
+  read: RecordedOperation,
+  how: "taken-over" | "restarted" | "replayed" | "outlasted" | "moved" | "compacted",
+  steps: readonly Clue[],
+  more: Readonly<Record<string, string>> = {},
+): Protection {
+  const { key } = lineage.place;
+  const params = { key, value: valueOf(lineage, version), writer: change.node ?? "", ...more };
+  return {
+    title: told(`title-kept-${how === "replayed" ? "restarted" : how}`),
+    clues: [
+      ...storeClue(lineage, version, Weight.IMPORTANT),
+      ...operationClue(run, change, Weight.ESSENTIAL),
+      ...steps,
+      ...operationClue(run, read, Weight.ESSENTIAL),
+    ],
+    why: told(`kept-${how}`, params),
+    keys: [key],
+  };
+}
+
+/** Returns the last change of each key that was acknowledged by a time, the latest first: that one is most at risk. */
+function changesUntil({ operations }: SafeRun, time: number): RecordedOperation[] {
+  // That a deleted key is missing afterwards would prove nothing.
+  const done = operations.filter((each) => !each.readOnly && each.outcome === "ok" && each.completed <= time);
+  const last = new Map(done.sort((a, b) => a.completed - b.completed).map((each) => [each.key ?? each.index, each]));
+  return [...last.values()].filter(({ op }) => op !== "delete").sort((a, b) => b.completed - a.completed);
+}
+
+function writtenBy(run: SafeRun, change: RecordedOperation): Written | undefined {
+  const [place] = effectsOf(change);
+  const lineage = place && run.lineageOf(place);
+  const version = lineage?.versionBy(change);
+  return lineage && version?.record && { change, lineage, version, first: version.record };
+}
+
+/** Returns the reads that began at a time or later, and returned exactly the version. */
+function readsOf({ operations }: SafeRun, { lineage, version }: Written, from: number): RecordedOperation[] {
+  return operations.filter(
+    (read) =>
+      read.readOnly &&
+      read.invoked >= from &&
+      observationsOf(read).some((seen) => isAt(seen, lineage.place) && lineage.versionSeen(read, seen) === version),
+  );
+}

@@ -1,0 +1,25 @@
+import type { Message } from "../../../checkers/message.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import { isDown, type Trail } from "../clues.ts";
+import type { Lineage } from "../lineage.ts";
+import type { Place } from "../observations.ts";
+import type { ToldRun } from "../told-run.ts";
+
+/** A moment at which data was at risk, and what the design did about it. One of its clues has `protects`. */
+export interface Protection extends Trail {
+  readonly title: Message;
+  readonly why: Message;
+}
+
+/** A safe run, and the lineages of its keys, which all searches share. */
+export interface SafeRun extends ToldRun {
+  lineageOf(place: Place): Lineage;
+}
+
+/** Following a key reads the whole trace, and a run under load has thousands. A search tries this many operations. */
+export const MAX_TRIED = 60;
+
+/** Whether a record shows that its machine went down, or that a partition struck it. */
+export function isOutage(record: TraceRecord): boolean {
+  return isDown(record) || (record.data.kind === "fault-began" && record.data["fault"] === "partition");
+}

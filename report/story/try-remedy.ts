@@ -1,0 +1,77 @@
+import type { Message } from "../../checkers/message.ts";
+import { conclusionOf } from "../../runs/gaps.ts";
+import type { Harm } from "../../runs/judge/data-outcome.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { runPlanOn, type RunPlanOptions } from "../../runs/run.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { repairsFor, type Repair, type Trouble } from "../../scenarios/remedies.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { told } from "./clues.ts";
+import type { Remedy } from "./story.ts";
+
+/** What further runs of the plan need. */
+export type Runner = Pick<RunPlanOptions, "drain" | "databases">;
+
+/**
+ * Runs the plan on each repair until one cures. A mode that keeps its promises only by allowing the harm is no remedy, and the
+ * result says so.
+ *
+ * @param read the operation that showed the trouble
+ * @returns for a broken promise that nothing cures, the first repair with what came of it
+ */
+export async function tryRemedy(
+  plan: Plan,
+  trouble: Trouble,
+  read: RecordedOperation | undefined,
+  runner: Runner,
+): Promise<Remedy | undefined> {
+  const { harm, finding } = trouble;
+  const failed: Remedy[] = [];
+  for (const repair of repairsFor(plan.topology, trouble)) {
+    const topology = topologyNamed(repair.topology);
+    if (topology === undefined) continue;
+    const remedy = await tried(plan, repair, topology, harm, runner);
+    if (remedy.cures !== true) failed.push(remedy);
+    // A replica that is allowed to lag may have been in time by luck.
+    else if (harm !== "stale-reads" || promisesNewest(topology, read)) {
+      const weaker = failed.find(({ holds, cures }) => holds === true && cures === false);
+      if (weaker === undefined) return remedy;
+      return { ...remedy, result: told("remedy-both", {}, { cure: remedy.result, weaker: weaker.result }) };
+    }
+  }
+  return finding === undefined ? undefined : failed[0];
+}
+
+async function tried(
+  plan: Plan,
+  repair: Repair,
+  topology: Topology,
+  harm: Harm | undefined,
+  runner: Runner,
+): Promise<Remedy> {
+  const report = await runPlanOn(topology, { ...plan, topology: topology.id }, { ...runner, unmeasured: true });
+  const { verdict } = conclusionOf(report);
+  const say = (id: string, named: Readonly<Record<string, Harm>> = {}): Message => {
+    const parts = Object.entries(named).map(([name, each]) => [name, told(`harm-${each}`)] as const);
+    return told(`remedy-${id}`, { topology: topology.id }, Object.fromEntries(parts));
+  };
+  // A plan that tests nothing there proves nothing either way.
+  if (verdict !== "holds" && verdict !== "violated") return { ...repair, result: say("mode") };
+  const holds = verdict === "holds";
+  const { state, harms } = report.data;
+  if (!holds) return { ...repair, holds, cures: false, result: say("fails") };
+  if (harm === undefined) return { ...repair, holds, cures: true, result: say("holds") };
+  if (harms.some((each) => each.harm === harm))
+    return { ...repair, holds, cures: false, result: say("allows", { harm }) };
+  if (state === "untested") return { ...repair, holds, result: say("mode") };
+  const other = harms[0]?.harm;
+  const result = other === undefined ? say("cures", { harm }) : say("cures-but", { harm, other });
+  return { ...repair, holds, cures: true, result };
+}
+
+function promisesNewest({ promises }: Topology, read: RecordedOperation | undefined): boolean {
+  return promises.some(
+    (each) => each.property === "linearizable" && (each.of !== "primary" || read?.role === "primary"),
+  );
+}
