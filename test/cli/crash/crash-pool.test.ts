@@ -31,10 +31,10 @@ function program(name: string, onJob: string): URL {
 const jobs = (count: number): CrashJob[] =>
   Array.from({ length: count }, (_, index) => ({ kind: "rot", workload: "any", seed: index + 1, moments: 1, bits: 1 }));
 
-async function explored(worker: URL, timeout?: number): Promise<{ seeds: number[]; tried: number[] }> {
+async function explored(worker: URL): Promise<{ seeds: number[]; tried: number[] }> {
   const seeds: number[] = [];
   const tried: number[] = [];
-  const pool = new CrashPool({ workers: 2, program: worker, ...(timeout === undefined ? {} : { timeout }) });
+  const pool = new CrashPool({ workers: 2, program: worker });
   await pool.run(jobs(6)[Symbol.iterator](), {
     result: ({ job }) => seeds.push(job.seed),
     progress: (count) => tried.push(count),
@@ -56,11 +56,18 @@ describe("a job that fails ends the exploration, and the error names it", () => 
   test.each([
     ["dies", `process.exit(4);`, "a worker thread ended with code 4"],
     ["refuses", `say({ type: "error", message: "no such workload" });`, "no such workload"],
-    ["hangs", `for (;;);`, "nothing done for 0.4 s: an endless loop"],
   ])("if the worker %s", async (name, fault, reason) => {
     const worker = program(name, `if (job.seed === 3) { ${fault} } else say({ type: "result", result: { job } });`);
-    const exploring = explored(worker, 400);
+    const exploring = explored(worker);
     await expect(exploring).rejects.toThrow(CrashWorkerError);
     await expect(exploring).rejects.toThrow(new RegExp(`^any, seed 3 \\(rot\\): (${reason})`));
+  });
+
+  // No healthy job runs beside it, since a busy machine could make that miss the short timeout too.
+  test("if the worker hangs", async () => {
+    const pool = new CrashPool({ workers: 1, program: program("hangs", `for (;;);`), timeout: 100 });
+    const exploring = pool.run(jobs(3).slice(2).values(), { result: () => undefined, progress: () => undefined });
+    await expect(exploring).rejects.toThrow(CrashWorkerError);
+    await expect(exploring).rejects.toThrow("any, seed 3 (rot): nothing done for 0.1 s: an endless loop");
   });
 });
