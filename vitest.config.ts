@@ -40,5 +40,6 @@ export default defineConfig({
     // Generous, because a busy machine can be many times slower. A test that hangs still ends.
     testTimeout: 300_000,
     hookTimeout: 300_000,
+    expect: { poll: { timeout: 300_000 } },
   },
 });

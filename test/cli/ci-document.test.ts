@@ -52,7 +52,7 @@ function shell(command: string, folder: string): Promise<{ readonly code: number
   });
 }
 
-beforeAll(bundled, 120_000);
+beforeAll(bundled);
 
 describe("docs/ci.md", () => {
   test("its shell commands work one after the other", { tags: ["slow"] }, async () => {

@@ -5,7 +5,7 @@ import { readSuiteReport } from "../../report/suite-report.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { answer, bundled, faultline } from "./support/faultline.ts";
 
-beforeAll(bundled, 120_000);
+beforeAll(bundled);
 
 describe("invalid arguments are answered in one line, with valid ones, and exit code 254", () => {
   test.each([

@@ -8,7 +8,7 @@ import { bundled } from "./support/faultline.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../cli/faultline.js");
 
-beforeAll(bundled, 120_000);
+beforeAll(bundled);
 
 /** Starts an endless run, and sends it SIGTERM twice, like `timeout`, as soon as a seed has finished. */
 async function terminated(file: string) {

@@ -13,7 +13,7 @@ beforeAll(async () => {
   const built = statSync(join(ROOT, "dist/lib/checkers.js"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const sources = ["tooling", ...Object.keys(LAYERS)].filter((folder) => !["cli", "report-ui"].includes(folder));
   if (sources.some((folder) => changedSince(join(ROOT, folder), built))) await buildLibrary();
-}, 120_000);
+});
 
 /** Writes a program inside the package, which can import the package by name like any user. */
 function program(name: string, text: string): string {

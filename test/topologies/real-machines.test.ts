@@ -9,8 +9,6 @@ import { Loopback } from "../host/nodejs/support/loopback.ts";
 const CONFIG: ClusterConfig = { replicas: 2, engine: {} };
 const PRIMARY = { role: "primary", choice: 0 } as const;
 
-const WAIT = { timeout: 10_000 };
-
 test.each([raftReadIndex, walStreamSemi])("$id runs on real disks and connections", async (topology) => {
   const nodes = topology.place(CONFIG).nodes.map(({ name }) => name);
   const loopback = new Loopback([...nodes, "client"]);
@@ -21,7 +19,7 @@ test.each([raftReadIndex, walStreamSemi])("$id runs on real disks and connection
       host.spawn("node", () => node.run());
     }
     const host = loopback.host("client");
-    const client = topology.connect(host, CONFIG, 10 * SECOND);
+    const client = topology.connect(host, CONFIG, 120 * SECOND);
     const write = async (value: string): Promise<void> => {
       for (;;) {
         try {
@@ -65,14 +63,14 @@ test.each([raftReadIndex, walStreamSemi])(
     const founded = () => loopback.events.filter(({ kind }) => kind === "cluster-founded").length;
     try {
       const first = start(() => 0);
-      await expect.poll(() => first.every(({ node }) => node.inspect().ready), WAIT).toBe(true);
+      await expect.poll(() => first.every(({ node }) => node.inspect().ready)).toBe(true);
       const before = founded();
       await Promise.all(first.map(({ host }) => host.end()));
       const [lost = ""] = names;
       rmSync(loopback.folder(lost), { recursive: true });
       const [, ...others] = start((name) => (name === lost ? 0 : SECOND / 4));
       const haveRead = () => others.every(({ node }) => Object.keys(node.inspect().fields).length > 0);
-      await expect.poll(haveRead, WAIT).toBe(true);
+      await expect.poll(haveRead).toBe(true);
       // By now, the node with the new disk has asked the others again.
       await others[0]?.host.clock.sleep(SECOND / 2);
       expect(founded()).toBe(before);

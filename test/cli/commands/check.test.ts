@@ -21,7 +21,7 @@ let folder = "";
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "faultline-check-"));
   await bundled();
-}, 120_000);
+});
 
 afterAll(() => {
   rmSync(folder, { recursive: true });

@@ -3,7 +3,7 @@ import { displayWidth } from "../../../cli/terminal/terminal.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { answer, bundled } from "../support/faultline.ts";
 
-beforeAll(bundled, 120_000);
+beforeAll(bundled);
 
 test(
   "faultline claims lists every claim with its verdict or its evidence, in both languages",

@@ -1,7 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
+import { runCommand } from "../../../cli/run-command.ts";
+import { textTerminal } from "../../../cli/terminal/terminal.ts";
+import { useSteppingClock } from "../../support/stepping-clock.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 
 const EXPLORATION = "crash --workload first-write --bound 4 --workers 1";
@@ -11,7 +14,7 @@ let whole: Awaited<ReturnType<typeof answer>>;
 beforeAll(async () => {
   await bundled();
   whole = await answer(EXPLORATION);
-}, 120_000);
+});
 
 describe("invalid arguments are answered in one line with exit code 254", () => {
   test.each([
@@ -119,8 +122,11 @@ test("an interrupted exploration can be resumed without losing finished work", {
   try {
     const file = join(directory, "saved");
     const words = `${EXPLORATION} --resume ${file}`;
-    const stopped = await faultline(words, "build");
-    expect(stopped.code).toBe(130);
+    // It saves after each job, and is interrupted as soon as it has done so.
+    const user = new AbortController();
+    useSteppingClock(3_600_000, () => existsSync(file) && user.abort());
+    const terminals = { out: textTerminal(), err: textTerminal() };
+    expect(await runCommand(words.split(" "), { ...terminals, interrupted: user.signal })).toBe(130);
     expect(sumsOf((await answer(words)).out)).toBe(sumsOf(whole.out));
   } finally {
     rmSync(directory, { recursive: true });

@@ -19,7 +19,7 @@ let started: Awaited<ReturnType<typeof faultline>>;
 
 beforeAll(async () => {
   started = await faultline(`start --seeds 1 --workers 1 --out ${folder}`);
-}, 300_000);
+});
 
 afterAll(() => {
   rmSync(folder, { recursive: true });

@@ -7,7 +7,7 @@ import { answer, bundled } from "../support/faultline.ts";
 const folder = mkdtempSync(join(tmpdir(), "faultline-cases-"));
 const at = (name: string): string => join(folder, name);
 
-beforeAll(bundled, 120_000);
+beforeAll(bundled);
 
 afterAll(() => {
   rmSync(folder, { recursive: true });

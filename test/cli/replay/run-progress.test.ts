@@ -4,7 +4,7 @@ import { showProgress } from "../../../cli/replay/run-progress.ts";
 import { CLEAR_LINE, textTerminal } from "../../../cli/terminal/terminal.ts";
 import { bundled } from "../support/faultline.ts";
 
-beforeAll(bundled, 120_000);
+beforeAll(bundled);
 
 afterEach(() => {
   vi.useRealTimers();

@@ -10,7 +10,7 @@ import { readSuiteReport } from "../../../report/suite-report.ts";
 import { holding, reportOf, single } from "../../report/support/suite-reports.ts";
 import { bundled, faultline } from "../support/faultline.ts";
 
-beforeAll(bundled, 120_000);
+beforeAll(bundled);
 
 /** Runs the jobs of a suite that need no crash. */
 function explore(bug?: string) {

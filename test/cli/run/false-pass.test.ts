@@ -12,7 +12,7 @@ let files = 0;
 beforeAll(async () => {
   copyFileSync(join(import.meta.dirname, "../fixtures/memory-design.mjs"), at("memory.mjs"));
   await bundled();
-}, 120_000);
+});
 
 afterAll(() => rmSync(folder, { recursive: true }));
 

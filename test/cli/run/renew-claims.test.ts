@@ -10,7 +10,7 @@ import { bundled } from "../support/faultline.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-beforeAll(bundled, 120_000);
+beforeAll(bundled);
 
 function folderWith(files: readonly string[]): string {
   const folder = mkdtempSync(join(tmpdir(), "faultline-renew-"));

@@ -17,6 +17,7 @@ import { deterministicPart, readSuiteReport, type SuiteReport } from "../../../r
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";
 import { suites } from "../../../scenarios/suites.ts";
+import { useSteppingClock } from "../../support/stepping-clock.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 
 const FIXTURES = join(import.meta.dirname, "../fixtures");
@@ -26,7 +27,7 @@ let folder = "";
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "faultline-suite-"));
   await bundled();
-}, 120_000);
+});
 
 afterAll(() => {
   rmSync(folder, { recursive: true });
@@ -183,6 +184,7 @@ describe("reports", () => {
 
 describe("a run ends", () => {
   test("when the time is up", async () => {
+    useSteppingClock(5);
     const words = `run compaction-race --topology single --time 0.2s --workers 2 --reporter json=${at("time.json")}`;
     const { code } = await answer(words);
     const { ended, entries, timings } = read("time.json");

@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { setEnvironmentData } from "node:worker_threads";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { BroadcastChannel, setEnvironmentData } from "node:worker_threads";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
 import { Heartbeat } from "../../../cli/workers/worker-messages.ts";
 import { SeedThread, WorkerPool, WorkerStartError } from "../../../cli/workers/worker-pool.ts";
@@ -21,6 +22,12 @@ afterAll(() => {
 
 const jobs = (count: number) =>
   Array.from({ length: count }, (_, index) => ({ scenario: "any", topology: "any", seed: index + 1 }));
+
+/** Until the test ends, the watchdog looks only when the test lets time pass. */
+function holdWatchdog(): void {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+}
 
 /** A worker that runs no simulation. `onMessage` is the source text that handles a seed. */
 function program(name: string, onMessage: string): URL {
@@ -40,6 +47,10 @@ test(
   async () => {
     const worker = pathToFileURL(await bundleForNode(join(import.meta.dirname, "../looping-worker.ts"), folder));
     const results: SeedResult[] = [];
+    holdWatchdog();
+    const loops = new BroadcastChannel("endless loop");
+    onTestFinished(() => loops.close());
+    loops.onmessage = () => void vi.advanceTimersByTime(1_000);
     const pool = new WorkerPool({ workers: 1, program: worker, timeout: 400 });
     await pool.run(jobs(1), (result) => results.push(result));
     expect(results).toHaveLength(1);
@@ -59,9 +70,9 @@ describe("a run that hangs is repeated", () => {
        appendFileSync(log, "x");
        const attempt = readFileSync(log, "utf8").length;
        const heartbeat = new Int32Array(workerData);
-       heartbeat[${Heartbeat.RUNNING}] = 1;
        heartbeat[${Heartbeat.EVENTS}] = ${hangAfter};
-       if (${hangAfter} !== undefined) for (;;);
+       // Only a thread that hangs is watched, so that a busy machine cannot make another look like one.
+       if ((${hangAfter}) !== undefined) for (heartbeat[${Heartbeat.RUNNING}] = 1; ; );
        parentPort.postMessage({ type: "result", result: { seed: job.seed, verdict: "holds", attempt } });`,
     );
   }
@@ -94,10 +105,17 @@ describe("a run that hangs is repeated", () => {
       "preparing",
       `const heartbeat = new Int32Array(workerData);
        heartbeat[${Heartbeat.RUNNING}] = 1;
-       for (const end = Date.now() + 1000; Date.now() < end;) heartbeat[${Heartbeat.PREPARING}]++;
-       parentPort.postMessage({ type: "result", result: { seed: job.seed, verdict: "holds" } });`,
+       for (;;) Atomics.add(heartbeat, ${Heartbeat.PREPARING}, 1);`,
     );
-    expect(await resultOf(worker)).toEqual({ seed: 1, verdict: "holds" });
+    holdWatchdog();
+    const thread = new SeedThread(worker, 200);
+    const outcome = thread.run(jobs(1)[0]);
+    for (let waited = 0; waited < 1_000; waited += 50) {
+      for (const { steps } = thread; thread.steps === steps;) await nextTurn();
+      vi.advanceTimersByTime(50);
+    }
+    await thread.end();
+    expect(await outcome).toEqual({ kind: "stopped" });
   });
 
   test("and no node is blamed if it does not reach that event the third time", async () => {

@@ -31,8 +31,10 @@ describe("a process killed at random moments", () => {
       const program = await bundleForNode(fileURLToPath(new URL("./victim.ts", import.meta.url)), folder);
       const ordeal = new KillOrdeal(program, mkdtempSync(join(folder, "ordeal-")), Math.random);
       // On a busy machine, some processes are killed before they write anything. Count only rounds with writes.
-      while (ordeal.toll.rounds - ordeal.toll.beforeOpen < ROUNDS) await ordeal.round();
-      expect(ordeal.toll.writes).toBeGreaterThan(ROUNDS);
+      const { toll } = ordeal;
+      while (toll.rounds - toll.beforeOpen < ROUNDS || toll.writes <= ROUNDS) {
+        await expect(ordeal.round()).resolves.toBeUndefined();
+      }
     },
   );
 

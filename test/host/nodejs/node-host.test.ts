@@ -13,6 +13,7 @@ import {
 } from "../../../host/nodejs/node-host.ts";
 import { SystemPorts } from "../../../host/nodejs/system-ports.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { useSteppingClock } from "../../support/stepping-clock.ts";
 import type { TraceEvent } from "../../../host/trace.ts";
 
 const ADDRESSES = { node: { address: "127.0.0.1", ports: new SystemPorts() } };
@@ -44,8 +45,9 @@ const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 
 describe("clock", () => {
   it("counts nanoseconds since the host started, never backwards", () => {
+    const before = performance.now();
     const fresh = createNodeHost({ mounts: {} });
-    expect(fresh.clock.monotonic()).toBeLessThan(SECOND);
+    expect(fresh.clock.monotonic()).toBeLessThanOrEqual((performance.now() - before) * MILLISECOND);
     let last = 0;
     for (let poll = 0; poll < 10_000; poll++) {
       const now = fresh.clock.monotonic();
@@ -56,7 +58,9 @@ describe("clock", () => {
   });
 
   it("returns the wall-clock time in microseconds", () => {
-    expect(Math.abs(host.clock.wall() - Date.now() * 1000)).toBeLessThan(SECOND);
+    const [before, wall, after] = [Date.now(), host.clock.wall(), Date.now()];
+    expect(wall).toBeGreaterThanOrEqual(before * 1000);
+    expect(wall).toBeLessThanOrEqual(after * 1000);
   });
 
   it("never wakes a sleeper early", async () => {
@@ -114,6 +118,7 @@ describe("clock", () => {
 
 describe("cpu", () => {
   it("gives control to the event loop every few milliseconds, and otherwise returns at once", async () => {
+    useSteppingClock(0.01);
     await turn();
     let turns = 0;
     let computing = true;

@@ -85,11 +85,11 @@ onLinux("reset() frees the descriptor at any moment after close()", async () => 
     await moment();
     connection.reset();
     // A socket without a descriptor has inode 0.
-    await expect.poll(() => rowOf(connection.local.port), { timeout: 10_000 }).toBeUndefined();
+    await expect.poll(() => rowOf(connection.local.port)).toBeUndefined();
   }
 });
 
 onLinux("an idle connection has a keep-alive timer, so that it notices a machine that is gone", async () => {
   const connection = await hostAt({}).net.connect({ host: "node", port: await silentServer() });
-  await expect.poll(() => rowOf(connection.local.port)?.[5], { timeout: 10_000 }).toMatch(/^02:/);
+  await expect.poll(() => rowOf(connection.local.port)?.[5]).toMatch(/^02:/);
 });

@@ -91,11 +91,11 @@ describe("the page", () => {
 
   test("gives each state of a run a code that leads back to it, even if others have the same time", async () => {
     const page = open("#m1/abc/failover/single/1/moment");
-    await vi.waitFor(() => expect(page.run.view).toBeDefined());
+    await expect.poll(() => page.run.view).toBeDefined();
     for (const rank of [12, 13, 14]) {
       page.run.view?.moveTo(rank);
       const other = open(`#${page.momentCode("story")}`);
-      await vi.waitFor(() => expect(other.run.view?.cursor.value).toBe(rank));
+      await expect.poll(() => other.run.view?.cursor.value).toBe(rank);
     }
   });
 });

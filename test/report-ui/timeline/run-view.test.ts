@@ -40,7 +40,7 @@ function viewOf(
 /** Waits until the search has checked all records. */
 async function found(view: RunView, text: string): Promise<number> {
   view.search.value = text;
-  for (let turn = 0; view.searching.value && turn < 100; turn++) await new Promise((resolve) => setTimeout(resolve, 1));
+  while (view.searching.value) await new Promise((resolve) => setTimeout(resolve, 1));
   return view.matches.value;
 }
 

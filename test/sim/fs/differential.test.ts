@@ -70,7 +70,7 @@ describe("the virtual disk compared with a real directory", () => {
 
   it(
     `both give the same results and error codes over ${RUNS * SEQUENCES_A_RUN} sequences`,
-    { tags: ["slow"], timeout: 60_000 },
+    { tags: ["slow"] },
     async () => {
       let directories = 0;
       const seed = 20_260_101;
