@@ -3,6 +3,7 @@ import { render, type Language } from "./messages/render.ts";
 
 /** What happened to the data of one run, by the same checks for every design. */
 export interface DataResult {
+  /** "safe", "allowed" (harm that the mode allows), "broken" (a promise) or "untested". */
   readonly state: DataState;
   /** Why the state is "untested". */
   readonly reason?: UntestedReason;
@@ -12,6 +13,7 @@ export interface DataResult {
 
 /** A harm to the data, with one instance of it. */
 export interface HarmResult {
+  /** "lost-writes", "diverged-replicas", "wrong-answers", "failed-reads" or "stale-reads". */
   readonly harm: Harm;
   /** False if the mode promised to prevent it. */
   readonly allowed: boolean;

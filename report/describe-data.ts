@@ -21,7 +21,10 @@ export function dataLabel(data: CountedData | undefined): MessageId {
   return data.state === "safe" ? "data-safe" : data.state === "broken" ? "data-broken" : "data-untested";
 }
 
-/** Says the same as {@link dataLabel} with its reason, such as "3 acknowledged writes were lost, which this mode allows". */
+/**
+ * Says the same as {@link dataLabel} with its reason, such as "3 acknowledged writes were lost, which this mode
+ * allows".
+ */
 export function describeData(data: CountedData | undefined, language: Language): string {
   const say = (id: MessageId): string => render({ id, params: {} }, language);
   if (data === undefined) return say("data-is-unknown");
@@ -36,7 +39,9 @@ export function describeHarm(found: JudgedHarm & { readonly count?: number }, la
   const { harm, allowed, count } = found;
   const id = count === undefined ? `harm-${harm}` : `harm-${harm}-${count === 1 ? "one" : "many"}`;
   const params = { harm: render({ id, params: { count: count ?? 0 } }, language) };
-  return render({ id: allowed ? "data-harm-allowed" : "data-harm-forbidden", params }, language);
+  // The count includes the instances that a promise allows, such as stale reads within a bound.
+  const forbidden = (count ?? 1) > 1 ? "data-harm-forbidden-some" : "data-harm-forbidden";
+  return render({ id: allowed ? "data-harm-allowed" : forbidden, params }, language);
 }
 
 /** Runs of an entry whose data fared alike. */

@@ -6,7 +6,7 @@
  *    machine for each client (`client.ts`), one for the verifier (`verifier.ts`), and the nemesis, which strikes with
  *    faults (`faults/`).
  * 3. The simulation runs through its phases (`phases.ts`). Every operation is recorded (`operation-log.ts`).
- * 4. `judge/` finds what happened to the data and compares it with what the topology promises; `metrics/` measures it.
+ * 4. `judge/` finds what happened to the data and compares it with the promises, and `metrics/` measures the run.
  * 5. {@link runPlanOn} returns all this as a {@link RunReport}. `tally.ts` counts the reports of many seeds.
  * 6. `gaps.ts` decides whether the runs tested anything (`tested.ts`), and `agreement.ts` whether they went as expected.
  */

@@ -62,7 +62,11 @@ const PAGES = [
       {
         title: "Running scenarios and plans",
         from: /./,
-        reached: { "library/test/failure.ts": ["FailureOptions"], "runs/run.ts": ["Verdict"] },
+        reached: {
+          "library/test/failure.ts": ["FailureOptions"],
+          "runs/run.ts": ["Verdict"],
+          "report/data-result.ts": ["DataResult", "HarmResult"],
+        },
       },
     ],
   },

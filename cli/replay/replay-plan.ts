@@ -223,6 +223,7 @@ function printEvents(out: Terminal, { host, from, to }: View, { story, trace, la
 }
 
 function printVerdict(out: Terminal, report: RunReport, finding: Finding | undefined): void {
+  out.write("\n");
   printDataOfRun(out, report.data);
   const more = report.findings.length - 1;
   if (more > 0) printOthers(out, counted("finding", more, out), report, finding);

@@ -20,9 +20,9 @@ import {
 } from "./wording.ts";
 
 /**
- * Writes JUnit XML that Jenkins and most other tools accept. There is one test case for each scenario on each topology (its
- * class), for each unexpected seed, and for each judged claim. Undecided results count as skipped. A test case passes
- * if it is as expected, also with harm to the data, so its output begins with what happened to the data.
+ * Writes JUnit XML that Jenkins and most other tools accept. There is one test case for each scenario on each topology
+ * (its class), for each unexpected seed, and for each judged claim. Undecided results count as skipped. A test case
+ * passes if it is as expected, also with harm to the data, so its output begins with what happened to the data.
  */
 export class JUnitReporter implements Reporter {
   private readonly out: Terminal;

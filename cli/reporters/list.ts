@@ -167,7 +167,8 @@ export class ListReporter implements Reporter {
   }
 
   /**
-   * Says what happened to the data of an entry, and then whether that was expected: on a line of its own if one is too short.
+   * Says what happened to the data of an entry, and then whether that was expected: on a line of its own if one is too
+   * short.
    *
    * @param before what comes first, such as the entry's name
    * @param room the width that the line may take
@@ -252,7 +253,9 @@ export class ListReporter implements Reporter {
     return this.headline(entry, [...drifting, ...bailed], out.width - SPEED_WIDTH);
   }
 
-  /** Prints what happened to the data of all entries. Expected violations have a cross too, so it names the unexpected. */
+  /**
+   * Prints what happened to the data of all entries. Expected violations have a cross too, so it names the unexpected.
+   */
   private overview({ entries }: SuiteReport): void {
     const { out } = this;
     out.write("\n");

@@ -47,7 +47,9 @@ export function agreementText({ agreement, expectation }: SuiteReportEntry, lang
   return `${say(agreement === "missed" ? "run-unexpected" : "run-undecided", {}, language)} · ${expected}`;
 }
 
-/** Returns the state whose mark an entry gets: that of its data, unless the entry needs attention for another reason. */
+/**
+ * Returns the state whose mark an entry gets: that of its data, unless the entry needs attention for another reason.
+ */
 export function markedState({ data, agreement, nondeterministic }: SuiteReportEntry): DataState {
   if (agreement === "missed" || nondeterministic.length > 0) return "broken";
   return agreement === "undecided" && stateOf(data) === "safe" ? "untested" : stateOf(data);

@@ -7,7 +7,6 @@ import { judgeCounts } from "../../runs/agreement.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { activationsOf, type FaultActivation } from "../../runs/faults/fault-report.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
-import type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outcome.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";
@@ -24,18 +23,7 @@ import { describeBriefly, describeFailure, runQuickly, type FailureOptions } fro
 import { KnownPlans, originOf } from "./known-plans.ts";
 import { designNamed, registered, scenarioOf, scenarioAtOnce } from "./subjects.ts";
 
-export type {
-  DataResult,
-  DataState,
-  Design,
-  FindingKind,
-  Harm,
-  HarmResult,
-  UntestedReason,
-  Plan,
-  ScenarioFile,
-  Verdict,
-};
+export type { DataResult, Design, FindingKind, HarmResult, Plan, ScenarioFile, Verdict };
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */
 export type ScenarioGiven = string | ScenarioFile;
@@ -109,7 +97,7 @@ function checkCount(name: string, value: number, min: number): void {
 export interface PlanResult {
   /** What happened to the data. A run that holds may still have lost writes, if its design allows that. */
   readonly data: DataResult;
-  /** Whether the design kept its own promises. "unknown" also if no operation succeeded or no promise applied. "failed": the run could not be judged. */
+  /** "unknown" also if no operation succeeded or no promise applied. "failed": the run could not be judged. */
   readonly verdict: Verdict;
   readonly findings: readonly { readonly kind: FindingKind; readonly text: string }[];
   /** Why the run proves less than it was meant to, for example because none of its faults struck. */

@@ -12,11 +12,6 @@ export const dataEnglish = {
   "harm-failed-reads": "reads fail",
   "harm-stale-reads": "stale reads",
 
-  "data-means-safe": "safe",
-  "data-means-allowed": "harm that the mode allows",
-  "data-means-broken": "broke a promise",
-  "data-means-untested": "untested",
-
   "data-row": "data",
   "data-in-runs": "{text} ({runs})",
   "data-in-runs-from": "{text} ({runs}, smallest seed {seed})",
@@ -34,6 +29,7 @@ export const dataEnglish = {
   "data-is-no-fault": "untested: none of the planned faults struck",
   "data-harm-allowed": "{harm}, which this mode allows",
   "data-harm-forbidden": "{harm}, which this mode promised to prevent",
+  "data-harm-forbidden-some": "{harm}, which breaks a promise of this mode",
 
   "harm-lost-writes-one": "an acknowledged write was lost",
   "harm-lost-writes-many": "{count:count} acknowledged writes were lost",
@@ -70,11 +66,6 @@ export const dataChinese: Readonly<Record<keyof typeof dataEnglish, string>> = {
   "harm-failed-reads": "读取失败",
   "harm-stale-reads": "读到旧值",
 
-  "data-means-safe": "安全",
-  "data-means-allowed": "该模式允许的损害",
-  "data-means-broken": "违反了保证",
-  "data-means-untested": "未测到",
-
   "data-row": "数据",
   "data-in-runs": "{text}（{runs}）",
   "data-in-runs-from": "{text}（{runs}，最小种子 {seed}）",
@@ -92,6 +83,7 @@ export const dataChinese: Readonly<Record<keyof typeof dataEnglish, string>> = {
   "data-is-no-fault": "未测到：计划的故障均未触发",
   "data-harm-allowed": "{harm}，该模式允许这种情况",
   "data-harm-forbidden": "{harm}，而该模式保证不会如此",
+  "data-harm-forbidden-some": "{harm}，违反了该模式的保证",
 
   "harm-lost-writes-one": "丢失了 1 次已确认的写入",
   "harm-lost-writes-many": "丢失了 {count:count} 次已确认的写入",

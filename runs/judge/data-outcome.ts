@@ -1,6 +1,6 @@
 /**
- * What happened to the data of a run. The harms come from its history, by the same checks for every design (`harms.ts`).
- * Only whether a harm is allowed comes from the promises.
+ * What happened to the data of a run. The harms come from its history, by the same checks for every design
+ * (`harms.ts`). Only whether a harm is allowed comes from the promises.
  */
 
 import type { Verdict } from "../run.ts";
@@ -11,7 +11,7 @@ import type { Finding } from "../scenario.ts";
  *
  * - `lost-writes`: an acknowledged change is missing when everything is read at the end.
  * - `diverged-replicas`: two nodes hold different data at the same position.
- * - `wrong-answers`: a value that nobody wrote or that was taken back, or answers that no order of the operations explains.
+ * - `wrong-answers`: a value that nobody wrote or that was taken back, or answers that no order explains.
  * - `failed-reads`: a read failed because a file was missing or damaged. A timeout is no harm to data.
  * - `stale-reads`: a read missed a change that had been acknowledged, or that another read had returned.
  */

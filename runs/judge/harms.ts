@@ -35,7 +35,9 @@ export interface Judged {
   readonly disorder: () => readonly Finding[];
 }
 
-/** The errors with which a node says that its files lack the data. Other errors pass with the fault that causes them. */
+/**
+ * The errors with which a node says that its files lack the data. Other errors pass with the fault that causes them.
+ */
 const MISSING_DATA: ReadonlySet<string> = new Set(["table-missing", "table-stale", "manifest-missing", "corruption"]);
 
 /** The harms that no order of the operations explains. */
@@ -46,7 +48,7 @@ export function findHarms(evidence: Evidence, { registers, findings, disorder }:
   const { operations, time } = evidence;
   const instances = shownByReads(evidence, registers);
   const place = placerOf(instances, operations);
-  // If one of these harms has shown, the search would only find it again.
+  // With one of these harms no order exists, so the search could not tell whether anything else is wrong.
   if (UNORDERED.every((harm) => instances[harm].length === 0)) disorder().forEach(place);
   const forbidden = new Map<Harm, Instance>();
   for (const finding of findings) {
@@ -153,7 +155,9 @@ function findingOfFlaw(flaw: ReadFlaw, operations: readonly RecordedOperation[])
   };
 }
 
-/** A register has one instance however many of its writes are lost; a counter, or all accounts together, count as one. */
+/**
+ * A register has one instance however many of its writes are lost; a counter, or all accounts together, count as one.
+ */
 function countLost(
   lost: readonly Instance[],
   { operations, healing }: Evidence,
@@ -199,7 +203,9 @@ export function harmOf({ kind }: Pick<Finding, "kind">, harms: readonly FoundHar
   );
 }
 
-/** Returns a function that finds the instance that a finding is about. If only the finding proves a harm, it adds one. */
+/**
+ * Returns a function that finds the instance that a finding is about. If only the finding proves a harm, it adds one.
+ */
 function placerOf(
   instances: Instances,
   operations: readonly RecordedOperation[],

@@ -17,7 +17,9 @@ import { epochsOf, withReads } from "./views.ts";
 
 type Scope = Omit<Extract<ModePromise, { readonly property: "linearizable" }>, "property">;
 
-/** Searches for orders that explain the operations of a run. The promises and the harms share the search through all. */
+/**
+ * Searches for orders that explain the operations of a run. The promises and the harms share the search through all.
+ */
 export class OrderSearch {
   private readonly evidence: Evidence;
   private readonly ofAll = new Map<WorkloadKind, CheckResult>();
@@ -41,7 +43,10 @@ export class OrderSearch {
     ];
   }
 
-  /** Finds the operations that no order explains, whatever is promised. A history that no checker can read stays undecided. */
+  /**
+   * Finds the operations that no order explains, whatever is promised. A history that no checker can read stays
+   * undecided.
+   */
   disorderOfAll(undecided: Message[]): Finding[] {
     try {
       return this.disorder({}, undecided);

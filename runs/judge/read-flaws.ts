@@ -1,6 +1,6 @@
 /**
- * Compares each read with the changes around it, without a search. A flaw that is found here is certain: operations that
- * overlap, and changes of unknown outcome, always count in the read's favour.
+ * Compares each read with the changes around it, without a search. A flaw that is found here is certain: operations
+ * that overlap, and changes of unknown outcome, always count in the read's favour.
  */
 
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
@@ -171,8 +171,8 @@ function collectionFlaws(key: string, accesses: readonly Access[]): ReadFlaw[] {
 }
 
 /**
- * A counter or a balance is stale if only leaving out known changes explains it, and foreign if not even that does. A read
- * makes known that at least as much as it returned has been added.
+ * A counter or a balance is stale if only leaving out known changes explains it, and foreign if not even that does. A
+ * read makes known that at least as much as it returned has been added.
  */
 function sumFlaws(key: string, accesses: readonly Access[]): ReadFlaw[] {
   const events = accesses

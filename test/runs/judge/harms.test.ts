@@ -63,7 +63,7 @@ describe.each(WORKLOAD_KINDS)("on random histories of workload %s", (workload) =
         const [lax, strict] = [harmsOf(operations), harmsOf(operations, STRICT)];
         const isOrdered = orderOf(workload, operations).verdict === "valid";
         answers.add(isOrdered);
-        // The checker of accounts compares only totals with earlier reads, so it misses a single balance that goes back.
+        // The checker of accounts misses a single balance that goes back, since it compares only totals.
         if (workload !== "bank" || !isOrdered) expect(lax.length === 0).toBe(isOrdered);
         expect(namesOf(strict)).toEqual(expect.arrayContaining(namesOf(lax)));
         expect(lax.filter(({ allowed }) => !allowed)).toEqual([]);
