@@ -74,6 +74,6 @@ export function syntheticRun(events: number): RunSource {
     violation: records[Math.floor(records.length * 0.6)],
     states: [],
     story: undefined,
-    summary: { outage: undefined, stale: 0, oldest: undefined },
+    summary: { outage: undefined, oldest: undefined },
   };
 }

@@ -57,6 +57,7 @@ export async function carryOut({ subject, wanted, finding }: ToEngineRoom, aroun
   return {
     build: around.build,
     plan,
+    data: report.data,
     verdict,
     fingerprint: report.fingerprint,
     events: report.events,

@@ -5,6 +5,7 @@ import type { CausalGraph } from "../../report/timeline/causality.ts";
 import type { Machines } from "../../report/timeline/lanes.ts";
 import type { StateChange } from "../../report/timeline/moments.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
+import type { DataOutcome } from "../../runs/judge/data-outcome.ts";
 import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
@@ -80,6 +81,7 @@ export interface OutcomeFinding {
 export interface RunOutcome {
   readonly build: string;
   readonly plan: Plan;
+  readonly data: DataOutcome;
   readonly verdict: Verdict;
   readonly fingerprint: string;
   readonly events: number;
@@ -127,8 +129,6 @@ export interface Recording {
 export interface RunSummary {
   /** The longest time in which no write succeeded although clients tried. */
   readonly outage: { readonly from: number; readonly to: number } | undefined;
-  /** The number of reads that returned old data. */
-  readonly stale: number;
   /** The read with the oldest data: how long that had been replaced, and the record of the answer. */
   readonly oldest: { readonly age: number; readonly answer: number | undefined } | undefined;
 }

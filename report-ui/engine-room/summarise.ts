@@ -14,7 +14,6 @@ export function summarise(operations: readonly RecordedOperation[], records: rea
   const read = oldest === undefined ? undefined : operations[oldest.read.index];
   return {
     outage: longestOutageOf(writes),
-    stale: stale.length,
     oldest:
       read === undefined || oldest === undefined
         ? undefined

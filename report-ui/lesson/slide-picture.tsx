@@ -21,7 +21,7 @@ export function SlidePicture({ slide }: { readonly slide: Slide }) {
   // Messages travel on the way to a step. Once it is reached, they would hang in the air and distract from it.
   const isQuiet = moment === at && slide.moment?.event.startsWith("message-") !== true;
   return (
-    <div class={`lesson-picture${zoom === undefined ? "" : " is-zoomed"}`}>
+    <div class={`lesson-picture${zoom === undefined ? "" : " is-zoomed"}`} data-state={run.outcome.data.state}>
       {design && (
         <p class="lesson-design">{page.say("lesson-same-plan", { design: tellIn(language, design.title) })}</p>
       )}

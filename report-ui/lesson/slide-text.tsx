@@ -1,3 +1,4 @@
+import { DataSentence } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import type { Lesson, LessonText } from "./lesson.ts";
@@ -66,6 +67,9 @@ export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
           <h2 class="lesson-question">
             {page.say("lesson-answer", { letter: letterOf(right), answer: tell(right.text) })}
           </h2>
+          <p class="lesson-data">
+            <DataSentence data={slide.run.outcome.data} />
+          </p>
           {paragraphs(lesson.explanation)}
           <p class="lesson-rule">
             <b>{page.say("lesson-rule")}</b> {tell(lesson.rule)}

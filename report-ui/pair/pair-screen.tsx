@@ -5,7 +5,7 @@ import { unpackPlan } from "../../report/plan-code.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import { RunSession } from "../run/run-session.ts";
 import { usePage, type Page } from "../shell/page.ts";
-import type { SeedOf } from "../shell/seed-link.tsx";
+import type { SeedOf } from "../shell/links.ts";
 import { Playback } from "../picture/playback.ts";
 import { PairedRun } from "./paired-run.tsx";
 import { pairingOf } from "./pairing.ts";
@@ -56,10 +56,12 @@ export function PairScreen() {
     pairing?.sides.forEach(({ moment }, place) => sessions[place]?.view?.focus(moment));
     return () => playbacks.forEach((playback) => playback.pause());
   }, [pairing]);
-  const isRemedy = one?.outcome.recording?.story?.remedy?.topology === right && other === seed;
+  const remedy = one?.outcome.recording?.story?.remedy;
+  const isRemedy = remedy?.topology === right && other === seed;
   return (
     <article class="pair">
       <h1>{page.say(isRemedy ? "pair-remedy-title" : "pair-title")}</h1>
+      {isRemedy && <p>{page.words(remedy.result)}</p>}
       {pairing !== undefined && (
         <div class="pair-lead">
           <p>{page.say(LEADS[pairing.by])}</p>

@@ -5,10 +5,10 @@ import type { Mark } from "../picture/marks.ts";
 import { Picture } from "../picture/picture.tsx";
 import type { Playback } from "../picture/playback.ts";
 import { Words } from "../picture/words.ts";
-import { nameOf, type RunSession } from "../run/run-session.ts";
+import { nameOf, topicOf, type RunSession } from "../run/run-session.ts";
+import { DataSentence, stateOfStory } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
 import { SeedLink } from "../shell/seed-link.tsx";
-import { VerdictWord } from "../shell/verdict-word.tsx";
 import { marksOf } from "../story/steps.ts";
 import { layOut } from "../timeline/layout.ts";
 import { Overview } from "../timeline/overview.tsx";
@@ -73,14 +73,17 @@ export function PairedRun({
         )}
         {state.is === "done" ? (
           <p>
-            <VerdictWord verdict={state.outcome.verdict} />{" "}
-            {state.outcome.recording?.story?.finding !== undefined && page.words(state.outcome.recording.story.title)}{" "}
+            <DataSentence data={state.outcome.data} />{" "}
             {"plan" in subject ? (
-              <button type="button" class="link" onClick={() => page.show({ subject })}>
+              <button
+                type="button"
+                class="link"
+                onClick={() => page.show({ subject, finding: topicOf(state.outcome) })}
+              >
                 {page.say("pair-open")}
               </button>
             ) : (
-              <SeedLink of={subject} finding={state.outcome.recording?.story?.finding}>
+              <SeedLink of={subject} finding={topicOf(state.outcome)}>
                 {page.say("pair-open")}
               </SeedLink>
             )}
@@ -123,13 +126,13 @@ function Pictured({
   const isWrong = step !== undefined && step.record >= (operation?.invoked ?? moment) && step.record <= moment;
   const before = useMemo(() => operation && film.at(operation.invoked), [film, operation]);
   const marks: Mark[] = isWrong && record ? marksOf(step, record, film.at(moment), (id) => page.say(id), before) : [];
-  const tone = isWrong ? "wrong" : outcome.verdict === "holds" && operation?.outcome === "ok" ? "good" : "look";
+  const tone = isWrong ? "wrong" : outcome.data.state === "safe" && operation?.outcome === "ok" ? "good" : "look";
   if (operation !== undefined && operation.host !== step?.hosts[0]) marks.push({ on: { host: operation.host }, tone });
   const said = isWrong
     ? page.words(step.message)
     : operation && page.say("pair-said", { host: operation.host, operation: new Words(language).operation(operation) });
   return (
-    <div class="paired-picture">
+    <div class="paired-picture" data-state={stateOfStory(story)}>
       <p class={`paired-said is-${tone}`}>
         <time>{formatMoment(records[moment]?.time ?? 0)}</time> {said}
       </p>

@@ -22,11 +22,11 @@ export interface Pairing {
   readonly sides: readonly Side[];
 }
 
-/** Finds where two runs are worth comparing: at the finding of one of them, or else where clients first saw a difference. */
+/** Finds where two runs are worth comparing: at the finding or harm of one of them, or else where clients first saw a difference. */
 export function pairingOf(runs: readonly [Recording, Recording]): Pairing {
-  const [lead, other] =
-    runs[0].story?.finding === undefined && runs[1].story?.finding !== undefined ? [runs[1], runs[0]] : runs;
-  const story = lead.story?.finding === undefined ? undefined : lead.story;
+  const isHarmed = ({ story }: Recording): boolean => (story?.finding ?? story?.harm) !== undefined;
+  const [lead, other] = !isHarmed(runs[0]) && isHarmed(runs[1]) ? [runs[1], runs[0]] : runs;
+  const story = isHarmed(lead) ? lead.story : undefined;
   const [own = [], others = []] = [lead, other].map((run) => indexOf(run).operations);
   const difference = story === undefined ? firstDifference(lead.operations, other.operations) : undefined;
   const differing = difference?.one && traceOfCall(difference.one, lead.records)?.index;

@@ -1,17 +1,16 @@
-import { computed, useComputed } from "@preact/signals";
+import { useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { faultName } from "../../report/messages/render.ts";
 import { fileReplay } from "../../report/replay-command.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { download } from "../shell/download.ts";
-import { planAddress } from "../shell/links.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { deedWords } from "./controls.tsx";
 import type { LiveRun, Take } from "./live-run.ts";
 import { resultsOf, type Request, type Results } from "./results.ts";
 import { savedFile } from "./saved-file.ts";
 import { USER } from "./session-plan.ts";
+import { Verdict } from "./verdict.tsx";
 
 const MAX_REQUESTS = 7;
 
@@ -22,70 +21,13 @@ export function Journal({ live }: { readonly live: LiveRun }) {
   const rank = useComputed(() => Math.floor(live.moment.value)).value;
   return (
     <>
-      <div class="live-verdict">{take !== undefined && <Verdict live={live} take={take} />}</div>
+      <div class="live-verdict">{take !== undefined && <Verdict live={live} outcome={take.outcome} />}</div>
       <div class="live-journal">
         <Acts live={live} results={results} rank={rank} />
         <Answers requests={results?.requests ?? []} rank={rank} />
         {take !== undefined && <Share take={take} isCurrent={!live.isBehind.value} />}
       </div>
     </>
-  );
-}
-
-/** Tells what the checkers have found up to now, and what they find if the reader does nothing more. */
-function Verdict({ live, take: { outcome } }: { readonly live: LiveRun; readonly take: Take }) {
-  const page = usePage();
-  const { findings, verdict, faults, plan, faultsFrom, undecided } = outcome;
-  const hasCome = (time = Infinity): boolean => time <= faultsFrom + live.now.value;
-  // The time changes with each frame, and these hardly ever.
-  const past = useMemo(
-    () => ({
-      found: computed(() => findings.find(({ time }) => hasCome(time))),
-      beyond: computed(() => faults.find((fault) => fault.beyond && hasCome(fault.strike?.from))),
-    }),
-    [outcome],
-  );
-  const [found, beyond] = [past.found.value, past.beyond.value];
-  const shown = found ?? findings[0];
-  const hasMeddled = faults.some(
-    ({ planned: { fault }, fate }) =>
-      fault.kind === "operator" &&
-      (fault.action === "promote-anyway" || (fault.action === "promote" && fate !== "fired")),
-  );
-  const isUndecided = verdict === "unknown" || verdict === "failed";
-  const tone = found !== undefined && verdict === "violated" ? "bad" : (beyond ?? shown) || isUndecided ? "warn" : "ok";
-  const title =
-    found !== undefined
-      ? page.say(verdict === "excused" ? "playground-excused" : "playground-violated", {
-          finding: page.words(found.title),
-        })
-      : page.say(beyond ? "playground-beyond" : isUndecided ? "playground-undecided" : "playground-holds");
-  return (
-    <section class={`is-${tone}`} data-verdict={verdict}>
-      <h2 aria-live="polite">
-        <span aria-hidden="true">{{ ok: "✔", warn: "△", bad: "✘" }[tone]}</span> {title}
-      </h2>
-      {found !== undefined && <p>{page.words(found.message)}</p>}
-      {beyond !== undefined && (
-        <p>{page.say("playground-beyond-why", { fault: faultName(beyond.planned.fault.kind, page.language.value) })}</p>
-      )}
-      {isUndecided && undecided[0] !== undefined && <p>{page.words(undecided[0])}</p>}
-      {found === undefined && shown !== undefined && (
-        <p>{page.say("playground-ahead", { finding: page.words(shown.title) })}</p>
-      )}
-      {shown !== undefined && hasMeddled && <p>{page.say("playground-meddled")}</p>}
-      {shown === undefined && tone === "ok" && <p>{page.say("playground-holds-ahead")}</p>}
-      <a
-        href={planAddress(plan)}
-        onClick={(event) => {
-          // A long plan does not fit into an address.
-          event.preventDefault();
-          page.show({ subject: { plan }, finding: shown?.kind });
-        }}
-      >
-        {page.say(shown === undefined ? "playground-checked" : "playground-story")} →
-      </a>
-    </section>
   );
 }
 
@@ -141,7 +83,7 @@ function Acts({
 
 function replyWords(reply: TraceRecord | undefined, rank: number, page: Page) {
   if (reply === undefined || reply.index > rank) return <span class="faint">{page.say("playground-under-way")}</span>;
-  if (reply.data.kind === "operator-done") return <span class="ok">✔ {page.say("playground-done")}</span>;
+  if (reply.data.kind === "operator-done") return <span class="faint">✔ {page.say("playground-done")}</span>;
   return (
     <span class="warn" title={String(reply.data["reason"])}>
       ✘ {page.say("playground-refused", { code: String(reply.data["code"]) })}
@@ -181,9 +123,10 @@ function Answer({ request, rank }: { readonly request: Request | undefined; read
   if (outcome === "failed" || (outcome !== "ok" && reads))
     return <span class="warn">✘ {page.say("playground-request-failed", { code })}</span>;
   if (outcome !== "ok") return <span class="warn">? {page.say("playground-unknown", { code })}</span>;
-  if (!reads) return <span class="ok">✔ {page.say("playground-acknowledged", { node })}</span>;
+  // An acknowledged write may still be lost, so it is not green.
+  if (!reads) return <span class="faint">✔ {page.say("playground-acknowledged", { node })}</span>;
   return (
-    <span class={isStale ? "bad" : "ok"}>
+    <span class={isStale ? "is-stale" : undefined}>
       → {page.say(isStale ? "playground-stale" : "playground-found", { value, node })}
     </span>
   );

@@ -60,15 +60,18 @@ function clientsOf({ acts, until }: Session): ClientPlan[] {
   ];
 }
 
-/** Writes the keys a and b in turn, and reads after every second write. */
+/**
+ * Writes a1 and b1, reads a1, writes a2 and b2, and so on. No key is written twice, because a later write would hide the loss of
+ * an earlier one from every check. The two letters make tables overlap, so that compactions have something to merge.
+ */
 function appSteps(acts: readonly Act[], until: Duration): ClientStep[] {
   const times = Array.from({ length: Math.ceil(until / APP_EVERY) }, (_, turn) => turn * APP_EVERY + MILLISECOND);
   return times
     .filter((at) => isBusy(acts.filter((act) => act.at <= at)))
     .map((at, turn): ClientStep => {
-      const round = Math.floor(turn / 3);
-      if (turn % 3 < 2) return { wait: 0, at, operation: write(turn % 3 === 0 ? "a" : "b", round + 1) };
-      return { wait: 0, at, operation: { op: "read", key: "a" } };
+      const round = Math.floor(turn / 3) + 1;
+      if (turn % 3 < 2) return { wait: 0, at, operation: write(`${turn % 3 === 0 ? "a" : "b"}${round}`, round) };
+      return { wait: 0, at, operation: { op: "read", key: `a${round}` } };
     });
 }
 

@@ -36,7 +36,7 @@ function viewOf({ records, machines, causes, failure }: RecordedRun, language: R
     record: violation,
     context: records.filter(({ data, index }) => data.kind === "fault-began" && index < failure.record),
   };
-  const summary = { outage: undefined, stale: 0, oldest: undefined };
+  const summary = { outage: undefined, oldest: undefined };
   const graph = causalGraph(causes.length, (event) => causes[event] ?? []);
   const view = new RunView({ records, machines, causes: graph, violation, states: [], story, summary }, language);
   // Programs have no LSM tree.

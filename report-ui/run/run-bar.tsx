@@ -13,7 +13,6 @@ import { download } from "../shell/download.ts";
 import type { RunScreen } from "../../report/timeline/moment-code.ts";
 import { onAnotherDesign, pairAddress } from "../pair/pair-address.ts";
 import { usePage } from "../shell/page.ts";
-import { VerdictWord } from "../shell/verdict-word.tsx";
 import { nameOf, type OpenedRun } from "./run-session.ts";
 import { Shrink } from "./shrink.tsx";
 
@@ -28,9 +27,7 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
     <div class="run-bar">
       {outcome !== undefined && (
         <dl class="run-facts">
-          <Fact name="run-verdict">
-            <VerdictWord verdict={outcome.verdict} />
-          </Fact>
+          <Fact name="run-verdict">{page.say(`run-is-${outcome.verdict}`)}</Fact>
           <Fact name="run-fingerprint">
             <span class="mono">{outcome.fingerprint}</span> <AgreementMark opened={opened} />
           </Fact>
@@ -86,6 +83,7 @@ export function RunWarnings({ opened, outcome }: { readonly opened: OpenedRun; r
   return (
     <>
       <Disagreement opened={opened} />
+      {outcome.verdict === "excused" && <p class="warn">{page.say("told-excused")}</p>}
       {outcome.failure !== undefined && <p class="bad">{outcome.failure}</p>}
       {outcome.verdict === "unknown" &&
         outcome.undecided.map((reason, place) => (

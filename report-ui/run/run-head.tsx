@@ -6,41 +6,44 @@ import type { Plan } from "../../runs/plan.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import { pairAddress } from "../pair/pair-address.ts";
+import { capitalise, DataSentence, DataSign, stateOfStory } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
 import { planChanges } from "./plan-changes.ts";
 import { RunBar, RunWarnings } from "./run-bar.tsx";
 import { nameOf, type OpenedRun } from "./run-session.ts";
 
-/** States the result of a run, names the run, and leads to its screens and details. */
+/** Says what happened to the data of a run, names the run, and leads to its screens and details. */
 export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readonly screen: RunScreen }) {
   const page = usePage();
   const state = page.run.state.value;
   const { scenario, topology, seed } = nameOf(opened.subject);
   const outcome = state.is === "done" ? state.outcome : undefined;
   const story = outcome?.recording?.story;
-  const lost = page.run.view?.source.lostWrites ?? 0;
-  const isBroken = outcome?.verdict === "violated";
-  const others = (outcome?.findings ?? []).filter(
+  const told = stateOfStory(story);
+  const harms = outcome?.data.harms ?? [];
+  const findings = (outcome?.findings ?? []).filter(
     ({ kind }, place, all) => kind !== story?.finding && all.findIndex((other) => other.kind === kind) === place,
   );
-  const title =
-    outcome === undefined
-      ? scenario
-      : isBroken && story !== undefined
-        ? page.words(story.title)
-        : page.say(outcome.verdict === "holds" && lost > 0 ? "told-holds-losing" : `told-${outcome.verdict}`, {
-            count: lost,
-          });
+  // A harm that the mode forbids is among the findings already.
+  const others = [
+    ...findings.map(({ kind, title }) => ({ name: kind, title: page.words(title) })),
+    ...harms
+      .filter(({ harm, allowed }) => allowed && harm !== story?.harm?.harm)
+      .map(({ harm }) => ({ name: harm, title: page.say(`harm-${harm}`) })),
+  ];
   return (
     <header class="run-head">
       <div class="run-title">
         <h1>
-          {outcome !== undefined && (
-            <span class={`verdict-${outcome.verdict}`} aria-hidden="true">
-              {outcome.verdict === "holds" ? "✔" : isBroken ? "✘" : "△"}{" "}
-            </span>
+          {outcome === undefined ? (
+            scenario
+          ) : story === undefined || told === undefined ? (
+            <DataSentence data={outcome.data} />
+          ) : (
+            <>
+              <DataSign state={told} /> {capitalise(page.words(story.title))}
+            </>
           )}
-          {title.charAt(0).toUpperCase() + title.slice(1)}
         </h1>
         {outcome !== undefined && (
           <nav class="run-tabs" aria-label={page.say("run-screens")}>
@@ -52,6 +55,11 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
           </nav>
         )}
       </div>
+      {outcome !== undefined && told !== undefined && (
+        <p>
+          <DataSentence data={outcome.data} />
+        </p>
+      )}
       <div class="run-name" data-design={familyOf(topology)}>
         <span>
           <b>{topology}</b> · {scenario} ·{" "}
@@ -63,9 +71,9 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
         {others.length > 0 && (
           <span class="run-others">
             {page.say("told-also")}
-            {others.map(({ kind, title: other }) => (
-              <a key={kind} href={page.addressOf("story", { finding: kind })}>
-                {page.words(other)}
+            {others.map(({ name, title }) => (
+              <a key={name} href={page.addressOf("story", { finding: name })}>
+                {title}
               </a>
             ))}
           </span>

@@ -22,7 +22,7 @@ export interface OpenedRun {
   readonly known?: KnownRun | undefined;
   /** The run whose plan was changed to get this one. */
   readonly before?: RunSubject | undefined;
-  /** The kind of finding to tell the story of, if the run has it. By default, the one that matters most. */
+  /** The kind of finding, or the harm, to tell the story of, if the run has it. By default, the one that matters most. */
   readonly finding?: string | undefined;
 }
 
@@ -80,7 +80,7 @@ export class RunSession {
   tells(finding: string | undefined): boolean {
     const state = this.state.peek();
     if (finding === this.opened.peek()?.finding) return true;
-    return finding !== undefined && state.is === "done" && state.outcome.recording?.story?.finding === finding;
+    return finding !== undefined && state.is === "done" && topicOf(state.outcome) === finding;
   }
 
   /** Executes a run and replaces the open one with it. */
@@ -131,6 +131,11 @@ export class RunSession {
     this.cause.peek()?.stop();
     this.cause.value = undefined;
   }
+}
+
+/** Returns the kind of finding, or else the harm, by which an address names the story of a run. */
+export function topicOf({ recording }: RunOutcome): string | undefined {
+  return recording?.story?.finding ?? recording?.story?.harm?.harm;
 }
 
 export function sameSubject(one: RunSubject, other: RunSubject): boolean {

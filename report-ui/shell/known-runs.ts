@@ -22,7 +22,9 @@ export function knownRunOf(
   const listed = [
     ...(entry?.runs ?? []),
     ...(entry?.unexpected ?? []),
-    ...(entry?.counts.findings ?? []).map(({ smallestSeed, fingerprint }) => ({ seed: smallestSeed, fingerprint })),
+    ...[...(entry?.counts.findings ?? []), ...(entry?.data?.states ?? []), ...(entry?.data?.harms ?? [])].map(
+      ({ smallestSeed, fingerprint }) => ({ seed: smallestSeed, fingerprint }),
+    ),
   ];
   const found = listed.find((run) => run.seed === seed && run.fingerprint !== "");
   return found === undefined ? undefined : { build: report.build, fingerprint: found.fingerprint };

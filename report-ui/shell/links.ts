@@ -12,7 +12,19 @@ export function figureAddress(figure: FigureId, design: string, settings: Settin
   return formatRoute({ at: "comparison", settings: { ...settings, figure, design } });
 }
 
-/** Returns the address at which a plan runs. */
-export function planAddress(plan: Plan, file?: string): string {
-  return formatRoute({ at: "open-run", screen: "story", run: { plan, file } });
+/** Returns the address at which a plan runs. @param finding the kind of finding, or the harm, whose story to tell */
+export function planAddress(plan: Plan, file?: string, finding?: string): string {
+  return formatRoute({ at: "open-run", screen: "story", run: { plan, file, finding } });
+}
+
+/** The name of a run that can be reproduced from its seed. */
+export interface SeedOf {
+  readonly scenario: string;
+  readonly topology: string;
+  readonly seed: number;
+}
+
+/** Does the same as {@link planAddress} for a seed. @param build that of the page */
+export function seedAddress({ scenario, topology, seed }: SeedOf, build: string, finding?: string): string {
+  return formatRoute({ at: "moment-code", code: { build, scenario, topology, seed, screen: "story", finding } });
 }

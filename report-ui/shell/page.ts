@@ -9,7 +9,7 @@ import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import type { Engine } from "../engine-room/engine.ts";
-import { nameOf, RunSession, type OpenedRun } from "../run/run-session.ts";
+import { nameOf, RunSession, topicOf, type OpenedRun } from "../run/run-session.ts";
 import { knownRunOf } from "./known-runs.ts";
 import type { MomentCode, RunScreen } from "../../report/timeline/moment-code.ts";
 import type { Preferences, Theme } from "./preferences.ts";
@@ -147,7 +147,7 @@ export class Page {
     const { view } = this.run;
     if (view === undefined) return this.addressOf(screen);
     const state = this.run.state.value;
-    const finding = state.is === "done" ? state.outcome.recording?.story?.finding : undefined;
+    const finding = state.is === "done" ? topicOf(state.outcome) : undefined;
     // Several records can have the same time. The picture shows exactly one of them, whether it is selected or not.
     const selected = screen === "story" ? view.cursor.value : view.selected.value;
     return this.addressOf(screen, { time: timeOf(view.moment, view.records), selected, finding });

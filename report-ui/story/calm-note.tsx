@@ -5,15 +5,13 @@ const STEPS: ReadonlySet<string> = new Set(["operator-done", "operator-step"]);
 
 /** Says what clients noticed of a run without a violation. Each statement leads to the moment that shows it. */
 export function CalmNote({ view }: { readonly view: RunView }) {
-  const { outage, stale, oldest } = view.source.summary;
-  const { lostWrites = 0 } = view.source;
+  const { outage, oldest } = view.source.summary;
   const steps = view.records.filter(({ data }) => STEPS.has(data.kind) && data["step"] !== "waits");
   const outageAt = outage === undefined ? undefined : view.records.findIndex(({ time }) => time >= outage.from);
   return (
     <div class="story-noticed">
       <h2>{view.say("calm-title")}</h2>
       <ul>
-        {lostWrites > 0 && <li class="bad">{view.say("calm-lost", { count: lostWrites })}</li>}
         <Remark
           view={view}
           text={
@@ -23,13 +21,9 @@ export function CalmNote({ view }: { readonly view: RunView }) {
           }
           at={outageAt}
         />
-        <Remark
-          view={view}
-          text={
-            oldest === undefined ? view.say("calm-no-stale") : view.say("calm-stale", { count: stale, age: oldest.age })
-          }
-          at={oldest?.answer}
-        />
+        {oldest !== undefined && (
+          <Remark view={view} text={view.say("calm-stale", { age: oldest.age })} at={oldest.answer} />
+        )}
         {steps.length > 0 && (
           <Remark view={view} text={view.say("calm-steps", { count: steps.length })} at={steps[0]?.index} />
         )}

@@ -75,7 +75,7 @@ export function marksOf(step: StoryStep, { host, data }: TraceRecord, scene: Sce
   if (subject === host && data.kind === "key-stored") on = { host, key: String(data["key"]), ...group };
   else if (subject === host && typeof data["path"] === "string") on = { host, file: data["path"] };
   else if (subject === host && table >= 0) on = { host, table };
-  const marks: Mark[] = [{ on, tone: step.wrong ? "wrong" : "look" }];
+  const marks: Mark[] = [{ on, tone: step.wrong ? "wrong" : step.protects ? "good" : "look" }];
   for (const node of scene.nodes) {
     const isBlamed = step.wrong && (step.hosts.includes(node.host) || node.host === data["node"]);
     const [damage] = node.stores.flatMap((store) => [

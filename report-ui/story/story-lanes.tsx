@@ -243,14 +243,14 @@ function Lanes({
           </g>
         );
       })}
-      {steps.map(({ record, hosts, wrong }, place) => {
+      {steps.map(({ record, hosts, wrong, protects }, place) => {
         const before = steps
           .slice(0, place)
           .filter((other) => other.record === record && other.hosts[0] === hosts[0]).length;
         return (
           <g
             key={place}
-            class={`step-marker${wrong ? " is-wrong" : ""}`}
+            class={`step-marker${wrong ? " is-wrong" : protects ? " is-good" : ""}`}
             transform={`translate(${x(record) + 19 * before},${y(hosts[0])})`}
             onClick={() => onStep(place)}
           >

@@ -3,6 +3,7 @@ import type { Story } from "../../report/story/story.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import type { RunOutcome } from "../engine-room/messages.ts";
 import { onTopology, pairAddress } from "../pair/pair-address.ts";
+import { topicOf } from "../run/run-session.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { claimAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
@@ -27,7 +28,7 @@ export function StoryNotes({
     <div class="story-notes">
       {story !== undefined && (
         <>
-          <h2>{page.say(story.explained ? "told-why" : "told-seen")}</h2>
+          <h2>{page.say(story.safe ? "story-why-safe" : story.explained ? "told-why" : "told-seen")}</h2>
           <p class="story-why">
             {page.words(story.why)}{" "}
             {claim !== undefined && <a href={claimAddress(claim)}>{page.say("told-claim", { claim })}</a>}
@@ -39,14 +40,13 @@ export function StoryNotes({
           <h2>{page.say("told-remedy")}</h2>
           <p>
             {page.words(remedy.message)}{" "}
-            {remedy.holds === false && <span class="warn">{page.say("told-remedy-fails")}</span>}
+            <span class={remedy.cures === true ? undefined : "warn"}>{page.words(remedy.result)}</span>
           </p>
         </>
       )}
       {finding === undefined && (
-        <>
-          <CalmNote view={view} />
-          <h2>{page.say("told-checked")}</h2>
+        <details class="fold" open={story === undefined}>
+          <summary>{page.say("told-checked")}</summary>
           <ul class="story-checked">
             {testedLines(counts, page.language.value).map(({ title, count, text }) => (
               <li key={title}>
@@ -57,11 +57,12 @@ export function StoryNotes({
               </li>
             ))}
           </ul>
-        </>
+          <CalmNote view={view} />
+        </details>
       )}
       <div class="story-actions">
         {remedy !== undefined && subject !== undefined && (
-          <a class="button primary" href={pairAddress(subject, onTopology(subject, remedy.topology), finding)}>
+          <a class="button primary" href={pairAddress(subject, onTopology(subject, remedy.topology), topicOf(outcome))}>
             {page.say("told-with-remedy")}
           </a>
         )}

@@ -8,6 +8,7 @@ import { decisiveStep, type StoryStep } from "../../report/story/story.ts";
 import type { Recording, RunOutcome } from "../engine-room/messages.ts";
 import { Picture, PictureLegend } from "../picture/picture.tsx";
 import { Playback } from "../picture/playback.ts";
+import { stateOfStory } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
 import type { RunView } from "../timeline/run-view.ts";
 import { focusOf, marksOf, operationOf, stepsOf } from "./steps.ts";
@@ -114,7 +115,7 @@ export function StoryScreen({ view, outcome }: { readonly view: RunView; readonl
       : Math.max(PICTURE.min, Math.min(PICTURE.max, innerHeight - top - FRAME - lanesHeight(lanes.length)));
   const { topology } = outcome.plan;
   const play = (): void => {
-    const from = current + 1 < steps.length && step?.wrong !== true ? current + 1 : 0;
+    const from = current + 1 < steps.length && step !== decisiveStep(story) ? current + 1 : 0;
     playback.speed = steps.length > 0 && !showsAll ? 1 : FAST;
     if (steps.length > 0 && !showsAll)
       playback.tour(
@@ -128,7 +129,14 @@ export function StoryScreen({ view, outcome }: { readonly view: RunView; readonl
   };
   const isPlaying = playback.playing.value;
   return (
-    <section ref={section} class="story" data-design={familyOf(topology)} aria-label={page.say("story-title")}>
+    <section
+      ref={section}
+      class="story"
+      data-design={familyOf(topology)}
+      data-state={stateOfStory(story)}
+      data-harm={story?.harm?.harm}
+      aria-label={page.say("story-title")}
+    >
       <div class="story-stage">
         <div class="story-controls">
           <button type="button" aria-label={page.say("told-previous")} onClick={() => goBy(-1)}>
@@ -202,8 +210,8 @@ function Steps({
   const page = usePage();
   return (
     <ol class="story-steps" aria-label={page.say("told-steps")}>
-      {steps.map(({ message, wrong, label, hosts }, place) => (
-        <li key={place} class={wrong ? "is-wrong" : undefined}>
+      {steps.map(({ message, wrong, protects, label, hosts }, place) => (
+        <li key={place} class={wrong ? "is-wrong" : protects ? "is-good" : undefined}>
           <button type="button" aria-current={place === current ? "step" : undefined} onClick={() => goTo(place)}>
             <span class="step-number">{place + 1}</span>
             <span>
@@ -211,6 +219,7 @@ function Steps({
               {!isTold && <b>{hosts[0]} </b>}
               {page.words(message)}
               {wrong && <span class="hidden-text"> ({page.say("told-wrong")})</span>}
+              {protects && <span class="hidden-text"> ({page.say("told-protects")})</span>}
             </span>
           </button>
         </li>

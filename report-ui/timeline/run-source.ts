@@ -1,5 +1,4 @@
 import type { Message } from "../../checkers/message.ts";
-import { sumOf } from "../../evaluation/trial.ts";
 import { decisiveStep } from "../../report/story/story.ts";
 import type { StateChange } from "../../report/timeline/moments.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
@@ -13,14 +12,14 @@ export interface RunSource extends Shown {
   /** What the run shows; undefined if there is nothing to point out. */
   readonly story: Story | undefined;
   readonly summary: RunSummary;
-  /** Acknowledged writes that were missing at the end. That is no violation if the design does not promise to keep them. */
-  readonly lostWrites?: number;
 }
 
 /** Summarises what a run shows in one sentence, with the records that it refers to. */
 export interface Story {
-  /** The title of the finding; undefined if nothing is wrong and the run only illustrates something. */
+  /** The title of the finding or the harm; undefined if nothing is wrong. */
   readonly title: Message | undefined;
+  /** Whether it is about a harm that the mode allows. */
+  readonly isAllowed?: boolean;
   readonly claim: string | undefined;
   readonly message: Message;
   /** The record that shows the finding. */
@@ -31,10 +30,11 @@ export interface Story {
 
 /** Converts a worker's recording for the screens. */
 export function runSourceOf(recording: Recording): RunSource {
-  const { records, causes, machines, states, story: told, summary, metrics } = recording;
+  const { records, causes, machines, states, story: told, summary } = recording;
   const decisive = decisiveStep(told);
   const story = told && {
-    title: told.finding && told.title,
+    title: decisive?.wrong === true || told.finding !== undefined ? told.title : undefined,
+    isAllowed: told.harm?.allowed === true,
     claim: told.claim,
     message: told.why,
     record: records[decisive?.record ?? -1],
@@ -48,6 +48,5 @@ export function runSourceOf(recording: Recording): RunSource {
     violation: story?.title === undefined ? undefined : story.record,
     story,
     summary,
-    lostWrites: sumOf(metrics, "lost-writes"),
   };
 }

@@ -1,4 +1,5 @@
 import { useSignal } from "@preact/signals";
+import { DATA_MARKS } from "../../report/describe-data.ts";
 import { formatMoment } from "../../report/format.ts";
 import { render } from "../../report/messages/render.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
@@ -13,13 +14,17 @@ const LATEST_EVENTS = 6;
 export function ViolationNote({ view }: { readonly view: RunView }) {
   const { story } = view.source;
   if (story === undefined) return null;
-  const { title, claim, message, record, context } = story;
+  const { title, isAllowed = false, claim, message, record, context } = story;
   const language = view.language.value;
   return (
-    <div class={title === undefined ? "violation harmless" : "violation"} role="note">
+    <div
+      class={title === undefined ? "violation harmless" : "violation"}
+      data-state={isAllowed ? "allowed" : undefined}
+      role="note"
+    >
       <p class="violation-title">
         <span class="violation-sign" aria-hidden="true">
-          {title === undefined ? "◆" : "✘"}
+          {title === undefined ? "◆" : DATA_MARKS[isAllowed ? "allowed" : "broken"]}
         </span>
         <strong>{title === undefined ? view.say("timeline-illustrates") : render(title, language)}</strong>
         {claim === undefined ? null : <span class="violation-claim">{claim}</span>}

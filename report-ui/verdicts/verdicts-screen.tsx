@@ -1,8 +1,10 @@
 import { useMemo } from "preact/hooks";
 import { consistencyOf } from "../../report/comparison/compare.ts";
 import { designOf } from "../../report/comparison/grades.ts";
+import { DATA_MARKS, dataLabel, dataRows, stateOf } from "../../report/describe-data.ts";
 import { testedText } from "../../report/describe-tested.ts";
 import { scenarioSummary } from "../../report/messages/catalogue.ts";
+import type { MessageId } from "../../report/messages/english.ts";
 import { grouped, scenarioGroupOf, type ScenarioGroup } from "../../report/scenario-groups.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import {
@@ -17,6 +19,7 @@ import {
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
 import type { OpenedRun } from "../run/run-session.ts";
+import { DataSign } from "../shell/data-words.tsx";
 import { keptRun, knownRunOf } from "../shell/known-runs.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { ModeName, TopologyName } from "../shell/topology-name.tsx";
@@ -24,19 +27,10 @@ import { ScenarioList } from "./scenario-list.tsx";
 import { ShortFailures } from "./short-failures.tsx";
 import "./verdicts.css";
 
-const SIGNS: Readonly<Record<MatrixCell["verdict"], string>> = {
-  holds: "✔",
-  violated: "✘",
-  excused: "○",
-  unknown: "?",
-  failed: "!",
-  "not-run": "–",
-};
-
 /** With more scenarios than this, each has a row and not a column. */
 const MAX_COLUMNS = 6;
 
-/** Shows which designs survive which scenarios. Each cell leads to the run of a seed. */
+/** Shows what happened to the data of each mode in each scenario. Each cell leads to the run of a seed. */
 export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
   const page = usePage();
   const { show, text = "" } = page.settings;
@@ -239,30 +233,42 @@ function Cell({
 }) {
   const page = usePage();
   if (cell === undefined) return <span class="hidden-text">{page.say("matrix-no-cell")}</span>;
-  const { verdict, count, entry, seed, shows } = cell;
-  const opened = runOf(page, row, topology, seed);
+  const { verdict, count, entry, shows } = cell;
+  const { data } = entry;
   const { broken } = consistencyOf(entry);
-  const word = page.say(verdict === "not-run" ? "matrix-not-run" : `run-is-${verdict}`);
+  // An older report records no outcome, but a violation in it is a broken promise all the same.
+  const state = verdict === "violated" ? "broken" : stateOf(data);
+  const seed = shows ? cell.seed : (data?.smallestSeed ?? cell.seed);
+  const runs = shows || data === undefined ? count : data.runs;
+  const opened = runOf(page, row, topology, seed);
+  const language = page.language.value;
+  const { seeds } = entry.counts;
+  const outcomes = dataRows(data, seeds, language).map(
+    (each) => `${DATA_MARKS[each.state]} ${each.text} (${page.say("matrix-count", { count: each.runs, seeds })})`,
+  );
   return (
     <button
       type="button"
-      class={`matrix-cell verdict-${verdict}`}
-      title={testedText(entry.counts, page.language.value).join("\n")}
+      class="matrix-cell"
+      data-state={state}
+      title={[...outcomes, ...testedText(entry.counts, language)].join("\n")}
       disabled={opened === undefined || verdict === "not-run"}
       onClick={() => {
-        if (opened !== undefined) page.show({ ...opened, finding: broken?.kind });
+        if (opened !== undefined) page.show({ ...opened, finding: broken?.kind ?? data?.harm });
       }}
     >
-      <span class="verdict">
-        <span aria-hidden="true">{SIGNS[verdict]}</span> {word}
-      </span>
+      <b class="matrix-data">
+        <DataSign state={state} /> {page.say(labelOf(cell))}
+      </b>
       <span class="matrix-count figures">
-        {count === entry.counts.seeds && verdict === "holds"
-          ? page.say("matrix-all", { seeds: entry.counts.seeds })
-          : page.say("matrix-count", { count, seeds: entry.counts.seeds })}
-        {shows && ` · #${seed}`}
+        {page.say("matrix-count", { count: runs, seeds })}
+        {(shows || data?.harm !== undefined) && ` · #${seed}`}
       </span>
-      {broken !== undefined && <span class="matrix-finding">{page.words(broken.title)}</span>}
+      {verdict !== "not-run" && (
+        <span class="matrix-finding">
+          {broken === undefined ? page.say(`matrix-promises-${verdict}`) : page.words(broken.title)}
+        </span>
+      )}
       {entry.agreement !== "met" && (
         <span class="matrix-missed">
           <span aria-hidden="true">△ </span>
@@ -271,6 +277,11 @@ function Cell({
       )}
     </button>
   );
+}
+
+function labelOf({ verdict, entry: { data } }: MatrixCell): MessageId {
+  if (verdict === "not-run") return "matrix-not-run";
+  return data === undefined && verdict === "violated" ? "data-broken" : dataLabel(data);
 }
 
 /** Returns the run that a cell leads to, or undefined for a case whose file is not part of this build. */

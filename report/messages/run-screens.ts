@@ -36,11 +36,9 @@ export const runScreensEnglish = {
 
   "key-history": "What clients saw of {key}",
   "calm-title": "What clients noticed",
-  "calm-lost": "acknowledged writes lost: {count:count}",
   "calm-outage": "longest time without a successful write: {time:duration}",
   "calm-no-outage": "no writes",
-  "calm-stale": "reads that returned old data: {count:count}, at worst {age:duration} old",
-  "calm-no-stale": "no read returned old data",
+  "calm-stale": "the oldest value that a read returned had been replaced {age:duration} earlier",
   "calm-steps": "steps that a person had to take: {count:count}",
 
   "lane-faults": "faults",
@@ -160,11 +158,9 @@ export const runScreensChinese: Readonly<Record<keyof typeof runScreensEnglish, 
 
   "key-history": "客户端看到的 {key}",
   "calm-title": "客户端受到的影响",
-  "calm-lost": "丢失 {count:count} 条已确认的写入",
-  "calm-outage": "连续最久 {time:duration} 没有写入成功",
+  "calm-outage": "写入最长中断 {time:duration}",
   "calm-no-outage": "没有写入",
-  "calm-stale": "{count:count} 次读到旧数据，最旧的陈旧 {age:duration}",
-  "calm-no-stale": "没有读到旧数据",
+  "calm-stale": "读到的旧值最多落后 {age:duration}",
   "calm-steps": "人工操作 {count:count} 步",
 
   "lane-faults": "故障",

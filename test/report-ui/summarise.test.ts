@@ -8,10 +8,10 @@ test(
   async () => {
     const subject = { scenario: "compaction-race", topology: "wal-stream:async", seed: 9 };
     const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
-    const { verdict, recording } = await carryOut({ subject, wanted: "recording" }, around);
-    const { stale, oldest, outage } = recording?.summary ?? { stale: 0 };
+    const { verdict, data, recording } = await carryOut({ subject, wanted: "recording" }, around);
+    const { oldest, outage } = recording?.summary ?? {};
     expect(verdict).toBe("holds");
-    expect(stale).toBeGreaterThan(0);
+    expect(data).toMatchObject({ state: "allowed", harms: [{ harm: "stale-reads" }] });
     expect(recording?.records[oldest?.answer ?? -1]?.data).toMatchObject({ kind: "client-answered", op: "read" });
     expect(outage?.to).toBeGreaterThan(outage?.from ?? Infinity);
   },

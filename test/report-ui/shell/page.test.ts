@@ -21,7 +21,7 @@ const OUTCOME = {
     machines: { nodes: ["n1"], disks: [], clients: [] },
     states: [],
     operations: [],
-    summary: { outage: undefined, stale: 0, oldest: undefined },
+    summary: { outage: undefined, oldest: undefined },
     metrics: [],
     story: undefined,
   },

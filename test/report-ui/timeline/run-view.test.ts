@@ -25,7 +25,7 @@ function viewOf(
     machines: { nodes: ["n1", "n2", ...others], disks: [], clients: [] },
     states: [],
     operations: [],
-    summary: { outage: undefined, stale: 0, oldest: undefined },
+    summary: { outage: undefined, oldest: undefined },
     metrics: [],
     story: {
       finding: "no-progress",

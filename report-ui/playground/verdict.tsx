@@ -1,0 +1,87 @@
+import { computed } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import { describeData, describeHarm } from "../../report/describe-data.ts";
+import { faultName } from "../../report/messages/render.ts";
+import { countedData } from "../../runs/data-tally.ts";
+import { mainHarm } from "../../runs/judge/data-outcome.ts";
+import { harmOf } from "../../runs/judge/harms.ts";
+import type { RunOutcome } from "../engine-room/messages.ts";
+import { capitalise, DataSign } from "../shell/data-words.tsx";
+import { planAddress } from "../shell/links.ts";
+import { usePage } from "../shell/page.ts";
+import type { LiveRun } from "./live-run.ts";
+
+/**
+ * Tells what happens to the data if the reader does nothing more, and how much of that has shown yet. It must look ahead: a
+ * lost write is only proved by the reads at the end of the run.
+ */
+export function Verdict({ live, outcome }: { readonly live: Pick<LiveRun, "now">; readonly outcome: RunOutcome }) {
+  const page = usePage();
+  const language = page.language.value;
+  const { data, findings, verdict, faults, plan, faultsFrom, undecided } = outcome;
+  const main = mainHarm(data);
+  // A broken promise need not be about data.
+  const finding = findings.find((each) => harmOf(each, data.harms) === undefined);
+  const hasCome = (time = Infinity): boolean => time <= faultsFrom + live.now.value;
+  // The time changes with each frame, and these hardly ever.
+  const past = useMemo(
+    () => ({
+      hasShown: computed(() => hasCome(main?.since ?? finding?.time)),
+      beyond: computed(() => faults.find((fault) => fault.beyond && hasCome(fault.strike?.from))),
+    }),
+    [outcome],
+  );
+  const beyond = past.beyond.value;
+  const hasMeddled = faults.some(
+    ({ planned: { fault }, fate }) =>
+      fault.kind === "operator" &&
+      (fault.action === "promote-anyway" || (fault.action === "promote" && fate !== "fired")),
+  );
+  const told = main?.harm ?? finding?.kind;
+  // Counts would include what lies ahead.
+  const counted = countedData(data);
+  const title = data.state === "safe" ? page.say("playground-safe") : describeData(counted, language);
+  const ahead = main?.harm === "lost-writes" ? "playground-loss-ahead" : "playground-ahead";
+  return (
+    <section data-state={data.state} data-harm={main?.harm}>
+      <h2 aria-live="polite">
+        <DataSign state={data.state} /> {capitalise(title)}
+      </h2>
+      {data.state === "safe" && <p>{page.say("playground-safe-ahead")}</p>}
+      {told !== undefined && !past.hasShown.value && <p>{page.say(ahead)}</p>}
+      {main !== undefined && past.hasShown.value && <p>{page.words(main.evidence.finding.message)}</p>}
+      {counted.harms
+        .filter(({ harm }) => harm !== main?.harm)
+        .map((other) => (
+          <p key={other.harm}>{page.say("playground-also", { harm: describeHarm(other, language) })}</p>
+        ))}
+      {finding !== undefined && (
+        <p>
+          {page.say(verdict === "excused" ? "playground-excused" : "playground-violated", {
+            finding: page.words(finding.title),
+          })}
+        </p>
+      )}
+      {beyond !== undefined && (
+        <p>
+          <b>{page.say("playground-beyond")}</b>{" "}
+          {page.say("playground-beyond-why", { fault: faultName(beyond.planned.fault.kind, language) })}
+        </p>
+      )}
+      {(verdict === "unknown" || verdict === "failed") && undecided[0] !== undefined && (
+        <p>{page.words(undecided[0])}</p>
+      )}
+      {findings.length > 0 && hasMeddled && <p>{page.say("playground-meddled")}</p>}
+      <a
+        href={planAddress(plan, undefined, told)}
+        onClick={(event) => {
+          // A long plan does not fit into an address.
+          event.preventDefault();
+          page.show({ subject: { plan }, finding: told });
+        }}
+      >
+        {page.say(told === undefined ? "playground-checked" : "playground-story")} →
+      </a>
+    </section>
+  );
+}

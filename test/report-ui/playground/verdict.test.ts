@@ -1,0 +1,42 @@
+import { signal } from "@preact/signals";
+import { h } from "preact";
+import { expect, test } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
+import { planOfSession } from "../../../report-ui/playground/session-plan.ts";
+import { newSession, type Act } from "../../../report-ui/playground/session.ts";
+import { Verdict } from "../../../report-ui/playground/verdict.tsx";
+import { draw, type Drawn } from "../support/drawn.ts";
+
+/** Draws the verdict as it is right after the last act. */
+async function verdictAfter(design: string, acts: readonly Act[]): Promise<Drawn | undefined> {
+  const plan = planOfSession({ ...newSession(design), acts, until: 8 * SECOND });
+  const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
+  const outcome = await carryOut({ subject: { plan }, wanted: "verdict" }, around);
+  return draw(h(Verdict, { live: { now: signal(acts.at(-1)?.at ?? 0) }, outcome })).all("section")[0];
+}
+
+// Only the client in the background writes, and it goes on writing after the failover.
+const FAILOVER: readonly Act[] = [
+  { at: 1_200 * MILLISECOND, kind: "isolate", host: "node-1" },
+  { at: 2_200 * MILLISECOND, kind: "off", host: "node-1" },
+  { at: 2_300 * MILLISECOND, kind: "operate", host: "node-2", action: "promote" },
+];
+
+test("a write that a failover loses is reported at once, although the mode allows it", async () => {
+  const verdict = await verdictAfter("wal-stream:async", FAILOVER);
+  expect(verdict?.attributes.get("data-state")).toBe("allowed");
+  expect(verdict?.all("h2")[0]?.text).toBe("~ Loses writes, which this mode allows");
+  expect(verdict?.all("a")[0]?.attributes.get("href")).toContain("finding=lost-writes");
+});
+
+test("the same failover is safe if the primary waits for a replica", async () => {
+  const verdict = await verdictAfter("wal-stream:semi", FAILOVER);
+  expect(verdict?.all("h2")[0]?.text).toBe("✔ Safe so far");
+});
+
+test("a run without a read is not called safe", async () => {
+  const verdict = await verdictAfter("single", [{ at: 1, kind: "quiet" }]);
+  expect(verdict?.attributes.get("data-state")).toBe("untested");
+});
