@@ -18,13 +18,14 @@ const LAST_FRAME = 4_000;
 const MAX_FRAMES = 1_000;
 const MAX_BYTES = 1_000_000;
 
-/** The first screen of a page without a report shows the shipped measurements. @param {Page} page */
+/** The first screen of a page without a report shows the shipped measurements and the recorded runs. @param {Page} page */
 async function firstScreen(page) {
   await page.setViewportSize({ width: 1280, height: 900 });
   await page.goto(address);
-  const tables = await page.locator(".designs").boundingBox();
-  if (tables === null) throw new Error("the first screen has no tables to end at");
-  return page.screenshot({ fullPage: true, clip: { x: 0, y: 0, width: 1280, height: Math.round(tables.y) - 8 } });
+  const legend = await page.locator(".hazards-legend").boundingBox();
+  if (legend === null) throw new Error("the first screen has no table of hazards to end at");
+  const height = Math.round(legend.y + legend.height) + 2;
+  return page.screenshot({ fullPage: true, animations: "disabled", clip: { x: 0, y: 0, width: 1280, height } });
 }
 
 /** Plays the story of the shared disk's card with a clock of its own, so that the frames do not depend on the machine's speed. @param {Page} page */
@@ -32,7 +33,7 @@ async function storyFrames(page) {
   await page.setViewportSize({ width: 1280, height: 800 });
   await page.clock.install({ time: 0 });
   await page.goto(address);
-  await page.locator('[data-design="shared-disk"] a[href*="/story"]').first().dispatchEvent("click");
+  await page.locator('[data-design="shared-disk"] .card-watch').dispatchEvent("click");
   await page.waitForSelector(".story .mark.wrong");
   await page.clock.pauseAt(3_600_000);
   const play = page.locator(".story-controls .primary");

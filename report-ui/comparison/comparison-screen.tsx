@@ -1,18 +1,20 @@
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
 import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { huntsOf } from "../../report/comparison/hunts.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { Candidates } from "../decision/candidates.tsx";
 import { Decision } from "../decision/decision.tsx";
 import { chosenSystem, currentSettings, systemsOf, withNeeds } from "../decision/question.ts";
+import { ChoiceReasons } from "../decision/reasons.tsx";
+import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
 import { FigureTables } from "./figure-tables.tsx";
+import { HazardTable } from "./hazard-table.tsx";
 import "./comparison.css";
 
-/** Answers which design to choose. Every figure comes from `evaluation/`; a report's runs add verdicts and seeds. */
+/** The first screen. Every figure comes from `evaluation/`; a report's runs say what happened to the data. */
 export function ComparisonScreen({ report }: { readonly report: SuiteReport | undefined }) {
   const page = usePage();
   const systems = useMemo(() => systemsOf(report ?? {}), [report]);
@@ -20,16 +22,17 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const system = chosenSystem(systems, page.settings);
   const measured = systems.all.get(system) as Measurements;
   const known = useMemo(() => new KnownFigures(), [measured]);
-  // The intervals of all figures take longer than the whole first screen, so the tables follow once that is visible.
-  const [hasTables, setHasTables] = useState("figure" in page.settings);
-  useEffect(() => setHasTables(true), []);
+  const { figure, design = "" } = page.settings;
   const measurements = { ...measured, system: withNeeds(measured.system, currentSettings(page.settings)) };
   const choice = chooseDesign(MAIN_DESIGNS, measurements, { known });
   return (
     <article class="comparison">
       <Decision systems={systems} measured={measured} choice={choice} hunts={hunts} />
-      {hasTables && <FigureTables system={system} measurements={measured} />}
-      {hasTables && <Candidates choice={choice} measurements={measurements} hunts={hunts} />}
+      <HazardTable report={report} measurements={measured} chosen={choice.fitting[0]?.topology.id} />
+      <ChoiceReasons choice={choice} measurements={measurements} hunts={hunts} />
+      <Fold name="figures" title={page.say("decide-figures")} opensFor={figure && `${figure} ${design}`}>
+        {() => <FigureTables system={system} measurements={measured} />}
+      </Fold>
     </article>
   );
 }

@@ -68,7 +68,7 @@ function Reasons({ candidate, measurements }: { readonly candidate: Candidate; r
     <ul class="reasons">
       {missed.length === 0 && (
         <li>
-          <b class="ok">✔ {page.say("decide-fits")}</b>
+          <b>✔ {page.say("decide-fits")}</b>
           {factsOf(candidate, language).join(page.say("list-semicolon"))}
         </li>
       )}

@@ -1,6 +1,8 @@
+import type { ComponentChildren } from "preact";
 import { valueOf, valueText } from "../../evaluation/choice/system-fields.ts";
 import type { System } from "../../evaluation/system.ts";
 import { format, formatIn } from "../../report/designs/format-figure.ts";
+import { Fold } from "../shell/fold.tsx";
 import { usePage, type Page } from "../shell/page.ts";
 import {
   chosenSystem,
@@ -21,48 +23,82 @@ const OFFERED = {
   read: ["0s", "0.5ms", "1ms", "2ms", "5ms", "10ms", "100ms"],
 } as const;
 
-/** Asks for the reader's system and needs. @param system the chosen one, with its own needs */
+/** The needs that the sentence leaves out. */
+const FURTHER = ["downtime", "write", "read"] as const;
+
+/** Asks for the reader's system and needs, in a sentence with controls. @param system the chosen one, with its own needs */
 export function NeedsForm({ systems, system }: { readonly systems: Systems; readonly system: System }) {
   const page = usePage();
   const settings = currentSettings(page.settings);
-  const { budget } = withNeeds(system, settings).needs;
+  // A need that changes the answer must not be out of sight.
+  const further = [...FURTHER, "budget"].filter((name) => name in settings);
+  const controls: Readonly<Record<string, ComponentChildren>> = {
+    "{system}": <SystemChoice systems={systems} />,
+    "{rpo}": <Limit name="rpo" system={system} />,
+    "{rto}": <Limit name="rto" system={system} />,
+  };
   return (
     <form class="needs" aria-label={page.say("needs-title")} onSubmit={(event) => event.preventDefault()}>
-      <label class="needs-system">
-        {page.say("needs-system")}
-        <select
-          name="system"
-          value={chosenSystem(systems, settings)}
-          onChange={({ currentTarget: { value } }) =>
-            change(page, "system", value === systems.usual ? undefined : value)
-          }
-        >
-          {[...systems.all.keys()].map((name) => (
-            <option key={name} value={name}>
-              {page.say(`needs-system-${name}`)}
-            </option>
-          ))}
-        </select>
-      </label>
-      {(Object.keys(OFFERED) as (keyof typeof OFFERED)[]).map((name) => (
-        <Limit key={name} name={name} system={system} />
-      ))}
-      <label>
-        {page.say("needs-budget")}
-        <input
-          name="budget"
-          type="number"
-          min={0}
-          step="any"
-          placeholder={page.say("needs-no-limit")}
-          value={budget === 0 ? "" : budget}
-          onChange={({ currentTarget: { value } }) => {
-            const limit = parseNeed("budget", value) ?? 0;
-            change(page, "budget", limit === system.needs.budget ? undefined : String(limit));
-          }}
-        />
-      </label>
+      <p>
+        {page
+          .say("needs-sentence")
+          .split(/(\{\w+\})/)
+          .map((part) => controls[part] ?? part)}
+      </p>
+      <Fold name="needs" title={page.say("needs-more")} opensFor={further.length === 0 ? undefined : further.join()}>
+        {() => (
+          <div class="needs-further">
+            {FURTHER.map((name) => (
+              <label key={name}>
+                {page.say(`needs-${name}`)}
+                <Limit name={name} system={system} />
+              </label>
+            ))}
+            <Budget system={system} />
+          </div>
+        )}
+      </Fold>
     </form>
+  );
+}
+
+function SystemChoice({ systems }: { readonly systems: Systems }) {
+  const page = usePage();
+  return (
+    <select
+      name="system"
+      aria-label={page.say("needs-system")}
+      value={chosenSystem(systems, page.settings)}
+      onChange={({ currentTarget: { value } }) => change(page, "system", value === systems.usual ? undefined : value)}
+    >
+      {[...systems.all.keys()].map((name) => (
+        <option key={name} value={name}>
+          {page.say(`needs-system-${name}`)}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+function Budget({ system }: { readonly system: System }) {
+  const page = usePage();
+  const { budget } = withNeeds(system, currentSettings(page.settings)).needs;
+  return (
+    <label>
+      {page.say("needs-budget")}
+      <input
+        name="budget"
+        type="number"
+        min={0}
+        step="any"
+        placeholder={page.say("needs-no-limit")}
+        value={budget === 0 ? "" : budget}
+        onChange={({ currentTarget: { value } }) => {
+          const limit = parseNeed("budget", value) ?? 0;
+          change(page, "budget", limit === system.needs.budget ? undefined : String(limit));
+        }}
+      />
+    </label>
   );
 }
 
@@ -76,30 +112,29 @@ function Limit({ name, system }: { readonly name: keyof typeof OFFERED; readonly
   // The system's own limit is no setting, so that another system brings its own.
   const settingOf = (limit: number): string => (limit === own && !isCount ? "" : valueText(field, limit));
   return (
-    <label>
-      {page.say(`needs-${name}`)}
-      <select
-        name={name}
-        value={given === undefined ? "" : settingOf(given)}
-        onChange={({ currentTarget: { value } }) => change(page, name, value === "" ? undefined : value)}
-      >
-        {isCount && <option value="">{page.say("needs-writes", { count: system.needs.lost })}</option>}
-        {[...limits]
-          .sort((one, other) => one - other)
-          .map((limit) => (
-            <option key={limit} value={settingOf(limit)}>
-              {limitText(page, name, limit)}
-            </option>
-          ))}
-      </select>
-    </label>
+    <select
+      name={name}
+      aria-label={page.say(`needs-${name}`)}
+      value={given === undefined ? "" : settingOf(given)}
+      onChange={({ currentTarget: { value } }) => change(page, name, value === "" ? undefined : value)}
+    >
+      {isCount && <option value="">{page.say("needs-writes", { count: system.needs.lost })}</option>}
+      {[...limits]
+        .sort((one, other) => one - other)
+        .map((limit) => (
+          <option key={limit} value={settingOf(limit)}>
+            {limitText(page, name, limit)}
+          </option>
+        ))}
+    </select>
   );
 }
 
 function limitText(page: Page, name: NeedName, limit: number): string {
   if (name === "downtime") return page.say("needs-minutes", { minutes: format(limit, "minutes") });
   if (limit === 0) return page.say(name === "rpo" ? "needs-no-loss" : "needs-no-limit");
-  return formatIn(limit, "ns", page.language.value);
+  const time = formatIn(limit, "ns", page.language.value);
+  return name === "rpo" ? page.say("needs-lost-time", { time }) : time;
 }
 
 /** Also replaces the words of an older address, which would bring back a need that the reader has just reset. */

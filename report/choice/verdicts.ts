@@ -5,7 +5,7 @@ import { missedBy, type Candidate, type Judgement, type Need } from "../../evalu
 import { compareFigures, FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
 import { familyOf, type Family } from "../designs/family.ts";
 import { format, formatIn } from "../designs/format-figure.ts";
-import { designName, shortName } from "../designs/names.ts";
+import { designName, modeName, shortName } from "../designs/names.ts";
 import type { Language } from "../messages/render.ts";
 import { reasonText, sayIn } from "./reason.ts";
 
@@ -36,7 +36,7 @@ export function verdictsOf(choice: Choice, language: Language): DesignVerdict[] 
     });
     if (best === undefined) return verdict("unmeasured", say("card-no-figures"));
     const [missed] = missedBy(best);
-    const mode = best.topology.id.slice(family.length + 1);
+    const mode = modeName(best.topology.id, language) ?? best.topology.id;
     if (missed !== undefined) {
       return verdict("misses", say(`card-misses-${family}`, { mode, reason: reasonText(missed, language) }));
     }

@@ -128,16 +128,17 @@ function inPageChoice(page: Drawn): Found[] {
   ];
 }
 
-function inCharts(page: Drawn): Found[] {
-  return page.all(".bar-chart").flatMap((chart) =>
-    chart.all("a").map((bar): Found => {
-      const label = bar.all("text")[0]?.text ?? "";
-      return [
-        bar.attributes.get("title") ?? "",
-        chart.attributes.get("data-figure") ?? "",
-        label === say("chart-no-loss") ? "0" : label,
-      ];
-    }),
+function inHazardTable(page: Drawn): Found[] {
+  const rows = page.all(".hazards").flatMap((table) => table.all("tr"));
+  return rows.flatMap((row) =>
+    row
+      .all("td")
+      .filter(({ attributes }) => attributes.has("data-figure"))
+      .map((cell): Found => [
+        row.attributes.get("data-topology") ?? "",
+        cell.attributes.get("data-figure") ?? "",
+        cell.all("span")[0]?.text ?? "",
+      ]),
   );
 }
 
@@ -165,13 +166,11 @@ async function readTerminal(): Promise<Reading[]> {
 function readPage(): Reading[] {
   const screens = STANDARD_NAMES.flatMap((system) => {
     // The page must open with the system that `start` reports on.
-    const ofSystem = system === "one-rack" ? "" : `&system=${system}`;
-    // Unless the address names a figure, the tables are only drawn a moment later.
-    const hash = `#comparison?figure=highest-rate${ofSystem}`;
+    const hash = system === "one-rack" ? "#comparison" : `#comparison?system=${system}`;
     const page = draw(h(ComparisonScreen, { report: reportOf([]) }), hash);
     return [
       ...readings("page's choice", system, inPageChoice(page)),
-      ...readings("charts", system, inCharts(page)),
+      ...readings("page's hazards", system, inHazardTable(page)),
       ...readings("page", system, inPageTables(page)),
     ];
   });
@@ -262,7 +261,7 @@ test.each([
   ["start", 40],
   ["page", 600],
   ["page's choice", 80],
-  ["charts", 100],
+  ["page's hazards", 96],
   ["lessons", 15],
   ["findings.md", 30],
   ["findings.zh-CN.md", 30],

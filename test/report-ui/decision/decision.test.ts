@@ -11,16 +11,14 @@ import { holding, reportOf, single, violating } from "../../report/support/suite
 import { draw, type Drawn } from "../support/drawn.ts";
 
 const EMPTY = reportOf([]);
-// Unless the address names a figure, the tables are only drawn a moment later.
-const screen = (report: SuiteReport, hash = "#comparison?"): Drawn =>
-  draw(h(ComparisonScreen, { report }), hash.includes("figure=") ? hash : `${hash}&figure=highest-rate`);
+const screen = (report: SuiteReport, hash = "#comparison"): Drawn => draw(h(ComparisonScreen, { report }), hash);
 const rowOf = (page: Drawn, design: string): Drawn | undefined =>
   page
     .all(".candidates")[0]
     ?.all("tr")
     .find((row) => row.all("th")[0]?.text === design);
 const usual = screen(EMPTY);
-const chosen = { ...single, topology: usual.all(".decision-reason")[0]?.all("b")[0]?.text ?? "" };
+const chosen = { ...single, topology: usual.all(".decision-because")[0]?.all("b")[0]?.text ?? "" };
 
 describe("the decision", () => {
   test("follows the needs in the address", () => {
@@ -28,6 +26,15 @@ describe("the decision", () => {
     expect(usual.all("h1")[0]?.text).toContain(`Choose ${usual.all(".card-chosen")[0]?.all("h2")[0]?.text}:`);
     expect(poor.all("h1")[0]?.text).toBe("No design meets all needs.");
     expect(rowOf(poor, chosen.topology)?.text).toMatch(/✘ budget: it costs [\d,]+ a month; allowed: 1/);
+  });
+
+  test.each(["en", "zh-CN"] as const)("asks for the main needs in one sentence in %s", (language) => {
+    const [sentence] =
+      draw(h(ComparisonScreen, { report: undefined }), "", language)
+        .all(".needs")[0]
+        ?.all("p") ?? [];
+    expect(sentence?.all("select").map(({ attributes }) => attributes.get("name"))).toEqual(["system", "rpo", "rto"]);
+    expect(sentence?.text).not.toContain("{");
   });
 
   test("links a missed need to the plan of the run that shows it", () => {

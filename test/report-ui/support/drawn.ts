@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import { h, options, render, type ComponentChild } from "preact";
 import { vi } from "vitest";
 import type { Engine } from "../../../report-ui/engine-room/engine.ts";
+import { Fold } from "../../../report-ui/shell/fold.tsx";
 import { Page, PageContext } from "../../../report-ui/shell/page.ts";
 import type { Language } from "../../../report/messages/render.ts";
 
@@ -11,6 +12,7 @@ export class Drawn {
   readonly data: string;
   readonly childNodes: Drawn[] = [];
   readonly attributes = new Map<string, string>();
+  readonly style: Record<string, string> = {};
   parentNode: Drawn | undefined;
 
   constructor(localName: string, data = "") {
@@ -55,7 +57,14 @@ export class Drawn {
 // Effects would run after the test, and need a real document.
 options.requestAnimationFrame = () => undefined;
 
-/** Draws a part of the page at an address. */
+// Nobody can click here, so every fold is open. The signals of Preact use this hook too.
+const { vnode: created } = options;
+options.vnode = (vnode) => {
+  if (vnode.type === Fold) Object.assign(vnode.props, { opensFor: "" });
+  created?.(vnode);
+};
+
+/** Draws a part of the page at an address, with everything unfolded. */
 export function draw(part: ComponentChild, hash = "", language: Language = "en"): Drawn {
   vi.stubGlobal("addEventListener", () => undefined);
   vi.stubGlobal("navigator", { hardwareConcurrency: 1 });

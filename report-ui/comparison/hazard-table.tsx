@@ -1,0 +1,216 @@
+import { useMemo } from "preact/hooks";
+import type { FigureId } from "../../evaluation/figures/definitions.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { DATA_MARKS } from "../../report/describe-data.ts";
+import { figureIn } from "../../report/designs/design-rows.ts";
+import { cellText } from "../../report/designs/format-figure.ts";
+import {
+  buildHazardTable,
+  HAZARD_FIGURES,
+  type HazardCell,
+  type HazardFigure,
+  type HazardRow,
+} from "../../report/hazard-table.ts";
+import {
+  cellRuns,
+  cellWords,
+  figureHead,
+  groupName,
+  hazardName,
+  hazardSummary,
+  legendOf,
+  rowName,
+} from "../../report/hazard-text.ts";
+import type { Language } from "../../report/messages/render.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
+import { keptCases } from "../../scenarios/kept-cases.ts";
+import { currentSettings } from "../decision/question.ts";
+import { capitalise, DataSign } from "../shell/data-words.tsx";
+import { Fold } from "../shell/fold.tsx";
+import { figureAddress, planAddress, seedAddress } from "../shell/links.ts";
+import { usePage } from "../shell/page.ts";
+import "./hazard-table.css";
+
+/** The length of a column's longest bar, in pixels. */
+const LONGEST_BAR = 44;
+
+/** Shows what happened to the data of each design under each hazard, and its main figures. @param chosen the recommended mode */
+export function HazardTable({
+  report,
+  measurements,
+  chosen,
+}: {
+  readonly report: SuiteReport | undefined;
+  readonly measurements: Measurements;
+  readonly chosen: string | undefined;
+}) {
+  const page = usePage();
+  const language = page.language.value;
+  const table = useMemo(() => buildHazardTable(report, measurements), [report, measurements]);
+  const { hazards, rows, recorded } = table;
+  const groups = [...new Set(rows.map(({ group }) => group))].map((name) => rows.filter(({ group }) => group === name));
+  return (
+    <section class="hazards">
+      <header>
+        <h2 id="hazards-title">{page.say("data-title")}</h2>
+        <p class="hint">{page.say("table-how")}</p>
+      </header>
+      <table aria-labelledby="hazards-title">
+        <thead>
+          <tr>
+            <th scope="col" colSpan={2} class="hazards-mode">
+              <span class="hidden-text">{page.say("column-mode")}</span>
+            </th>
+            {hazards.map((hazard) => (
+              <th key={hazard} scope="col" class="hazards-hazard" title={hazardSummary(hazard, language)}>
+                {hazardName(hazard, language)}
+              </th>
+            ))}
+            {HAZARD_FIGURES.map((id) => (
+              <th key={id} scope="col" class="hazards-figure" title={page.say(`measured-${id}`)}>
+                {headOf(id, language)}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        {groups.map((members) => (
+          <tbody key={members[0]?.group} data-design={members[0]?.family}>
+            {members.map((row, place) => (
+              <tr key={row.topology} data-topology={row.topology} class={row.topology === chosen ? "chosen" : ""}>
+                {place === 0 && (
+                  <th scope="rowgroup" rowSpan={members.length} class="hazards-design design-label">
+                    {groupName(row, language)}
+                  </th>
+                )}
+                <th scope="row" class="hazards-mode" title={row.topology}>
+                  {rowName(row, language)}
+                  {row.topology === chosen && (
+                    <span role="img" aria-label={page.say("card-is-chosen")}>
+                      {" ★"}
+                    </span>
+                  )}
+                </th>
+                {row.cells.map((cell) => (
+                  <Cell key={cell.hazard} row={row} cell={cell} />
+                ))}
+                {row.figures === undefined ? (
+                  <td colSpan={HAZARD_FIGURES.length} class="hazards-unmeasured">
+                    {page.say("card-is-unmeasured")}
+                  </td>
+                ) : (
+                  HAZARD_FIGURES.map((id) => <Figure key={id} id={id} row={row} rows={rows} />)
+                )}
+              </tr>
+            ))}
+          </tbody>
+        ))}
+      </table>
+      <ul class="hazards-legend">
+        {legendOf(table, language).map(({ state, text }) => (
+          <li key={state}>
+            <b class="hazard-cell" data-state={state}>
+              {DATA_MARKS[state]}
+            </b>{" "}
+            {text}
+          </li>
+        ))}
+      </ul>
+      {recorded && <p class="hazards-recorded">{page.say("hazard-recorded")}</p>}
+      <Fold name="hazards" title={page.say("table-explain")}>
+        {() => (
+          <ul>
+            {hazards.map((hazard) => (
+              <li key={hazard}>
+                <b>{capitalise(hazardName(hazard, language))}</b> {hazardSummary(hazard, language)}
+              </li>
+            ))}
+            <li>{page.say("hazard-figures", { rate: measurements.system.load.rate })}</li>
+          </ul>
+        )}
+      </Fold>
+    </section>
+  );
+}
+
+function Cell({ row, cell }: { readonly row: HazardRow; readonly cell: HazardCell }) {
+  const page = usePage();
+  const language = page.language.value;
+  const { state, harm, hazard } = cell;
+  const runs = cellRuns(cell, language);
+  const address = addressOf(cell, page.build);
+  const shown = { class: "hazard-cell", "data-state": state, "data-harm": harm, title: runs };
+  const words = (
+    <>
+      <DataSign state={state} /> {cellWords(cell, language)}
+      <span class="hidden-text">
+        {page.say("table-cell", {
+          legend: page.say(`data-means-${state}`),
+          design: groupName(row, language),
+          mode: rowName(row, language),
+          hazard: hazardName(hazard, language),
+          runs,
+        })}
+      </span>
+    </>
+  );
+  return (
+    <td class="hazards-hazard">
+      {address === undefined ? (
+        <span {...shown}>{words}</span>
+      ) : (
+        <a {...shown} href={address}>
+          {words}
+        </a>
+      )}
+    </td>
+  );
+}
+
+/** Returns the address of a cell's story. It names the harm, because the run may have others too. */
+function addressOf({ run, harm }: HazardCell, build: string): string | undefined {
+  if (run === undefined) return undefined;
+  if (run.case === null) return seedAddress(run, build, harm);
+  const kept = keptCases().get(run.case);
+  return kept && planAddress(kept.plan, run.case, harm);
+}
+
+function Figure({
+  id,
+  row: { topology, figures },
+  rows,
+}: {
+  readonly id: HazardFigure;
+  readonly row: HazardRow;
+  readonly rows: readonly HazardRow[];
+}) {
+  const page = usePage();
+  if (figures === undefined) return null;
+  const figure = figureIn(figures, id);
+  const { value, below } = cellText(figures, id, page.language.value);
+  // Outages last from a fraction of a second to hours, which no bar can show.
+  const width = id === "writes-back" || figure === undefined ? undefined : figure.value / greatestOf(id, rows);
+  return (
+    <td class="hazards-figure" data-figure={id} data-title={headOf(id, page.language.value)}>
+      {figure === undefined ? (
+        <span class="faint">{value}</span>
+      ) : (
+        <a href={figureAddress(id, topology, currentSettings(page.settings))} title={below}>
+          {width !== undefined && <i style={{ width: `${Math.max(2, width * LONGEST_BAR)}px` }} />}
+          <span>{value}</span>
+          {figure.assumes !== undefined && <small>{page.say(`measured-assumes-${figure.assumes}`)}</small>}
+        </a>
+      )}
+    </td>
+  );
+}
+
+/** The terminal needs two lines for a head; here it has room for one. */
+function headOf(id: HazardFigure, language: Language): string {
+  return figureHead(id, language)
+    .replace(/\|(?=\p{Script=Han})/u, "")
+    .replace("|", " ");
+}
+
+function greatestOf(id: FigureId, rows: readonly HazardRow[]): number {
+  return Math.max(...rows.map(({ figures }) => (figures && figureIn(figures, id)?.value) ?? 0));
+}
