@@ -1,4 +1,5 @@
 /** Gives the whole class with a clicker, and uses one lesson as a student does. */
+import { inEachLanguage } from "./languages.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {(what: string, ok: boolean, details?: unknown) => void} Check */
@@ -9,9 +10,9 @@ const CLICKER = ["PageDown", "ArrowRight", "Space"];
 /**
  * @param {Page} page
  * @param {string} address of the page, without a fragment
- * @param {{ name: string, check: Check, checkAccess: (page: Page, what: string) => Promise<void> }} tools
+ * @param {{ check: Check, checkAccess: (page: Page, what: string) => Promise<void> }} tools
  */
-export async function takeLessons(page, address, { name, check, checkAccess }) {
+export async function takeLessons(page, address, { check, checkAccess }) {
   const before = page.viewportSize() ?? WINDOW;
   await page.setViewportSize(WINDOW);
   const slide = page.locator(".lesson-slide[data-step]");
@@ -21,6 +22,7 @@ export async function takeLessons(page, address, { name, check, checkAccess }) {
   await page.waitForSelector(".lesson-list a");
   const lessons = await page.locator(".lesson-list a").allTextContents();
   await page.locator(".lesson-list a").first().click();
+  /** @type {string[]} */
   const tooLarge = [];
   for (const title of lessons) {
     await page.locator(".lesson h1", { hasText: title }).waitFor();
@@ -28,51 +30,55 @@ export async function takeLessons(page, address, { name, check, checkAccess }) {
     const count = await page.locator(".lesson-progress button").count();
     for (let place = 0; place < count; place++) {
       await page.locator(".lesson-progress button").nth(place).and(page.locator("[aria-current]")).waitFor();
-      const box = await page.locator(".lesson-move").boundingBox();
-      if (box === null || box.y + box.height > WINDOW.height) tooLarge.push(`${title} ${place + 1}`);
+      await inEachLanguage(page, async (language) => {
+        const box = await page.locator(".lesson-move").boundingBox();
+        if (box === null || box.y + box.height > WINDOW.height) tooLarge.push(`${title} ${place + 1} ${language}`);
+      });
       await page.keyboard.press(CLICKER[place % CLICKER.length] ?? "");
     }
   }
   await page.waitForSelector(".lesson-list");
-  check(`${name}: a clicker leads through ten lessons`, lessons.length === 10, lessons);
-  check(`${name}: each of their steps fits into the window`, tooLarge.length === 0, tooLarge);
+  check("a clicker leads through ten lessons", lessons.length === 10, lessons);
+  check("each of their steps fits into the window", tooLarge.length === 0, tooLarge);
 
   // An address from before the pictures.
   await page.goto(`${address}#lesson?name=vanishing-table&part=predict`);
   await reach("question");
-  await checkAccess(page, `question of a lesson, ${name}`);
-  check(`${name}: nothing has failed before the question`, (await slide.locator(".is-client.failed").count()) === 0);
+  await checkAccess(page, "question of a lesson");
+  check("nothing has failed before the question", (await slide.locator(".is-client.failed").count()) === 0);
   await page.locator(".lesson-choices button").first().click();
   await slide.locator(".mark.wrong").first().waitFor();
   await page.reload();
   await reach("failed");
   check(
-    `${name}: after a reload, the read has failed, and a wrong answer gets its reply`,
+    "after a reload, the read has failed, and a wrong answer gets its reply",
     (await slide.locator(".is-client.failed").count()) === 1 &&
       (await slide.locator(".lesson-reply:not(.right)").count()) === 1,
   );
-  await checkAccess(page, `step of a lesson, ${name}`);
+  await checkAccess(page, "step of a lesson");
   await page.keyboard.press("PageUp");
   await reach("question");
-  check(`${name}: the answer is kept`, (await slide.locator('[aria-pressed="true"]').count()) === 1);
+  check("the answer is kept", (await slide.locator('[aria-pressed="true"]').count()) === 1);
 
   const steps = await page.locator(".lesson-progress button").count();
   await page.evaluate('dispatchEvent(new Event("beforeprint"))');
-  check(`${name}: a printed lesson has all its steps`, (await slide.count()) === steps, await slide.count());
+  check("a printed lesson has all its steps", (await slide.count()) === steps, await slide.count());
   await page.evaluate('dispatchEvent(new Event("afterprint"))');
 
   await page.locator(".lesson-progress button").last().click();
   await reach("exercise");
   await slide.locator("a").click();
   await page.waitForSelector('.playground .picture[data-design="shared-disk"]');
-  check(`${name}: the exercise opens its design`, (await page.locator(".playground .refusal").count()) === 0);
+  check("the exercise opens its design", (await page.locator(".playground .refusal").count()) === 0);
   await page.locator(".lesson-task a").click();
   await reach("exercise");
 
   await page.locator(".page-choices button").last().click();
   await page.waitForSelector(":root[data-projector]");
-  const controls = await page.locator(".lesson-move").boundingBox();
-  check(`${name}: a lesson also fits for an audience`, (controls?.y ?? Infinity) < WINDOW.height - 40, controls);
+  await inEachLanguage(page, async (language) => {
+    const controls = await page.locator(".lesson-move").boundingBox();
+    check(`${language}: a lesson also fits for an audience`, (controls?.y ?? Infinity) < WINDOW.height - 40, controls);
+  });
   await page.keyboard.press("Escape");
   await page.setViewportSize(before);
 }

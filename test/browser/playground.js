@@ -8,17 +8,25 @@ import { join } from "node:path";
  * @property {(what: string, holds: boolean, seen?: unknown) => void} check
  * @property {(page: Page, what: string) => Promise<void>} checkAccess
  * @property {(words: readonly string[], allowed: readonly number[]) => Promise<string>} faultline
- * @property {(id: string, params?: object) => string} say returns a text of the page in the reader's language
+ * @property {(id: string, params?: object) => string} say returns a text of the page
  * @property {() => Promise<{ readonly page: Page, readonly problems: readonly string[] }>} open opens a new page
  * @property {string} address
  * @property {string} folder for downloads
  */
 
-/**
- * @param {string} language the name of the language in its own words
- * @param {Tools} tools
- */
-export async function usePlayground(language, { check, checkAccess, faultline, say, open, address, folder }) {
+/** The primary acknowledges a write while it is cut off, and then gives way to a replica. Times are in nanoseconds. */
+const LOSING_A_WRITE = [
+  "1000000000.write.x",
+  "1500000000.isolate.node-1",
+  "2000000000.write.x",
+  "2500000000.off.node-1",
+  "3000000000.operate.node-2.promote",
+  "5000000000.read.x",
+  "7500000000.read.x",
+].join("_");
+
+/** @param {Tools} tools */
+export async function usePlayground({ check, checkAccess, faultline, say, open, address, folder }) {
   const { page, problems } = await open();
   const settled = () => page.waitForSelector('.live-stage[aria-busy="false"]');
   /** @param {string} id @param {object} [params] @param {string} [within] */
@@ -33,7 +41,6 @@ export async function usePlayground(language, { check, checkAccess, faultline, s
   const acts = () => page.locator(".live-acts li").count();
 
   await page.goto(`${address}#playground?design=raft:as-written`);
-  await page.locator(".page-choices").getByText(language).click();
   await settled();
   await page.locator(".live-answers li").nth(3).waitFor();
   check("the playground runs without a click", true);
@@ -61,12 +68,12 @@ export async function usePlayground(language, { check, checkAccess, faultline, s
     await press("playground-skip");
     await press("playground-read");
   }
-  await page.waitForSelector(".live-verdict .is-bad");
+  await page.waitForSelector('.live-verdict [data-state="broken"]');
   check(
     "past the end of its first run, Raft as written has shown a stale read",
-    await page.isVisible(".live-journal .bad"),
+    await page.isVisible(".live-journal .is-stale"),
   );
-  await checkAccess(page, `playground, ${language}`);
+  await checkAccess(page, "playground");
 
   await page.reload();
   await settled();
@@ -103,12 +110,22 @@ export async function usePlayground(language, { check, checkAccess, faultline, s
     (await acts()) === 0 && (await page.locator(".is-node").count()) === 2,
   );
   await press("deed-isolate", { host: "primary" });
-  await page.getByRole("heading", { name: say("playground-beyond") }).waitFor();
+  await page.locator(".live-verdict", { hasText: say("playground-beyond") }).waitFor();
   check("a fault beyond the fault model strikes, and the verdict says so", await page.isVisible(".link.cut .cross"));
+
+  await page.goto(`${address}#playground?design=wal-stream:async&did=${LOSING_A_WRITE}&until=10`);
+  await page.waitForSelector('.playground .picture[data-design="wal-stream"]');
+  await settled();
+  const verdict = page.locator(".live-verdict section");
+  const shown = [await verdict.getAttribute("data-state"), await verdict.getAttribute("data-harm")];
+  check("a lost write is reported although the mode allows it", shown.join() === "allowed,lost-writes", shown);
+  await verdict.getByRole("link").click();
+  await page.waitForSelector('.story[data-harm="lost-writes"]');
+  check("the lost write opens as its story", true);
+
   await page.goto(`${address}#playground?design=<img src=x>`);
   await page.getByRole("alert").filter({ hasText: "<img src=x>" }).waitFor();
   check("an unknown design is named as text", true);
   check("the playground caused no errors or requests", problems.length === 0, problems);
-  await page.locator(".page-choices").getByText("English").click();
   await page.close();
 }

@@ -2,6 +2,7 @@
  * The five tasks for which readers open a report, each with the most clicks that it may need. A drag counts as a click; typing and
  * following a link that somebody has sent do not.
  */
+import { inEachLanguage } from "./languages.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("playwright-core").Locator} Locator */
@@ -9,7 +10,7 @@
 /**
  * @typedef {object} Tools
  * @property {(what: string, holds: boolean, seen?: unknown) => void} check
- * @property {(id: string) => string} say returns a text of the page in the reader's language
+ * @property {(id: string) => string} say returns a text of the page
  * @property {() => Promise<{ readonly page: Page, readonly problems: readonly string[] }>} open opens a new page
  * @property {string} address
  */
@@ -44,51 +45,47 @@ class Reader {
   }
 }
 
-/**
- * @param {string} language the name of the language in its own words
- * @param {Tools} tools
- */
-export async function doReaderTasks(language, { check, say, open, address }) {
+/** @param {Tools} tools */
+export async function doReaderTasks({ check, say, open, address }) {
   const { page, problems } = await open();
   await page.setViewportSize({ width: 1280, height: 800 });
   const start = async (fragment = "") => {
     await page.goto(`${address}${fragment}`);
-    await page.getByText(language, { exact: true }).click();
     return new Reader(page);
   };
   const within = (/** @type {string} */ task, /** @type {Reader} */ reader, /** @type {number} */ max) =>
-    check(`${language}: ${task} in ${reader.clicks} of ${max} clicks`, reader.clicks <= max, reader.clicks);
+    check(`${task} in ${reader.clicks} of ${max} clicks`, reader.clicks <= max, reader.clicks);
 
   // Which design, and why?
   let reader = await start();
-  const chosen = await page.locator(".card-chosen h2").textContent();
-  const headline = await page.locator("h1").textContent();
-  check(
-    `${language}: the headline names the design of the marked card`,
-    headline?.includes(chosen ?? "?") === true,
-    headline,
-  );
-  const charts = await page.locator(".bar-charts").boundingBox();
-  check(
-    `${language}: cards and charts fit into 1280 by 800`,
-    charts !== null && charts.y + charts.height <= 800,
-    charts,
-  );
+  await inEachLanguage(page, async (language) => {
+    const chosen = await page.locator(".card-chosen h2").textContent();
+    const headline = await page.locator("h1").textContent();
+    const isNamed = headline?.includes(chosen ?? "?") === true;
+    check(`${language}: the headline names the design of the marked card`, isNamed, headline);
+  });
   within("learns which design to choose", reader, 0);
 
   // Raft or WAL streaming when a machine fails?
-  const answer = await page.locator('[data-figure="writes-back"] h2').textContent();
-  check(`${language}: a title says how soon each resumes writes`, /Raft\D+\d.*WAL\D+\d/.test(answer ?? ""), answer);
+  for (const design of ["raft", "wal-stream"]) {
+    const times = await page.locator(`[data-design="${design}"] [data-figure="writes-back"] a`).allTextContents();
+    check(
+      `the table says how soon ${design} resumes writes`,
+      times.length > 0 && times.every((time) => /^\d/.test(time)),
+      times,
+    );
+  }
   within("decides between Raft and WAL streaming", reader, 0);
 
   // Why not the shared disk?
-  await reader.click(page.getByRole("link", { name: say("watch-why-not") }));
+  const whyNot = page.locator('[data-design="shared-disk"] .card-watch');
+  await reader.click(whyNot);
   await page.locator(".story .arrow.fails .head").first().waitFor();
   within("watches a read fail on the shared disk", reader, 1);
 
   // Find the cause of a violating seed, step back, and send the moment to a colleague.
   reader = await start();
-  await reader.click(page.getByRole("link", { name: say("watch-why-not") }));
+  await reader.click(whyNot);
   await reader.click(page.locator(".story-steps button").first());
   const current = '.story-steps [aria-current="step"]';
   const seen = await page.locator(current).textContent();
@@ -99,7 +96,7 @@ export async function doReaderTasks(language, { check, say, open, address }) {
   const colleague = await open();
   await colleague.page.goto(link);
   const shown = await colleague.page.locator(current).textContent();
-  check(`${language}: a colleague sees the same step`, shown === seen, [shown, seen]);
+  check("a colleague sees the same step", shown === seen, [shown, seen]);
   await colleague.page.close();
 
   // The same from the results of the report, for every design that fails there.
@@ -107,16 +104,18 @@ export async function doReaderTasks(language, { check, say, open, address }) {
   const failures = page.locator(".short-failures button");
   await failures.first().waitFor();
   const count = await failures.count();
-  check(`${language}: the results offer short failures of several designs`, count >= 3, count);
+  check("the results offer short failures of several designs", count >= 3, count);
   for (let place = 0; place < count; place++) {
     await page.click('a[href="#verdicts"]');
     const title = (await failures.nth(place).locator("b").textContent())?.replace("▶ ", "");
     await failures.nth(place).click();
     await page.locator(".story .mark.wrong .caption").first().waitFor();
     const steps = await page.locator(".story-steps button").count();
-    const lanes = await page.locator(".story-lanes").boundingBox();
-    const fits = lanes !== null && lanes.y + lanes.height <= 800;
-    check(`${language}: "${title}" is told in ${steps} steps on one screen`, steps <= 6 && fits, lanes);
+    await inEachLanguage(page, async (language) => {
+      const lanes = await page.locator(".story-lanes").boundingBox();
+      const fits = lanes !== null && lanes.y + lanes.height <= 800;
+      check(`${language}: "${title}" is told in ${steps} steps on one screen`, steps <= 6 && fits, lanes);
+    });
   }
 
   // Add a partition to a run.
@@ -128,11 +127,11 @@ export async function doReaderTasks(language, { check, say, open, address }) {
   await reader.click(page.getByRole("button", { name: say("plan-run") }));
   await page.getByRole("link", { name: say("run-before") }).waitFor();
   const changes = await page.locator(".run-changes").textContent();
-  check(`${language}: the run says what was changed`, changes?.includes(say("fault-partition")) === true, changes);
+  check("the run says what was changed", changes?.includes(say("fault-partition")) === true, changes);
   await page.getByRole("link", { name: say("timeline-title") }).click();
   await page.waitForSelector(".plot-canvas");
   const after = await partitions.count();
-  check(`${language}: the run has the partition that was dropped on it`, after === before + 1, [before, after]);
+  check("the run has the partition that was dropped on it", after === before + 1, [before, after]);
   within("adds a partition to a run", reader, 2);
 
   // Use a lesson in class.
@@ -142,6 +141,6 @@ export async function doReaderTasks(language, { check, say, open, address }) {
   await page.locator(".lesson-picture").waitFor();
   within("opens a lesson", reader, 2);
 
-  check(`${language}: none of this caused errors or requests`, problems.length === 0, problems);
+  check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
 }

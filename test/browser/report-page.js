@@ -15,6 +15,8 @@ import { buildPage } from "../../tooling/build-page.js";
 import { bundleForNode } from "../support/bundle-for-node.js";
 import { run } from "../support/run.js";
 import { launchChromium } from "./chromium.js";
+import { readHazardTable } from "./hazard-table.js";
+import { inEachLanguage } from "./languages.js";
 import { takeLessons } from "./lessons.js";
 import { usePlayground } from "./playground.js";
 import { doReaderTasks } from "./reader-tasks.js";
@@ -36,20 +38,11 @@ const { render } = /** @type {{ render: (message: object, language: string) => s
 
 /**
  * @param {string} id
- * @param {string} [language]
+ * @param {object} [params]
  */
-function textOf(id, language = "en") {
-  return render({ id, params: {} }, language);
+function textOf(id, params = {}) {
+  return render({ id, params }, "en");
 }
-
-const LANGUAGES = /** @type {const} */ ([
-  ["English", "en"],
-  ["中文", "zh-CN"],
-]).map(([name, lang]) => ({
-  name,
-  lang,
-  back: textOf("told-previous", lang),
-}));
 
 /**
  * @param {string} what
@@ -97,10 +90,12 @@ async function openPage(context) {
  * @param {string} what
  */
 async function checkAccess(page, what) {
-  const { violations } = await new AxeBuilder({ page }).analyze();
-  const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
-  const described = serious.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 160)).join(" | ")}`);
-  check(`axe finds no serious problem: ${what}`, serious.length === 0, described.join("\n"));
+  await inEachLanguage(page, async (language) => {
+    const { violations } = await new AxeBuilder({ page }).analyze();
+    const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
+    const found = serious.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 160)).join(" | ")}`);
+    check(`axe finds no serious problem: ${what}, ${language}`, serious.length === 0, found.join("\n"));
+  });
 }
 
 /**
@@ -146,38 +141,15 @@ async function violationOf(report) {
  */
 async function walk(page, address, { scenario, topology, seed, fingerprint }) {
   await page.goto(address);
-  for (const { name, lang, back } of LANGUAGES) {
-    await page.getByText(name, { exact: true }).click();
-    check(`${name}: the page declares its language`, (await page.getAttribute("html", "lang")) === lang);
-    for (const screen of ["comparison", "document", "verdicts", "playground", "lesson"]) {
-      await page.click(`.page-nav a[href^="#${screen}"]`);
-      await page.waitForSelector("h1");
-      await checkAccess(page, `${screen}, ${name}`);
-    }
-
-    await page.click('a[href="#verdicts"]');
-    await page.locator(".matrix-cell.verdict-violated").first().click();
-    await waitForRun(page);
-    check(
-      `${name}: a cell of the matrix opens its seed, with the reported result`,
-      (await page.locator(".agreement-same").count()) === 1,
-    );
-    for (const [place, screen] of ["story", "timeline", "events"].entries()) {
-      await page.locator(".run-tabs a").nth(place).click();
-      await page.waitForSelector(`.${screen}`);
-      await checkAccess(page, `${screen}, ${name}`);
-    }
-    await page.locator(".run-tabs a").first().click();
-    const step = () => page.locator('.story-steps [aria-current="step"]').textContent();
-    const before = await step();
-    await page.getByRole("button", { name: back }).click();
-    check(`${name}: steps back in the story`, (await step()) !== before, before);
-    await page.keyboard.press("PageDown");
-    check(`${name}: a presenter's clicker steps on`, (await step()) === before, await step());
-
-    await takeLessons(page, address, { name, check, checkAccess });
+  await page.getByText("中文", { exact: true }).click();
+  check("the page declares its language", (await page.getAttribute("html", "lang")) === "zh-CN");
+  for (const screen of ["comparison", "document", "verdicts", "playground", "lesson"]) {
+    await page.click(`.page-nav a[href^="#${screen}"]`);
+    await page.waitForSelector(`.page-nav a[href^="#${screen}"][aria-current]`);
+    await checkAccess(page, screen);
   }
-  await page.getByText("English", { exact: true }).click();
+  await takeLessons(page, address, { check, checkAccess });
+
   await page.goto(`${address}#scenario?scenario=${scenario}`);
   await page
     .locator(".matrix tr", { hasText: topology })
@@ -187,10 +159,24 @@ async function walk(page, address, { scenario, topology, seed, fingerprint }) {
   const shown = await page.locator(".run-facts .mono").textContent();
   check("a violating seed has the same fingerprint as in Node", shown === fingerprint, shown);
   check("a violating run opens at its finding", await page.isVisible('.story-steps .is-wrong [aria-current="step"]'));
-  await page.getByText(textOf("told-details")).click();
+  check("it has the reported result", (await page.locator(".agreement-same").count()) === 1);
+  const step = () => page.locator('.story-steps [aria-current="step"]').textContent();
+  const before = await step();
+  await page.getByRole("button", { name: textOf("told-previous") }).click();
+  check("steps back in the story", (await step()) !== before, before);
+  await page.keyboard.press("PageDown");
+  check("a presenter's clicker steps on", (await step()) === before, await step());
+  for (const [place, screen] of ["story", "timeline", "events"].entries()) {
+    await page.locator(".run-tabs a").nth(place).click();
+    await page.waitForSelector(`.${screen}`);
+    await checkAccess(page, screen);
+  }
   await page.getByRole("button", { name: textOf("cause-find") }).click();
   await page.waitForSelector(".cause-point");
-  await page.getByRole("button", { name: textOf("cause-stop"), exact: true }).click();
+  // The search may have ended by itself, and its button with it.
+  await page
+    .getByRole("button", { name: textOf("cause-stop"), exact: true })
+    .evaluateAll((buttons) => buttons.forEach((button) => button.click()));
   check("other futures of a violating run are tried", (await page.locator(".cause-point").count()) > 0);
   await page.getByRole("link", { name: textOf("run-pair") }).click();
   await page.waitForSelector(".pair-lead");
@@ -199,6 +185,7 @@ async function walk(page, address, { scenario, topology, seed, fingerprint }) {
   await page.locator(".paired .plot-canvas").nth(1).waitFor();
   await checkAccess(page, "two runs");
   await page.click('a[href="#comparison"]');
+  await page.click(".fold-figures summary");
   await page.getByRole("button", { name: textOf("compare-copy-markdown") }).click();
   await page.waitForSelector(".copied:not(:empty)");
   const copied = String(await page.evaluate("navigator.clipboard.readText()"));
@@ -216,6 +203,8 @@ async function decide(context, address) {
   await page.goto(address);
   const answer = () => page.locator(".decision-answer h1").textContent();
   const terminal = await faultline(["compare", "--system", "three-regions"], [0]);
+  for (const fold of ["needs", "reasons", "figures"]) await page.click(`.fold-${fold} summary`);
+  await checkAccess(page, "the first screen with everything unfolded");
   await page.selectOption('select[name="system"]', "three-regions");
   await page.locator(".designs .compare-note", { hasText: "70 ms" }).waitFor();
   const strict = await answer();
@@ -233,16 +222,18 @@ async function decide(context, address) {
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: textOf("choice-none") }).waitFor();
   await page.goto(`${address}#comparison?writes=tail&fast=reads`);
-  await page.locator(".designs .compare-note", { hasText: "one rack" }).waitFor();
+  await page.reload();
   check("an older address keeps its needs", (await page.inputValue('select[name="rpo"]')) === "1s");
   await page.selectOption('select[name="rpo"]', "");
+  await page.click(".fold-reasons summary");
   await page.locator(".decision-designs tr", { hasText: "wal-stream:async" }).locator(".reasons a").first().click();
-  const noticed = await page.locator(".story-noticed").textContent();
-  check("a missed need opens the run that shows it", /writes lost: \d/.test(noticed ?? ""), noticed);
+  await page.waitForSelector(".story");
+  check("a missed need opens the run that shows it", await page.isVisible('.run-head [data-harm="lost-writes"]'));
   await page.goto(`${address}#comparison`);
   await page.locator('[data-figure="writes-back"] a').first().click();
+  await page.waitForSelector(".figure-runs");
   await checkAccess(page, "the runs of a figure");
-  check("a bar leads to the runs of its figure", (await page.locator(".figure-runs a").count()) > 0);
+  check("the table leads to the runs of its figure", (await page.locator(".figure-runs a").count()) > 0);
   await page.goto(`${address}#verdicts`);
   await page.getByRole("searchbox").fill("shard-chaos");
   check(
@@ -330,9 +321,12 @@ async function readStory(context, address, build) {
   check("a node opens with the keyboard", await page.isVisible(".story .opened"));
   await checkAccess(page, "the inside of a node");
   await page.getByRole("link", { name: textOf("told-with-remedy") }).click();
-  await page.waitForSelector(".paired .mark.good");
-  const said = await page.locator(".paired-said").allTextContents();
-  check("with the remedy, the same operation succeeds", await page.isVisible(".paired-said.is-wrong"), said);
+  await page.waitForSelector(".paired-said.is-wrong");
+  const harms = await page
+    .locator(".paired .data-sentence")
+    .evaluateAll((all) => all.map(({ dataset }) => dataset.harm));
+  const isCured = harms.length === 2 && harms[0] === "failed-reads" && harms[1] !== "failed-reads";
+  check("with the remedy, no read fails", isCured, harms);
   await checkAccess(page, "a run with and without its remedy");
   await page.goBack();
   await page.locator(".run-others a").first().click();
@@ -477,7 +471,7 @@ async function visitSmall(browser, address) {
     await checkSmall(page, screen);
   }
   await page.goto(`${address}#verdicts`);
-  await page.locator(".matrix-cell.verdict-violated").first().click();
+  await page.locator(".matrix-cell[data-state=broken]").first().click();
   await waitForRun(page);
   for (const [place, screen] of ["story", "timeline", "events"].entries()) {
     await page.locator(".run-tabs a").nth(place).click();
@@ -503,8 +497,9 @@ async function asReader(read) {
 }
 
 try {
-  await buildPage();
   const [, , made] = process.argv;
+  // With a folder, the page has been built already, and other tests may be reading it.
+  if (made === undefined) await buildPage();
   // With few seeds, some expectations stay undecided.
   if (made === undefined) await faultline(["start", "--seeds", String(SEEDS), "--out", folder], [0, 2]);
   else await faultline(["report", join(made, "report.json"), "--out", join(folder, "report.html")], [0]);
@@ -521,18 +516,15 @@ try {
       check("the page caused no errors and no requests", problems.length === 0, problems);
       await page.close();
       await decide(context, address);
-      for (const { name, lang } of LANGUAGES) {
-        const say = (/** @type {string} */ id, params = {}) => render({ id, params }, lang);
-        await usePlayground(name, {
-          check,
-          checkAccess,
-          faultline,
-          say,
-          open: () => openPage(context),
-          address,
-          folder,
-        });
-      }
+      await usePlayground({
+        check,
+        checkAccess,
+        faultline,
+        say: textOf,
+        open: () => openPage(context),
+        address,
+        folder,
+      });
       await readStory(context, address, report.build);
     }),
     asReader(async (context, browser) => {
@@ -540,9 +532,9 @@ try {
       await openFiles(context, address, report.build);
       await openOtherReport(context, folder, report);
       await playOwnScenario(context, folder);
-      for (const { name, lang } of LANGUAGES) {
-        await doReaderTasks(name, { check, say: (id) => textOf(id, lang), open: () => openPage(context), address });
-      }
+      const tools = { check, checkAccess, say: textOf, open: () => openPage(context), address };
+      await readHazardTable(tools);
+      await doReaderTasks(tools);
       await visitSmall(browser, address);
     }),
   ]);

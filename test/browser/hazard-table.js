@@ -1,0 +1,68 @@
+/** Reads the table of hazards, and follows its cells and the cards' links to their stories. */
+import { inEachLanguage } from "./languages.js";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+/**
+ * @typedef {object} Tools
+ * @property {(what: string, holds: boolean, seen?: unknown) => void} check
+ * @property {(page: Page, what: string) => Promise<void>} checkAccess
+ * @property {() => Promise<{ readonly page: Page, readonly problems: readonly string[] }>} open opens a new page
+ * @property {string} address
+ */
+
+const WINDOW = { width: 1280, height: 900 };
+
+/** @param {Tools} tools */
+export async function readHazardTable({ check, checkAccess, open, address }) {
+  const { page, problems } = await open();
+  await page.setViewportSize(WINDOW);
+  await page.goto(address);
+  await inEachLanguage(page, async (language) => {
+    const legend = await page.locator(".hazards-legend").boundingBox();
+    const fits = legend !== null && legend.y + legend.height <= WINDOW.height;
+    check(`${language}: the table and its legend are visible without scrolling`, fits, legend);
+  });
+
+  const cells = await page
+    .locator("td > .hazard-cell")
+    .evaluateAll((all) =>
+      all.map((cell) => ({ state: cell.dataset.state, harm: cell.dataset.harm, link: cell.getAttribute("href") })),
+    );
+  const unlinked = cells.filter(({ state, link }) => link === null && state !== "untested");
+  check("every cell with a result is a link", unlinked.length === 0, unlinked);
+  const states = new Set(cells.map(({ state }) => state));
+  const hasAll = ["safe", "allowed", "broken"].every((state) => states.has(state));
+  check("the table has safe cells, allowed harm and broken promises", hasAll, [...states]);
+
+  // One cell for each pair of a state and a harm.
+  const kinds = new Map(cells.map((cell) => [`${cell.state} ${cell.harm ?? ""}`.trim(), cell]));
+  const seen = new Set();
+  for (const [kind, { state, harm, link }] of kinds) {
+    if (state === "untested") continue;
+    await page.locator(`a.hazard-cell[href="${link}"]`).first().press("Enter");
+    const story = page.locator(".story");
+    await story
+      .locator(state === "safe" ? ".mark.good" : ".mark.wrong")
+      .first()
+      .waitFor();
+    const shown = [await story.getAttribute("data-state"), (await story.getAttribute("data-harm")) ?? undefined];
+    check(`a cell "${kind}" opens a story that shows this`, shown[0] === state && shown[1] === harm, [link, shown]);
+    const isGreen = await page.isVisible('.run-head [data-state="safe"]');
+    check(`its run is called safe only if the cell is`, isGreen === (state === "safe"), link);
+    if (!seen.has(state)) await checkAccess(page, `the story of a cell "${kind}"`);
+    seen.add(state);
+    await page.click('.page-nav a[href^="#comparison"]');
+  }
+
+  const cards = page.locator(".card-watch");
+  await cards.first().waitFor();
+  for (const name of await cards.allTextContents()) {
+    await cards.filter({ hasText: name }).first().click();
+    await page.waitForSelector(".story-steps");
+    check(`"${name}" opens a story that says why`, await page.isVisible(".story-why"));
+    await page.click('.page-nav a[href^="#comparison"]');
+  }
+  check("the table caused no errors or requests", problems.length === 0, problems);
+  await page.close();
+}
