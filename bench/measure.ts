@@ -15,8 +15,17 @@ export async function medians<Name extends string>(
   for (let round = 0; round < rounds; round++) {
     for (const name of names) results.get(name)?.push(await contenders[name]());
   }
-  const median = (values: number[]): number => values.sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
   return Object.fromEntries(names.map((name) => [name, median(results.get(name) ?? [])])) as Record<Name, number>;
+}
+
+/** Returns the value that a share of all values do not exceed; 0 if there are none. */
+export function quantile(values: readonly number[], share: number): number {
+  const sorted = [...values].sort((a, b) => a - b);
+  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
+}
+
+export function median(values: readonly number[]): number {
+  return quantile(values, 0.5);
 }
 
 export function print(rows: readonly (readonly [string, string])[]): void {

@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { simulate, type Sim } from "../library/node/index.ts";
-import { print } from "./measure.ts";
+import { print, processorSeconds } from "./measure.ts";
 
 const WANTED = 20;
 
@@ -31,10 +31,9 @@ if (!existsSync(join(examples, "node_modules/express"))) {
   if (status !== 0) throw new Error(`npm ci in ${examples} failed; the benchmark needs express`);
 }
 
-const before = process.cpuUsage();
+const before = processorSeconds();
 await simulate({ seeds, nodes: { bank: { file: join(examples, "bank/server.mjs") } } }, countsOnce);
-const { user, system } = process.cpuUsage(before);
-const rate = seeds / ((user + system) / 1e6);
+const rate = seeds / (processorSeconds() - before);
 
 console.log(`express and fetch, ${seeds} seeds, Node ${process.versions.node}`);
 print([

@@ -10,7 +10,7 @@ import { SimulatedNetwork } from "../sim/network/network.ts";
 import type { NetworkProfileName } from "../sim/network/profile.ts";
 import { Simulation } from "../sim/simulation.ts";
 import { raftLeader } from "../topologies/raft/raft.ts";
-import { print } from "./measure.ts";
+import { median, print } from "./measure.ts";
 
 // All times here are virtual. They show the cost of the design and do not depend on the machine that runs the simulation.
 
@@ -41,10 +41,6 @@ function worldOn(network: NetworkProfileName): Simulation<SimulatedNetwork> {
     seed: "1",
     network: (kernel) => new SimulatedNetwork(kernel, { profile: network }),
   });
-}
-
-function median(values: readonly Duration[]): Duration {
-  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0;
 }
 
 async function timed(host: Host, work: () => Promise<unknown>): Promise<Duration> {

@@ -13,15 +13,18 @@ import { type Load, LOAD_CLIENTS } from "../runs/load/load.ts";
 import { NODE_ARGUMENT, runNodeProcess } from "../test/real-cluster/node-process.ts";
 import { ProcessCluster } from "../test/real-cluster/process-cluster.ts";
 import type { Topology } from "../topologies/topology.ts";
-import { print } from "./measure.ts";
-import { DESIGNS } from "./reality/designs.ts";
+import { raftReadIndex } from "../topologies/raft/raft.ts";
+import { single } from "../topologies/single/single.ts";
+import { print, quantile } from "./measure.ts";
 import { diskOf } from "./reality/disk-of.ts";
 import { reportUsage } from "./reality/node-usage.ts";
 import { comparePeer, PEERS } from "./reality/peers.ts";
-import { quantile } from "./reality/quantile.ts";
 import { OBSERVER, RealLoad, type RealRun } from "./reality/real-load.ts";
 import { CONFIG, simulate } from "./reality/simulated-load.ts";
 import { ms, printFactor, printRow } from "./reality/table.ts";
+
+/** The designs that run both on this machine and in the simulator. */
+const DESIGNS: readonly Topology[] = [single, raftReadIndex];
 
 const SUBJECTS = [...DESIGNS, ...PEERS].map(({ id }) => id);
 

@@ -1,4 +1,5 @@
-import type { Duration } from "../../host/time.ts";
+import { SECOND, type Duration } from "../../host/time.ts";
+import { processorSeconds } from "../measure.ts";
 
 /** From when to when something lasted. */
 export type Span = readonly [begin: number, end: number];
@@ -10,8 +11,7 @@ export function machineTime(): number {
 
 /** Returns the processor time that this process has used so far. */
 export function processorTime(): Duration {
-  const { user, system } = process.cpuUsage();
-  return (user + system) * 1_000;
+  return Math.round(processorSeconds() * SECOND);
 }
 
 /** Returns how much of a span lies within others, which do not overlap. */

@@ -7,7 +7,7 @@ import { walStreamAsync, walStreamSemi } from "../../topologies/wal-stream/wal-s
 import { Etcd } from "./etcd.ts";
 import { PostgreSql } from "./postgresql.ts";
 import { findPrograms, Testbed } from "./programs.ts";
-import { quantile } from "./quantile.ts";
+import { median, quantile } from "../measure.ts";
 import { simulateFailover, simulateWrites } from "./simulated-peers.ts";
 import { ms, printFactor, printRow } from "./table.ts";
 import { timeInTurns } from "./turns.ts";
@@ -41,8 +41,6 @@ export async function comparePeer(peer: Peer, folder: string, given: readonly st
   console.log(`or with "${conda}" and add "--programs DIR/bin".`);
   return undefined;
 }
-
-const median = (values: readonly Duration[]): Duration => quantile(values, 0.5);
 
 async function compareEtcd(place: Testbed, programs: string): Promise<number[]> {
   const one = await Etcd.start(place, programs, 1);

@@ -9,7 +9,7 @@ import { networkProfiles } from "../../sim/network/profile.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";
 import type { ClusterConfig, Topology, TopologyNode } from "../../topologies/topology.ts";
-import { quantile } from "./quantile.ts";
+import { quantile } from "../measure.ts";
 import { ELECTION_TIMEOUT, type Hardware, HEARTBEAT, keyOf, PAUSE, PROBE_INTERVAL, VALUE } from "./yardstick.ts";
 
 const WRITES = 300;
