@@ -71,8 +71,14 @@ const walls = Object.entries(LAYERS).map(([folder, below]) => ({
   // Exclude the launcher: it runs before the bundle exists, so it is not part of the command line's code.
   from: { path: `^${folder}/`, pathNot: "^cli/faultline\\.js$" },
   to: {
-    // The command line prints the package's version.
-    pathNot: [anyOf([folder, ...below]), "(^|/)node_modules/", ...(folder === "cli" ? ["^package\\.json$"] : [])],
+    pathNot: [
+      anyOf([folder, ...below]),
+      "(^|/)node_modules/",
+      // Checkers know nothing of hosts, but a binary search is not worth a second copy.
+      "^host/partition-point\\.ts$",
+      // The command line prints the package's version.
+      ...(folder === "cli" ? ["^package\\.json$"] : []),
+    ],
     dependencyTypes: ["local"],
   },
 }));

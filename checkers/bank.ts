@@ -1,3 +1,4 @@
+import { partitionPoint } from "../host/partition-point.ts";
 import { describeKey, describeValue } from "./describe-value.ts";
 import { HistoryError, type HistoryValue, type Operation } from "./history.ts";
 import { identityOf, isList, type Identity } from "./identity.ts";
@@ -158,12 +159,6 @@ class Transfers {
   /** Returns the last transfer of this amount that was invoked before a position in the history. */
   latest(amount: number, before: number): Operation | undefined {
     const same = this.byAmount.get(amount) ?? [];
-    let [low, high] = [0, same.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((same[middle]?.start ?? Infinity) < before) low = middle + 1;
-      else high = middle;
-    }
-    return same[low - 1];
+    return same[partitionPoint(same, ({ start }) => start < before) - 1];
   }
 }

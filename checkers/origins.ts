@@ -1,3 +1,4 @@
+import { partitionPoint } from "../host/partition-point.ts";
 import type { HistoryValue, Operation } from "./history.ts";
 import { identityOf, type Identity } from "./identity.ts";
 import { isAnswer, isChange, seenOf } from "./registers.ts";
@@ -85,11 +86,5 @@ export class Origins {
 
 /** Counts the changes invoked before a position. The changes must be sorted by invocation. */
 function invokedBefore(changes: readonly Operation[], position: number): number {
-  let [low, high] = [0, changes.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((changes[middle]?.start ?? Infinity) < position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(changes, ({ start }) => start < position);
 }

@@ -1,3 +1,4 @@
+import { partitionPoint } from "../host/partition-point.ts";
 import { refuseAbove } from "./bound.ts";
 import { describeKey, describeValue } from "./describe-value.ts";
 import type { HistoryValue, Operation } from "./history.ts";
@@ -309,12 +310,6 @@ class Positions {
   }
 
   protected upTo(position: number): Operation | undefined {
-    let [low, high] = [0, this.changes.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.changes[middle]?.position ?? Infinity) <= position) low = middle + 1;
-      else high = middle;
-    }
-    return this.changes[low - 1];
+    return this.changes[partitionPoint(this.changes, (change) => (change.position ?? Infinity) <= position) - 1];
   }
 }

@@ -1,3 +1,4 @@
+import { partitionPoint } from "../host/partition-point.ts";
 import type { Operation } from "./history.ts";
 import { isAnswer, isChange, lastCompletions, readsNewest, registersOf, seenOf } from "./registers.ts";
 
@@ -92,13 +93,6 @@ class Acknowledged {
 
   /** Counts the changes invoked at or before a time. */
   private countUpTo(time: number): number {
-    let low = 0;
-    let high = this.changes.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.changes[middle]?.invoked ?? Infinity) <= time) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.changes, ({ invoked }) => invoked <= time);
   }
 }

@@ -1,4 +1,5 @@
 import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { partitionPoint } from "../../host/partition-point.ts";
 import { MICROSECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import { expectedOperations, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
@@ -123,12 +124,6 @@ function syncTimesOf({ nodes }: Conditions): (at: number) => Duration {
   return (at) => {
     // What a load leaves behind may take longer than the real one.
     const time = end === 0 ? 0 : Math.max(0, at) % end;
-    let [low, high] = [0, syncs.length];
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if ((syncs[middle]?.begin ?? 0) <= time) low = middle;
-      else high = middle;
-    }
-    return syncs[low]?.length ?? 0;
+    return syncs[partitionPoint(syncs, ({ begin }) => begin <= time, 1) - 1]?.length ?? 0;
   };
 }

@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import { refuseAbove } from "../bound.ts";
 import type { CausalHistory, SessionChanges } from "./causal-history.ts";
 
@@ -80,11 +81,5 @@ export function lastChange(
   operation: number,
 ): number | undefined {
   const reach = past.reach(operation, session);
-  let [low, high] = [0, changes.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((place[changes[middle] as number] as number) <= reach) low = middle + 1;
-    else high = middle;
-  }
-  return changes[low - 1];
+  return changes[partitionPoint(changes, (change) => (place[change] as number) <= reach) - 1];
 }

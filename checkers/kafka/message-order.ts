@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import type { Operation } from "../history.ts";
 import { identityOf } from "../identity.ts";
 import type { ViolationLog } from "../violation-log.ts";
@@ -87,13 +88,7 @@ function skippedBetween(
   order: readonly number[],
   log: KeyLog | undefined,
 ): Message | undefined {
-  let [low, high] = [0, order.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((order[middle] as number) <= previous.place) low = middle + 1;
-    else high = middle;
-  }
-  const offset = order[low];
+  const offset = order[partitionPoint(order, (each) => each <= previous.place)];
   if (offset === undefined || offset >= next.place) return undefined;
   const [value = null] = log?.offsets.get(offset) ?? [];
   return { key: next.message.key, value, offset };

@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import type { HistoryValue } from "../history.ts";
 import { InternedMachine } from "./interned-machine.ts";
 import { ILLEGAL } from "./machine.ts";
@@ -142,8 +143,8 @@ export class TextMachine extends InternedMachine<TextOperation> {
    */
   private narrowed(from: number, to: number, length: number, more: string): number {
     const whole = length + more.length;
-    const begin = this.search(from, to, (text) => text.slice(length, whole) < more);
-    const end = this.search(begin, to, (text) => text.slice(length, whole) === more);
+    const begin = partitionPoint(this.texts, (text) => text.slice(length, whole) < more, from, to);
+    const end = partitionPoint(this.texts, (text) => text.slice(length, whole) === more, begin, to);
     if (begin === end) return UNREAD;
     const place = begin * 2 ** 32 + whole;
     const known = this.states.get(place);
@@ -153,17 +154,5 @@ export class TextMachine extends InternedMachine<TextOperation> {
     this.to.push(end);
     this.states.set(place, state);
     return state;
-  }
-
-  /** Returns the first index in the range for which the predicate is false, by binary search. */
-  private search(from: number, to: number, claim: (text: string) => boolean): number {
-    let low = from;
-    let high = to;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (claim(this.texts[middle] as string)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 }

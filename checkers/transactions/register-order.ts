@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import { DigraphBuilder } from "../graph/digraph.ts";
 import type { Operation } from "../history.ts";
 import {
@@ -225,11 +226,5 @@ export class RegisterOrder {
 
 /** Returns how many of these ascending numbers are less than a bound. */
 function countBelow(sorted: readonly number[], bound: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as number) < bound) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(sorted, (number) => number < bound);
 }

@@ -55,33 +55,59 @@ export function* crashJobs({ workloads, models, seed, bound, drawn, states, bug 
     states === undefined
       ? { bound: Math.ceil(bound / 4), nestedEvery: nested.nestedEvery * 8, nestedBound: 2 }
       : { bound, ...nested };
-  yield { kind: "costs", workload: COSTS, seed, ...planted };
-  for (let first = 1; first < RUNS; first += RUNS_OF_JOB) {
-    yield { kind: "runs", workload: `random-${first}`, seed, ...planted, size: "random", first, count: RUNS_OF_JOB };
-  }
-  yield { kind: "runs", workload: "large-1", seed, ...planted, size: "large", first: 1, count: LARGE_RUNS };
-  for (let number = 1; states !== undefined || number <= DRAWN; number++) {
-    const common = { workload: `random-${number}`, seed, ...planted };
-    const model = models[number % 8 === 0 ? (number / 8) % models.length : 0] ?? "strict";
-    yield { kind: "states", ...common, model, ...drawnScope };
-    if (number % 4 === 0) yield { kind: "errors", ...common, model, every: 16, bound: 5 };
-    if (number % 4 === 2) yield { kind: "rot", ...common, moments: 3, bits: 12 };
-  }
+  yield* drawnJobs(seed, bug, {
+    runs: RUNS,
+    largeRuns: LARGE_RUNS,
+    crashed: states === undefined ? DRAWN : Infinity,
+    models,
+    states: drawnScope,
+    faultsEvery: 2,
+    errorsBound: 5,
+  });
 }
 
-/** The random workloads of a suite that are crashed, and how many states of each crash point are tried. */
-const BRIEF_DRAWN = 4;
-const BRIEF_BOUND = 4;
-
 /** Yields the few seconds of random workloads that a suite runs. */
-export function* briefCrashJobs(seed: number, bug?: string): Generator<CrashJob> {
+export function briefCrashJobs(seed: number, bug?: string): Generator<CrashJob> {
+  return drawnJobs(seed, bug, {
+    runs: RUNS_OF_JOB,
+    largeRuns: 0,
+    crashed: 4,
+    models: ["strict"],
+    states: { bound: 4, nestedEvery: 320, nestedBound: 2 },
+    faultsEvery: 1,
+    errorsBound: 3,
+  });
+}
+
+/** How much is done with random workloads. */
+interface DrawnScope {
+  /** How many ordinary and large workloads run without a crash, and how many are crashed. */
+  readonly runs: number;
+  readonly largeRuns: number;
+  readonly crashed: number;
+  readonly models: readonly ExploredModel[];
+  readonly states: { readonly bound: number; readonly nestedEvery: number; readonly nestedBound: number };
+  /** One in this many crashed workloads also meets bit rot or, in turn, failing calls. */
+  readonly faultsEvery: number;
+  readonly errorsBound: number;
+}
+
+function* drawnJobs(seed: number, bug: string | undefined, scope: DrawnScope): Generator<CrashJob> {
+  const { runs, largeRuns, crashed, models, states, faultsEvery, errorsBound } = scope;
   const planted = bug === undefined ? {} : { bug };
   yield { kind: "costs", workload: COSTS, seed, ...planted };
-  yield { kind: "runs", workload: "random-1", seed, ...planted, size: "random", first: 1, count: RUNS_OF_JOB };
-  for (let number = 1; number <= BRIEF_DRAWN; number++) {
+  for (let first = 1; first < runs; first += RUNS_OF_JOB) {
+    yield { kind: "runs", workload: `random-${first}`, seed, ...planted, size: "random", first, count: RUNS_OF_JOB };
+  }
+  if (largeRuns > 0) {
+    yield { kind: "runs", workload: "large-1", seed, ...planted, size: "large", first: 1, count: largeRuns };
+  }
+  for (let number = 1; number <= crashed; number++) {
     const common = { workload: `random-${number}`, seed, ...planted };
-    yield { kind: "states", ...common, model: "strict", bound: BRIEF_BOUND, nestedEvery: 320, nestedBound: 2 };
-    if (number % 2 === 0) yield { kind: "errors", ...common, model: "strict", every: 16, bound: 3 };
-    else yield { kind: "rot", ...common, moments: 3, bits: 12 };
+    const model = models[number % 8 === 0 ? (number / 8) % models.length : 0] ?? "strict";
+    yield { kind: "states", ...common, model, ...states };
+    const turn = number % (2 * faultsEvery);
+    if (turn === 0) yield { kind: "errors", ...common, model, every: 16, bound: errorsBound };
+    if (turn === faultsEvery) yield { kind: "rot", ...common, moments: 3, bits: 12 };
   }
 }

@@ -2,8 +2,12 @@ import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { completeScenario, type ScenarioFile } from "../../scenarios/complete-scenario.ts";
 import { importModule } from "../files/import-module.ts";
-import { NondeterminismError } from "./nondeterminism-error.ts";
-import { text } from "../terminal/usage-error.ts";
+import { MessageError, text } from "../terminal/usage-error.ts";
+
+/** A user's scenario draws different plans from the same seed, so its runs could not be replayed. Exit code 255. */
+export class NondeterminismError extends MessageError {
+  override readonly name = "NondeterminismError";
+}
 
 const SEEDS = [1, 2, 3, 4, 5] as const;
 

@@ -4,7 +4,7 @@ import type { Scenario } from "../../runs/scenario.ts";
 import type { Shard, Suite } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { canRun } from "../files/check-fit.ts";
-import { chooseAll } from "../files/choose.ts";
+import { chooseAll, type Choice } from "../files/choose.ts";
 import { findTopology } from "../files/find-topology.ts";
 import { scenarioReference } from "../files/load-scenario.ts";
 import type { OwnEntry } from "../files/load-suite.ts";
@@ -15,7 +15,13 @@ import { sourcesOf } from "./sources.ts";
 import type { RequestedMode, SuiteRequest } from "./suite-runner.ts";
 
 /** The seeds of a scenario on a topology, unless the user or a suite says otherwise. */
-export const DEFAULT_SEEDS = 100;
+const DEFAULT_SEEDS = 100;
+
+export function requestMode({ scenario, word, topology, expectation }: Choice, wanted = DEFAULT_SEEDS): RequestedMode {
+  // With fewer seeds, nobody could tell whether the expectation is met.
+  const seeds = Math.max(wanted, expectation.kind === "violates" ? expectation.withinSeeds : 0);
+  return { scenario, topology, expectation, seeds, reference: scenarioReference(word) };
+}
 
 /**
  * Builds the request for scenarios that a user has listed, on the command line or in a file.
@@ -31,19 +37,15 @@ export async function requestOwnSuite(
   const modes: RequestedMode[] = [];
   const words = new Map<string, string>();
   for (const entry of entries) {
-    for (const { scenario, word, topology, expectation } of await chooseAll("run", entry.scenario, entry.topologies)) {
+    for (const choice of await chooseAll("run", entry.scenario, entry.topologies)) {
+      const { scenario, word, topology } = choice;
       const other = words.get(scenario.name) ?? word;
       if (other !== word)
         throw new UsageError(text("error-same-name", { name: scenario.name, one: other, other: word }));
       if (modes.some((mode) => mode.scenario.name === scenario.name && mode.topology === topology))
         throw new UsageError(text("error-same-entry", { scenario: word, topology }));
       words.set(scenario.name, word);
-      // With fewer seeds, nobody could tell whether the expectation is met.
-      const seeds = Math.max(
-        entry.seeds ?? DEFAULT_SEEDS,
-        expectation.kind === "violates" ? expectation.withinSeeds : 0,
-      );
-      modes.push({ scenario, topology, expectation, seeds, reference: scenarioReference(word) });
+      modes.push(requestMode(choice, entry.seeds));
     }
   }
   const files = [...words].filter(([, word]) => isScenarioFile(word));

@@ -13,8 +13,8 @@ import type { RunArguments } from "../commands/run.ts";
 import { readCases } from "./case-folder.ts";
 import { chooseAll, MAX_SEED, type Choice } from "../files/choose.ts";
 import { parseSeconds } from "../terminal/duration.ts";
-import { scenarioHash, scenarioReference } from "../files/load-scenario.ts";
-import { DEFAULT_SEEDS, generalEntries, requestOwnSuite } from "./own-suite.ts";
+import { scenarioHash } from "../files/load-scenario.ts";
+import { generalEntries, requestMode, requestOwnSuite } from "./own-suite.ts";
 import { parseShard } from "./shard.ts";
 import { sourcesOf } from "./sources.ts";
 import { seedsToRun, type SuiteRequest } from "./suite-runner.ts";
@@ -109,15 +109,7 @@ export async function requestScenario(
   shard: Shard | undefined,
 ): Promise<SuiteRequest> {
   const [{ word }] = choices;
-  const reference = scenarioReference(word);
-  const modes = choices.map(({ scenario, topology, expectation }) => ({
-    scenario,
-    topology,
-    expectation,
-    // With fewer seeds, nobody could tell whether the expectation is met.
-    seeds: Math.max(DEFAULT_SEEDS, expectation.kind === "violates" ? expectation.withinSeeds : 0),
-    reference,
-  }));
+  const modes = choices.map((choice) => requestMode(choice));
   return {
     suite: undefined,
     modes,

@@ -11,7 +11,6 @@ import { NodeClock } from "./node-clock.ts";
 import { NodeFileSystem } from "./node-file-system.ts";
 import { type NodeAddresses, NodeNetwork } from "./node-network.ts";
 import { SPARE_MEMORY } from "./spare-memory.ts";
-import { assertSupportedSystem } from "./supported-system.ts";
 
 /** Milliseconds for which a node may compute before the event loop gets control. */
 const TIME_SLICE = 4;
@@ -230,4 +229,18 @@ function exitProcess(crash: NodeCrash): void {
   const what = crash.error instanceof Error ? (crash.error.stack ?? crash.error.message) : String(crash.error);
   process.stderr.write(`${where} crashed: ${what}\n`);
   process.exit(1);
+}
+
+/**
+ * Refuses systems on which durability and locking are not known to work. On Windows, for example, Node can neither sync
+ * a directory nor lock a file.
+ *
+ * @throws Error with the code ENOTSUP
+ */
+function assertSupportedSystem(): void {
+  const { platform } = process;
+  if (platform === "linux" || platform === "darwin") return;
+  const system = platform === "win32" ? "Windows (win32); use WSL 2" : platform;
+  const message = `real disks are supported on Linux and macOS, not on ${system}. A SimulatedMachine works everywhere`;
+  throw Object.assign(new Error(message), { code: "ENOTSUP" });
 }

@@ -1,3 +1,5 @@
+import { partitionPoint } from "../../host/partition-point.ts";
+
 /** The history of one value: each value, and the trace record that set it. */
 export class Track<T> {
   private readonly ranks: number[] = [];
@@ -32,13 +34,6 @@ export class Track<T> {
 }
 
 /** Returns how many of the sorted numbers are at most `limit`. */
-export function countUpTo(sorted: { readonly length: number; readonly [at: number]: number }, limit: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as number) <= limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+export function countUpTo(sorted: ArrayLike<number>, limit: number): number {
+  return partitionPoint(sorted, (number) => number <= limit);
 }

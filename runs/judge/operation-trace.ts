@@ -1,4 +1,5 @@
 import type { HistoryValue } from "../../checkers/history.ts";
+import { partitionPoint } from "../../host/partition-point.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 
@@ -39,13 +40,7 @@ export function traceOfRead(
 
 /** Counts the records up to a time by bisection: they are in order of time, and there are many for each operation. */
 export function countUntil(records: readonly TraceRecord[], time: number): number {
-  let [from, to] = [0, records.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if ((records[middle] as TraceRecord).time <= time) from = middle + 1;
-    else to = middle;
-  }
-  return from;
+  return partitionPoint(records, (record) => record.time <= time);
 }
 
 /** Finds the record in which the client asked for an operation. */

@@ -7,6 +7,7 @@ import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { identityOf, isList, type Identity } from "../../checkers/identity.ts";
 import { Origins } from "../../checkers/origins.ts";
 import { isAnswer, isChange, readsNewest, registersOf } from "../../checkers/registers.ts";
+import { partitionPoint } from "../../host/partition-point.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 
 /** What is wrong with the answer to a read. */
@@ -126,13 +127,7 @@ function registerFlaws(key: string, register: readonly Operation[]): ReadFlaw[] 
 
 /** @param changes in order of invocation */
 function firstBegunAfter(changes: readonly Known[], entry: number): Known | undefined {
-  let [from, to] = [0, changes.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if ((changes[middle] as Known).change.start > entry) to = middle;
-    else from = middle + 1;
-  }
-  return changes[from];
+  return changes[partitionPoint(changes, ({ change }) => change.start <= entry)];
 }
 
 /** A set or a list must have every element that was known before the read began, and only such as were added. */

@@ -1,6 +1,7 @@
+import { fieldsOf } from "../../host/message-name.ts";
 import { defaultCoreParts } from "../../topologies/raft/core/parts.ts";
 import { defaultRaftParts } from "../../topologies/raft/group/parts.ts";
-import { decodeShardCommand, mapOf } from "../../topologies/sharded/command.ts";
+import { decodeShardCommand } from "../../topologies/sharded/command.ts";
 import { type EncodedLock, LockTable } from "../../topologies/sharded/shard/lock-table.ts";
 import { ShardMachine } from "../../topologies/sharded/shard/shard-machine.ts";
 import type { PlantedDesignBug } from "./planted-bug.ts";
@@ -123,7 +124,7 @@ export const shardTransactionBugs: readonly PlantedDesignBug[] = [
           }
 
           protected override carryOut(...[entry, changes, overlay]: Parameters<ShardMachine["carryOut"]>) {
-            this.reads = decodeShardCommand(mapOf(this.rows.decode(entry.payload)))?.do === "lock";
+            this.reads = decodeShardCommand(fieldsOf(this.rows.decode(entry.payload)))?.do === "lock";
             return super.carryOut(entry, changes, overlay);
           }
 

@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import type { RandomStream } from "../../host/random.ts";
 
 /** The number of fractional bits in a mantissa. The square of a mantissa is still exact in a double. */
@@ -60,14 +61,7 @@ export class ZipfianTable {
     const total = this.sums[count - 1];
     if (total === undefined) throw new RangeError(`a Zipfian table of ${this.size} ranks cannot draw from ${count}`);
     const point = random.below(total);
-    let low = 0;
-    let high = count - 1;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.sums[middle] as number) > point) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return partitionPoint(this.sums, (sum) => sum <= point, 0, count - 1);
   }
 }
 

@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import type { Position } from "./position.ts";
 
 /** The start of an epoch in a log. */
@@ -39,14 +40,8 @@ export class EpochBoundaries {
 
   /** Returns the epoch of an entry in the log, or of its base. */
   at(lsn: number): number {
-    let low = 0;
-    let high = this.boundaries.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.boundaries[middle] as EpochBoundary).first <= lsn) low = middle + 1;
-      else high = middle;
-    }
-    return low === 0 ? this.base_.epoch : (this.boundaries[low - 1] as EpochBoundary).epoch;
+    const begun = partitionPoint(this.boundaries, ({ first }) => first <= lsn);
+    return begun === 0 ? this.base_.epoch : (this.boundaries[begun - 1] as EpochBoundary).epoch;
   }
 
   /** Removes the entries after `lsn`. */

@@ -1,4 +1,5 @@
 import { ByteReader, ByteWriter, copyRange, putVarint, withCapacity, NO_BYTES } from "../../engine/index.ts";
+import { partitionPoint } from "../../host/partition-point.ts";
 import { copyOfBytes } from "../../host/slab.ts";
 import type { LogEntry, Position } from "./position.ts";
 
@@ -76,14 +77,7 @@ export class LogSegment implements SegmentName {
 
   /** Returns the offset at which to start reading to find an entry. */
   offsetFor(lsn: number): number {
-    let low = 0;
-    let high = this.marks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.marks[middle] as { lsn: number }).lsn <= lsn) low = middle + 1;
-      else high = middle;
-    }
-    return this.marks[low - 1]?.offset ?? 0;
+    return this.marks[partitionPoint(this.marks, (mark) => mark.lsn <= lsn) - 1]?.offset ?? 0;
   }
 }
 

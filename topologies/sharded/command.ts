@@ -1,3 +1,4 @@
+import { fieldsOf } from "../../host/message-name.ts";
 import { decodeOperation } from "../decode-operation.ts";
 import type { KeyedOperation } from "../effect.ts";
 import { keysOf } from "../operation.ts";
@@ -122,17 +123,17 @@ export function decodeShardCommand(fields: Readonly<Record<string, unknown>>): S
 }
 
 function keyedOperation(fields: unknown): KeyedOperation | undefined {
-  const operation = decodeOperation(mapOf(fields));
+  const operation = decodeOperation(fieldsOf(fields));
   return operation?.op === "scan" ? undefined : operation;
 }
 
 function originOf(fields: Readonly<Record<string, unknown>>): Origin | undefined {
-  const { session, sequence, received } = mapOf(fields["origin"]);
+  const { session, sequence, received } = fieldsOf(fields["origin"]);
   return isNatural(session) && isNatural(sequence) && isNatural(received) ? { session, sequence, received } : undefined;
 }
 
 function changeOf(fields: unknown): ChangeId | undefined {
-  const { session, sequence, home } = mapOf(fields);
+  const { session, sequence, home } = fieldsOf(fields);
   return isNatural(session) && isNatural(sequence) && typeof home === "string"
     ? { session, sequence, home }
     : undefined;
@@ -146,12 +147,6 @@ function isKeyAndText(value: unknown): boolean {
   if (!Array.isArray(value) || value.length !== 2) return false;
   const [key, text] = value as readonly unknown[];
   return typeof key === "string" && (text === null || typeof text === "string");
-}
-
-/** Returns the value as a map of fields, or an empty map if it is not one. */
-export function mapOf(value: unknown): Readonly<Record<string, unknown>> {
-  const isMap = typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
-  return isMap ? (value as Readonly<Record<string, unknown>>) : {};
 }
 
 function isNumbers(value: unknown): value is readonly number[] {

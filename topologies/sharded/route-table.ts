@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import { compareKeys } from "../key-order.ts";
 import { isNatural } from "../protocol.ts";
 
@@ -49,14 +50,7 @@ export class RouteTable {
 
   at(token: string): Route {
     const { routes } = this;
-    let low = 0;
-    let high = routes.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >>> 1;
-      if (compareKeys((routes[middle] as Route).from, token) <= 0) low = middle;
-      else high = middle - 1;
-    }
-    return routes[low] as Route;
+    return routes[partitionPoint(routes, ({ from }) => compareKeys(from, token) <= 0, 1) - 1] as Route;
   }
 
   of(group: number): Route[] {

@@ -1,11 +1,12 @@
 import { Codec, CodecError } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
+import { fieldsOf } from "../../host/message-name.ts";
 import type { Duration } from "../../host/time.ts";
 import { decodeOperation } from "../decode-operation.ts";
 import { keysOf } from "../operation.ts";
 import { CLIENT_PORT, isNatural } from "../protocol.ts";
 import { sendRequest } from "../send-request.ts";
-import { type ChangeId, decodeShardCommand, mapOf, ownKeys, type ShardCommand } from "./command.ts";
+import { type ChangeId, decodeShardCommand, ownKeys, type ShardCommand } from "./command.ts";
 import type { ShardOutcome } from "./outcome.ts";
 import { decodeRoutes, encodeRoutes, type Route } from "./route-table.ts";
 import type { ShardRead } from "./shard/shard-reads.ts";
@@ -123,7 +124,7 @@ export class ShardProtocol {
 
   private fields(bytes: Uint8Array): Readonly<Record<string, unknown>> {
     try {
-      return mapOf(this.codec.decode(bytes));
+      return fieldsOf(this.codec.decode(bytes));
     } catch (error) {
       if (error instanceof CodecError) return {};
       throw error;
@@ -135,26 +136,26 @@ function readOf(fields: Readonly<Record<string, unknown>>): ShardRead | undefine
   const { read, epochs, scan, copy, changes, middle } = fields;
   if (fields["load"] === true) return { load: true };
   if (copy !== undefined) {
-    const { procedure, after } = mapOf(copy);
+    const { procedure, after } = fieldsOf(copy);
     if (!isNatural(procedure)) return undefined;
     return { copy: { procedure, after: after instanceof Uint8Array ? after : undefined } };
   }
   if (changes !== undefined) {
-    const { procedure, after } = mapOf(changes);
+    const { procedure, after } = fieldsOf(changes);
     return isNatural(procedure) && typeof after === "string" ? { changes: { procedure, after } } : undefined;
   }
   if (middle !== undefined) {
-    const { from, to } = mapOf(middle);
+    const { from, to } = fieldsOf(middle);
     return typeof from === "string" ? { middle: { from, to: typeof to === "string" ? to : undefined } } : undefined;
   }
   if (scan !== undefined) {
-    const { from, limit } = mapOf(scan);
+    const { from, limit } = fieldsOf(scan);
     const routes = decodeRoutes(fields["routes"]);
     return typeof from === "string" && isNatural(limit) && routes !== undefined
       ? { scan: { from, limit }, routes }
       : undefined;
   }
-  const operation = decodeOperation(mapOf(read));
+  const operation = decodeOperation(fieldsOf(read));
   if (operation === undefined || operation.op === "scan") return undefined;
   return Array.isArray(epochs) && epochs.every(isNatural) ? { read: operation, epochs } : undefined;
 }

@@ -1,11 +1,11 @@
 import { Codec, CodecError } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
+import { fieldsOf } from "../../host/message-name.ts";
 import { makeDirectories } from "../make-directories.ts";
 import { RaftNode } from "../raft/node.ts";
 import type { ModeSettings as RaftModeSettings } from "../raft/group/settings.ts";
 import { refusalOf } from "../refusal.ts";
 import { ScopedHost, type Scope } from "../scoped-host.ts";
-import { mapOf } from "../sharded/command.ts";
 import type { ShardedNodeState } from "../sharded/inspection.ts";
 import { GroupHost, ShardedNode } from "../sharded/node.ts";
 import { defaultShardedParts } from "../sharded/parts.ts";
@@ -127,7 +127,7 @@ export class ShardingNode implements TopologyNode {
 
   private decode(bytes: Uint8Array): StageRequest | undefined {
     try {
-      const { ask, stage, after } = mapOf(this.codec.decode(bytes));
+      const { ask, stage, after } = fieldsOf(this.codec.decode(bytes));
       if (ask === "stage") return { ask };
       if (ask === "rows") return { ask, after: after instanceof Uint8Array ? after : null };
       const wanted = STAGES.find((each) => each === stage);

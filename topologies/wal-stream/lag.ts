@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import type { Duration, MonotonicTime } from "../../host/time.ts";
 import type { ReplicaProgress } from "./acknowledgements.ts";
 
@@ -56,14 +57,8 @@ export class FlushTimes {
 
   private at(lsn: number): Sample {
     const { samples } = this;
-    let low = 0;
-    let high = samples.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >>> 1;
-      if ((samples[middle] as Sample).lsn <= lsn) low = middle;
-      else high = middle - 1;
-    }
-    return samples[low] as Sample;
+    // The first sample also stands for everything before it.
+    return samples[partitionPoint(samples, (sample) => sample.lsn <= lsn, 1) - 1] as Sample;
   }
 }
 

@@ -5,6 +5,7 @@
  *
  * Only log entries change this state, so every member of a group has the same. `shard-reads.ts` answers reads from it.
  */
+import { fieldsOf } from "../../../host/message-name.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../host/utf8.ts";
 import { effectOf, isBlind, kindOf } from "../../effect.ts";
 import { isReadOnly, keysOf } from "../../operation.ts";
@@ -14,15 +15,7 @@ import type { AppliedOutcome } from "../../raft/group/sessions.ts";
 import type { Overlay } from "../../raft/group/state-machine.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
 import type { StoredKind } from "../../stored-values.ts";
-import {
-  type ChangeId,
-  decodeShardCommand,
-  mapOf,
-  NO_KEY,
-  ownKeys,
-  type ShardCommand,
-  type StoredTexts,
-} from "../command.ts";
+import { type ChangeId, decodeShardCommand, NO_KEY, ownKeys, type ShardCommand, type StoredTexts } from "../command.ts";
 import { commandEvent } from "./command-event.ts";
 import { serves } from "./ownership.ts";
 import { positionIn, refused, type ShardOutcome } from "../outcome.ts";
@@ -76,7 +69,7 @@ export class ShardMachine extends ProcedureMachine {
 
   protected override async carryOut(entry: Entry, changes: StoredChange[], overlay: Overlay): Promise<AppliedOutcome> {
     const { index, term, payload } = entry;
-    const command = decodeShardCommand(mapOf(this.rows.decode(payload)));
+    const command = decodeShardCommand(fieldsOf(this.rows.decode(payload)));
     if (command === undefined) throw new MalformedCommandError(index, "no known command of a shard");
     this.index = index;
     const before = changes.length;
