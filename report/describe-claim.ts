@@ -6,7 +6,7 @@ import type { Harm } from "../runs/judge/data-outcome.ts";
 import type { FindingKind } from "../runs/scenario.ts";
 import { hasFlipped } from "./judge-suite.ts";
 import { quoting } from "./document/quoted-figures.ts";
-import { roundFigure } from "./document/round-figure.ts";
+import { roundFigure } from "./format-figure.ts";
 import { isMessageId } from "./messages/english.ts";
 import { render, type Language } from "./messages/render.ts";
 

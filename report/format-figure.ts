@@ -1,34 +1,68 @@
+/** Figures as text: what runs have shown with all digits that matter, and estimates with the two that they support. */
+import type { Unit } from "../evaluation/figures/definitions.ts";
+import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../host/time.ts";
 import type { FigureUnit } from "../runs/metrics/measure.ts";
 import { formatCount, formatDuration } from "./format.ts";
+import type { Language } from "./messages/render.ts";
 
-/** Formats a figure for readers: "31.7 %", "0.608 ms", "1.5 KiB", "134.4 /s", "1,200". */
+const HOUR = 60 * MINUTE;
+const BYTE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB"] as const;
+
+/** Formats a figure of runs: "31.7 %", "0.608 ms", "1.5 KiB", "134.4 /s", "1,200". */
 export function formatFigure(value: number, unit: FigureUnit): string {
+  return unit === "ns" ? formatDuration(Math.round(value)) : withUnit(value, unit, meaningfulDigits);
+}
+
+/** Formats an estimate: "32 %", "0.61 ms", "41,000 /s". What was counted stays exact. */
+export function roundFigure(value: number, unit: FigureUnit): string {
+  if (unit === "ns") return roundDuration(value, "en");
+  if (unit === "count" && Number.isInteger(value)) return formatCount(value);
+  // "100 %" would say "always".
+  if (unit === "share" && value < 1 && value >= 0.995) return "> 99 %";
+  return withUnit(value, unit, twoDigits);
+}
+
+/** Formats an estimate whose heading or sentence names the unit. Only a duration brings its own. */
+export function roundValue(value: number, unit: Unit, language: Language = "en"): string {
+  return unit === "ns" ? roundDuration(value, language) : twoDigits(value);
+}
+
+function withUnit(value: number, unit: Exclude<FigureUnit, "ns">, digits: (value: number) => string): string {
   switch (unit) {
-    case "ns":
-      return formatDuration(Math.round(value));
-    case "bytes":
-      return formatBytes(value);
-    case "share":
-      return `${short(value * 100)} %`;
-    case "per-second":
-      return `${short(value)} /s`;
-    case "minutes":
-      return `${short(value)} min`;
     case "count":
-      return short(value);
+      return digits(value);
+    case "share":
+      return `${digits(value * 100)} %`;
+    case "per-second":
+      return `${digits(value)} /s`;
+    case "minutes":
+      return `${digits(value)} min`;
+    case "bytes": {
+      const power = BYTE_UNITS.findLastIndex((_, each) => each === 0 || value >= 1024 ** each);
+      return `${digits(value / 1024 ** power)} ${BYTE_UNITS[power] ?? ""}`;
+    }
   }
 }
 
-function formatBytes(bytes: number): string {
-  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
-  let [value, at] = [bytes, 0];
-  for (; value >= 1024 && at < units.length - 1; at++) value /= 1024;
-  return `${short(value)} ${units[at] ?? ""}`;
+/** Chinese keeps "ms" and "s", but has words for minutes and hours. */
+function roundDuration(exact: number, language: Language): string {
+  if (exact === 0) return "0";
+  // Round first, or 999.7 ms would become "1,000 ms".
+  const value = Number(exact.toPrecision(2));
+  if (value < 10 * MICROSECOND) return `${twoDigits(exact / MICROSECOND)} µs`;
+  if (value < SECOND) return `${twoDigits(exact / MILLISECOND)} ms`;
+  if (exact < MINUTE) return `${twoDigits(exact / SECOND)} s`;
+  const [minutes, hours] = language === "zh-CN" ? ["分钟", "小时"] : ["min", "h"];
+  return exact < 2 * HOUR ? `${twoDigits(exact / MINUTE)} ${minutes}` : `${twoDigits(exact / HOUR)} ${hours}`;
 }
 
-/** Formats a number without meaningless digits. */
-function short(value: number): string {
-  if (Number.isInteger(value)) return formatCount(value);
-  if (value >= 1000) return formatCount(Math.round(value));
+function meaningfulDigits(value: number): string {
+  if (Number.isInteger(value) || value >= 1000) return formatCount(Math.round(value));
   return value.toFixed(value >= 1 ? 1 : 3);
+}
+
+function twoDigits(value: number): string {
+  const rounded = Number(value.toPrecision(2));
+  if (rounded >= 10 || Number.isInteger(value)) return formatCount(rounded);
+  return rounded < 0.001 ? rounded.toFixed(4) : value.toPrecision(2);
 }

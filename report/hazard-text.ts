@@ -3,7 +3,7 @@
 import type { Message } from "../checkers/message.ts";
 import type { DataState } from "../runs/judge/data-outcome.ts";
 import { dataLabel } from "./describe-data.ts";
-import { cellText } from "./designs/format-figure.ts";
+import { cellText } from "./designs/figure-text.ts";
 import type { HazardCell, HazardFigure, HazardId, HazardRow, HazardTable } from "./hazard-table.ts";
 import { render, type Language } from "./messages/render.ts";
 

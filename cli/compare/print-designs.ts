@@ -1,7 +1,7 @@
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { bestIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
-import { cellText } from "../../report/designs/format-figure.ts";
+import { cellText } from "../../report/designs/figure-text.ts";
 import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 

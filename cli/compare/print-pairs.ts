@@ -1,7 +1,7 @@
 import { FIGURE_IDS } from "../../evaluation/figures/definitions.ts";
 import { compareFigures } from "../../evaluation/figures/figures.ts";
 import { figureIn, type DesignRow } from "../../report/designs/design-rows.ts";
-import { format } from "../../report/designs/format-figure.ts";
+import { roundValue } from "../../report/format-figure.ts";
 import { wrap, type Terminal } from "../terminal/terminal.ts";
 
 /** Prints how the first of several designs compares with each of the others, on the same seeds. */
@@ -25,7 +25,7 @@ function pairLines(out: Terminal, one: DesignRow, other: DesignRow): string[] {
       return [];
     }
     if (ratio === undefined) return [out.say(`versus-${is}`, { title })];
-    const [low, high] = [format(ratio.low, "count"), format(ratio.high, "count")];
+    const [low, high] = [roundValue(ratio.low, "count"), roundValue(ratio.high, "count")];
     const factor = low === high ? low : out.say("versus-range", { low, high });
     // A difference may be certain, and still too small to prefer a design for it.
     const small = is === "same" && (ratio.low > 1 || ratio.high < 1);

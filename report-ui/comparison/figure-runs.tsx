@@ -2,7 +2,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { DEFINITIONS, type FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { playablePlan, runsBehind } from "../../report/designs/figure-runs.ts";
-import { formatIn } from "../../report/designs/format-figure.ts";
+import { roundValue } from "../../report/format-figure.ts";
 import { isMessageId } from "../../report/messages/english.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { SystemName } from "../decision/question.ts";
@@ -31,7 +31,7 @@ export function FigureRuns({
   const valueText = (value: number | undefined): string => {
     if (value === undefined) return page.say("measured-untested");
     if (value === Infinity) return page.say("measured-everything");
-    return formatIn(value, DEFINITIONS[id].unit, page.language.value);
+    return roundValue(value, DEFINITIONS[id].unit, page.language.value);
   };
   const groups = runsBehind(id, topology, measurements).map(({ experiment, runs }) => ({
     experiment,

@@ -4,7 +4,7 @@ import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { figuresCsv, figuresMarkdown } from "../../report/designs/copy-figures.ts";
 import { bestIn, designRows, figureIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
-import { cellText } from "../../report/designs/format-figure.ts";
+import { cellText } from "../../report/designs/figure-text.ts";
 import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
 import { isMessageId } from "../../report/messages/english.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";

@@ -3,7 +3,7 @@ import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { DATA_MARKS } from "../../report/describe-data.ts";
 import { figureIn } from "../../report/designs/design-rows.ts";
-import { cellText } from "../../report/designs/format-figure.ts";
+import { cellText } from "../../report/designs/figure-text.ts";
 import {
   buildHazardTable,
   HAZARD_FIGURES,

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { valueOf, valueText } from "../../evaluation/choice/system-fields.ts";
 import type { System } from "../../evaluation/system.ts";
-import { format, formatIn } from "../../report/designs/format-figure.ts";
+import { roundValue } from "../../report/format-figure.ts";
 import { Fold } from "../shell/fold.tsx";
 import { usePage, type Page } from "../shell/page.ts";
 import {
@@ -131,9 +131,9 @@ function Limit({ name, system }: { readonly name: keyof typeof OFFERED; readonly
 }
 
 function limitText(page: Page, name: NeedName, limit: number): string {
-  if (name === "downtime") return page.say("needs-minutes", { minutes: format(limit, "minutes") });
+  if (name === "downtime") return page.say("needs-minutes", { minutes: roundValue(limit, "minutes") });
   if (limit === 0) return page.say(name === "rpo" ? "needs-no-loss" : "needs-no-limit");
-  const time = formatIn(limit, "ns", page.language.value);
+  const time = roundValue(limit, "ns", page.language.value);
   return name === "rpo" ? page.say("needs-lost-time", { time }) : time;
 }
 

@@ -1,5 +1,5 @@
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
-import { formatIn } from "../../report/designs/format-figure.ts";
+import { roundValue } from "../../report/format-figure.ts";
 import { formatRoughly } from "../../report/format.ts";
 import type { Language } from "../../report/messages/render.ts";
 import { decisiveStep } from "../../report/story/story.ts";
@@ -84,7 +84,7 @@ function recordOf({ stops }: Story, id: string): TraceRecord | undefined {
 export function fill(template: string, story: Story, language: Language = "en"): string {
   return template.replaceAll(/\{([a-z0-9-]+)\.(\.?)([\w-]+)\}/g, (whole, id: string, between: string, name: string) => {
     if (id === "run") return figureText(name as Figure, story.figures) ?? whole;
-    if (id === "system" && name === "person") return formatIn(SHIPPED[SYSTEM].system.repair.person, "ns", language);
+    if (id === "system" && name === "person") return roundValue(SHIPPED[SYSTEM].system.repair.person, "ns", language);
     const record = recordOf(story, id);
     if (record === undefined) return whole;
     if (between !== "") {

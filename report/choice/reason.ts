@@ -3,7 +3,7 @@ import type { Choice } from "../../evaluation/choice/choose.ts";
 import type { Candidate, Judgement, Need } from "../../evaluation/choice/judge-needs.ts";
 import { FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
 import type { System } from "../../evaluation/system.ts";
-import { format, formatIn } from "../designs/format-figure.ts";
+import { roundValue } from "../format-figure.ts";
 import { render, type Language } from "../messages/render.ts";
 
 export function sayIn(language: Language): (id: string, params?: Message["params"]) => string {
@@ -15,8 +15,8 @@ export function reasonText({ need, is, figure, limit, failure }: Judgement, lang
   const say = sayIn(language);
   const { value, unit, assumes } = figure;
   const params = {
-    value: formatIn(value, unit, language),
-    limit: formatIn(limit, unit, language),
+    value: roundValue(value, unit, language),
+    limit: roundValue(limit, unit, language),
     failure: say(`when-${failure ?? "machine"}`),
   };
   if (need === "writesBackWithin" && assumes !== undefined) return say(`choice-miss-${assumes}`, params);
@@ -33,9 +33,9 @@ export function factsOf({ judgements, cost, readsFrom }: Candidate, language: La
   const fact = (need: Need): string[] =>
     judgements
       .filter((judgement) => judgement.need === need)
-      .map(({ figure }) => say(`choice-fact-${need}`, { value: format(figure.value, figure.unit) }));
+      .map(({ figure }) => say(`choice-fact-${need}`, { value: roundValue(figure.value, figure.unit) }));
   return [
-    say("choice-fact-cost", { value: format(cost.value, cost.unit) }),
+    say("choice-fact-cost", { value: roundValue(cost.value, cost.unit) }),
     ...(["rate", "writeP99", "readP99", "writesBackWithin", "minutesAYear"] as const).flatMap(fact),
     ...(readsFrom === "replica" ? [say("choice-fact-replicas")] : []),
   ];
@@ -72,7 +72,7 @@ export function overviewText(
       zones: machines.zones,
     }),
     loss: say(needs.lost + needs.lostTime === 0 ? "overview-no-loss" : "overview-some-loss"),
-    rto: format(needs.writesBackWithin, "ns"),
+    rto: roundValue(needs.writesBackWithin, "ns"),
   };
   if (first === undefined) return say("overview-none", params);
   const sentence = say("overview-choose", { ...params, design });

@@ -4,7 +4,7 @@ import type { Choice } from "../../evaluation/choice/choose.ts";
 import { missedBy, type Candidate, type Judgement, type Need } from "../../evaluation/choice/judge-needs.ts";
 import { compareFigures, FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
 import { familyOf, type Family } from "../designs/family.ts";
-import { format, formatIn } from "../designs/format-figure.ts";
+import { roundValue } from "../format-figure.ts";
 import { designName, modeName, shortName } from "../designs/names.ts";
 import type { Language } from "../messages/render.ts";
 import { reasonText, sayIn } from "./reason.ts";
@@ -42,7 +42,7 @@ export function verdictsOf(choice: Choice, language: Language): DesignVerdict[] 
     }
     const idea = say(`card-idea-${family}`, { mode });
     if (chosen === undefined || best === chosen) {
-      return verdict("chosen", idea, say("card-achieves", { cost: format(best.cost.value, "money") }));
+      return verdict("chosen", idea, say("card-achieves", { cost: roundValue(best.cost.value, "money") }));
     }
     const unsure = best.judgements.find(({ is }) => is === "unsure");
     return unsure === undefined
@@ -58,7 +58,7 @@ export function headlineOf({ fitting: [chosen] }: Choice, language: Language): s
   const design = designName(chosen.topology.id, language);
   const [loss, rto] = [judgementOf(chosen, "lost"), judgementOf(chosen, "writesBackWithin")];
   if (loss === undefined || rto === undefined) return say("headline-plain", { design });
-  const time = formatIn(rto.figure.value, "ns", language);
+  const time = roundValue(rto.figure.value, "ns", language);
   const [one, other] = [
     ...(loss.figure.value > 0 ? [say("headline-loss")] : loss.is === "met" ? [] : [say("headline-loss-open")]),
     // Waiting for a person or a repair is no recovery to boast of.
@@ -79,7 +79,7 @@ function bestMode({ fitting, others }: Choice, family: Family): Candidate | unde
 function differences(other: Candidate, chosen: Candidate, language: Language): string[] {
   const say = sayIn(language);
   const than = shortName(chosen.topology.id, language);
-  const times = (one: number, base: number): string => format(one / base, "count");
+  const times = (one: number, base: number): string => roundValue(one / base, "count");
   const exceeds = (one: number, base: number): boolean => base > 0 && one > FACTOR_THAT_MATTERS * base;
   const price = exceeds(other.cost.value, chosen.cost.value)
     ? say("card-dearer", { than, times: times(other.cost.value, chosen.cost.value) })
@@ -98,7 +98,7 @@ function differences(other: Candidate, chosen: Candidate, language: Language): s
   };
   const [rate, outage] = [lead("rate"), lead("writesBackWithin")];
   if (outage !== undefined) {
-    const [time = "", theirs = ""] = outage.map((value) => formatIn(value, "ns", language));
+    const [time = "", theirs = ""] = outage.map((value) => roundValue(value, "ns", language));
     return [price, say("card-recovers-sooner", { time, theirs })];
   }
   return rate === undefined ? [price] : [price, say("card-carries-more", { times: times(...rate) })];

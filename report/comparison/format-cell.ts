@@ -1,5 +1,5 @@
-import { MILLISECOND, SECOND } from "../../host/time.ts";
-import { formatCount } from "../format.ts";
+import { MILLISECOND } from "../../host/time.ts";
+import { formatCount, formatRoughly } from "../format.ts";
 import { KIBIBYTE, type ColumnId } from "./columns.ts";
 
 /** Columns that always use milliseconds, so that their values are easy to compare. */
@@ -15,7 +15,7 @@ export function formatCell(value: number, column: ColumnId): string {
   if (IN_MILLISECONDS.has(column)) return digits(value / MILLISECOND);
   switch (column) {
     case "recovery":
-      return value < SECOND ? `${digits(value / MILLISECOND)} ms` : `${digits(value / SECOND)} s`;
+      return formatRoughly(value);
     case "answered-in-faults":
       return `${share(value * 100)} %`;
     case "bytes-per-operation":
@@ -35,7 +35,7 @@ function share(percent: number): string {
   return percent < 100 && percent > 99 ? percent.toFixed(percent > 99.9 ? 2 : 1) : String(Math.round(percent));
 }
 
-/** Formats a number with at least two digits: "0.21", "3.5", "1,032". */
+/** Formats a number for a narrow column, with at most two decimals: "0.21", "3.5", "1,032". */
 export function digits(value: number): string {
   if (value === 0) return "0";
   if (value < 1) return value.toFixed(2);

@@ -3,7 +3,7 @@ import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { render, type Language } from "../messages/render.ts";
 import { figureIn, tablesOf, type DesignRow } from "./design-rows.ts";
-import { cellText } from "./format-figure.ts";
+import { cellText } from "./figure-text.ts";
 import { methodOf, systemText } from "./notes.ts";
 
 const CSV_UNITS: Readonly<Record<Unit, string>> = {

@@ -8,7 +8,7 @@ import { MAX_SIMULATED_MACHINES } from "../../evaluation/deployment.ts";
 import type { MessageId } from "../messages/english.ts";
 import { render, type Language } from "../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
-import { format } from "./format-figure.ts";
+import { roundValue } from "../format-figure.ts";
 
 /** Marks the best design of a column, and those that cannot be told apart from it. */
 export const BEST = "*";
@@ -18,7 +18,7 @@ export function systemText({ machines, roundTrip, load }: System, language: Lang
   const params = {
     machines: machines.count,
     zones: machines.zones,
-    apart: format(roundTrip["node-node"], "ns"),
+    apart: roundValue(roundTrip["node-node"], "ns"),
     rate: load.rate,
     reads: Math.round(load.reads * 100),
   };
@@ -45,7 +45,11 @@ export function methodOf({ system, size }: Measurements, language: Language): st
   if (size === "burst") return [say("designs-burst")];
   const { machines, load } = system;
   const { cores } = loadReductionOf(system);
-  const scale = { keys: scaleOf(system, size).keys, cached: Math.round(load.cached * 100), lag: format(MAX_LAG, "ns") };
+  const scale = {
+    keys: scaleOf(system, size).keys,
+    cached: Math.round(load.cached * 100),
+    lag: roundValue(MAX_LAG, "ns"),
+  };
   return [
     say(`designs-${size}`, scale),
     ...(cores === 1

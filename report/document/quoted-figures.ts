@@ -2,7 +2,7 @@ import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/b
 import { topologies } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../../scenarios/claims/compared.ts";
 import { designOf } from "../comparison/grades.ts";
-import { format } from "../designs/format-figure.ts";
+import { roundValue } from "../format-figure.ts";
 import { render, type Language } from "../messages/render.ts";
 import { shippedFigure } from "./shipped-figures.ts";
 
@@ -49,7 +49,7 @@ function quote(name: string, language: Language): string | undefined {
   const figure = shippedFigure(system, design, what, language);
   if (other === undefined || figure === undefined) return figure?.text;
   const baseline = shippedFigure(system, DESIGNS[other] ?? "", what, language);
-  return baseline === undefined ? undefined : format(figure.value / baseline.value, "count");
+  return baseline === undefined ? undefined : roundValue(figure.value / baseline.value, "count");
 }
 
 function mechanismsOf(design: string, supplied: boolean, language: Language): string {

@@ -11,9 +11,9 @@ import { COMPARED_FIGURES, type RunsOfMode } from "../../runs/metrics/measure.ts
 import { topologies } from "../../scenarios/catalogue.ts";
 import { FIGURES, type SystemName } from "../../scenarios/claims/compared.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { figureText, format } from "../designs/format-figure.ts";
+import { figureText } from "../designs/figure-text.ts";
+import { roundFigure, roundValue } from "../format-figure.ts";
 import type { Language } from "../messages/render.ts";
-import { roundFigure } from "./round-figure.ts";
 
 /** Minutes a year without writes at an availability of 99.99 % and of 99.9 %. */
 const [HIGH_AVAILABILITY, LOW_AVAILABILITY] = [52.6, 526];
@@ -85,7 +85,7 @@ export function shippedFigure(
   if (topology === undefined) return undefined;
   if (id === undefined) {
     const value = BREAK_EVEN[name]?.({ system, topology }) ?? NaN;
-    return Number.isNaN(value) ? undefined : { value, text: format(value, "count") };
+    return Number.isNaN(value) ? undefined : { value, text: roundValue(value, "count") };
   }
   const figure = figureOf(id, topology, SHIPPED[system]);
   if (figure === undefined) return undefined;

@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { parseMeasurements } from "../../../evaluation/saved/measurements.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
 import { bestIn, designRows, type DesignRow } from "../../../report/designs/design-rows.ts";
-import { cellText, format } from "../../../report/designs/format-figure.ts";
+import { cellText } from "../../../report/designs/figure-text.ts";
+import { roundValue } from "../../../report/format-figure.ts";
 import { notesOf } from "../../../report/designs/notes.ts";
 import { measured } from "../../evaluation/support/measured.ts";
 
@@ -22,9 +23,14 @@ test("a cell without a figure says why, and is never zero", () => {
 });
 
 test("figures have two significant digits", () => {
-  expect([59_335, 209.9, 0.1437, 24.2].map((value) => format(value, "count"))).toEqual(["59,000", "210", "0.14", "24"]);
+  expect([59_335, 209.9, 0.1437, 24.2].map((value) => roundValue(value, "count"))).toEqual([
+    "59,000",
+    "210",
+    "0.14",
+    "24",
+  ]);
   const times = [304 * MICROSECOND, 734 * MILLISECOND, 999.7 * MILLISECOND, 903 * SECOND, 240 * MINUTE];
-  expect(times.map((time) => format(time, "ns"))).toEqual(["0.30 ms", "730 ms", "1.0 s", "15 min", "4 h"]);
+  expect(times.map((time) => roundValue(time, "ns"))).toEqual(["0.30 ms", "730 ms", "1.0 s", "15 min", "4 h"]);
 });
 
 test("measurements of version 1 open with all their figures, and say what they did not test", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { claimSentences } from "../../../report/describe-claim.ts";
 import { claimList } from "../../../report/document/claim-list.ts";
-import { roundFigure } from "../../../report/document/round-figure.ts";
+import { roundFigure } from "../../../report/format-figure.ts";
 import { savedJudgement } from "../../../report/judge-claims.ts";
 import { chinese } from "../../../report/messages/chinese.ts";
 import { english } from "../../../report/messages/english.ts";

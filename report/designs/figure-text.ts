@@ -1,12 +1,9 @@
 import type { Message } from "../../checkers/message.ts";
-import type { FigureId, Unit } from "../../evaluation/figures/definitions.ts";
+import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Figure } from "../../evaluation/figures/figures.ts";
-import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
-import { formatCount } from "../format.ts";
+import { roundValue } from "../format-figure.ts";
 import { render, type Language } from "../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
-
-const HOUR = 60 * MINUTE;
 
 /** A figure as readers see it: its value, and below it how sure that is. */
 export interface FigureText {
@@ -29,7 +26,7 @@ export function figureText(figure: Figure, language: Language): FigureText {
   const { unit, interval, runs, seeds, assumes } = figure;
   const say = (id: string, params: Message["params"] = {}): string => render({ id, params }, language);
   if (figure.value === Infinity) return { value: say("measured-everything"), below: say("measured-lost-disk") };
-  const value = formatIn(figure.value, unit, language);
+  const value = roundValue(figure.value, unit, language);
   if (assumes !== undefined) return { value, below: say(`measured-assumes-${assumes}`) };
   if (runs !== undefined) {
     // The column of lost writes already says in how many runs something was lost.
@@ -43,7 +40,7 @@ export function figureText(figure: Figure, language: Language): FigureText {
   }
   const values = seeds.map((seed) => seed.value);
   const ends = interval ?? { low: Math.min(...values), high: Math.max(...values) };
-  const [low, high] = [formatIn(ends.low, unit, language), formatIn(ends.high, unit, language)];
+  const [low, high] = [roundValue(ends.low, unit, language), roundValue(ends.high, unit, language)];
   if (low === high) return { value, below: "" };
   const range = `${shared(low, high)}–${high}`;
   return { value, below: interval === undefined ? `(${range})` : range };
@@ -56,32 +53,5 @@ function shared(low: string, high: string): string {
 }
 
 function percent(share: number, language: Language): string {
-  return `${digits(share * 100)}${language === "zh-CN" ? "" : " "}%`;
-}
-
-/** Does the same as {@link format}, in a language: Chinese keeps "ms" and "s", but has words for minutes and hours. */
-export function formatIn(value: number, unit: Unit, language: Language): string {
-  const text = format(value, unit);
-  return language === "zh-CN" ? text.replace(/min$/, "分钟").replace(/h$/, "小时") : text;
-}
-
-/** Formats a value of a figure with two significant digits: the measurements are not more exact than that. */
-export function format(value: number, unit: Unit): string {
-  return unit === "ns" ? duration(value) : digits(value);
-}
-
-function duration(exact: number): string {
-  if (exact === 0) return "0";
-  // Round first, or 999.7 ms would become "1,000 ms".
-  const value = Number(exact.toPrecision(2));
-  if (value < 10 * MICROSECOND) return `${digits(exact / MICROSECOND)} µs`;
-  if (value < SECOND) return `${digits(exact / MILLISECOND)} ms`;
-  if (exact < MINUTE) return `${digits(exact / SECOND)} s`;
-  return exact < 2 * HOUR ? `${digits(exact / MINUTE)} min` : `${digits(exact / HOUR)} h`;
-}
-
-function digits(value: number): string {
-  const rounded = Number(value.toPrecision(2));
-  if (rounded >= 10 || Number.isInteger(value)) return formatCount(rounded);
-  return rounded < 0.001 ? rounded.toFixed(4) : value.toPrecision(2);
+  return `${roundValue(share * 100, "count")}${language === "zh-CN" ? "" : " "}%`;
 }
