@@ -57,7 +57,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
       </div>
       {outcome !== undefined && told !== undefined && (
         <p>
-          <DataSentence data={outcome.data} />
+          <span class="faint">{page.say("told-whole-run")}</span> <DataSentence data={outcome.data} />
         </p>
       )}
       <div class="run-name" data-design={familyOf(topology)}>

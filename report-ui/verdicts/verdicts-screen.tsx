@@ -233,13 +233,15 @@ function Cell({
 }) {
   const page = usePage();
   if (cell === undefined) return <span class="hidden-text">{page.say("matrix-no-cell")}</span>;
-  const { verdict, count, entry, shows } = cell;
+  const { verdict, entry } = cell;
   const { data } = entry;
   const { broken } = consistencyOf(entry);
   // An older report records no outcome, but a violation in it is a broken promise all the same.
   const state = verdict === "violated" ? "broken" : stateOf(data);
-  const seed = shows ? cell.seed : (data?.smallestSeed ?? cell.seed);
-  const runs = shows || data === undefined ? count : data.runs;
+  // A cell opens a run with the harm that it names, unless it has an unexpected run, which matters more.
+  const isHarm = data?.harm !== undefined && entry.agreement !== "missed" && verdict !== "failed";
+  const { runs, smallestSeed: seed } =
+    data !== undefined && (isHarm || !cell.shows) ? data : { runs: cell.count, smallestSeed: cell.seed };
   const opened = runOf(page, row, topology, seed);
   const language = page.language.value;
   const { seeds } = entry.counts;
@@ -254,7 +256,7 @@ function Cell({
       title={[...outcomes, ...testedText(entry.counts, language)].join("\n")}
       disabled={opened === undefined || verdict === "not-run"}
       onClick={() => {
-        if (opened !== undefined) page.show({ ...opened, finding: broken?.kind ?? data?.harm });
+        if (opened !== undefined) page.show({ ...opened, finding: isHarm ? data.harm : broken?.kind });
       }}
     >
       <b class="matrix-data">
@@ -262,7 +264,7 @@ function Cell({
       </b>
       <span class="matrix-count figures">
         {page.say("matrix-count", { count: runs, seeds })}
-        {(shows || data?.harm !== undefined) && ` · #${seed}`}
+        {(isHarm || cell.shows) && ` · #${seed}`}
       </span>
       {verdict !== "not-run" && (
         <span class="matrix-finding">

@@ -122,13 +122,12 @@ async function waitForRun(page) {
  * @param {any} report
  */
 async function violationOf(report) {
-  const scenario = "failover";
+  const scenario = "hazard-compaction";
   const entry = report.entries.find(
     (/** @type {any} */ each) => each.scenario === scenario && each.counts.findings.length === 1,
   );
   if (entry === undefined) throw new Error(`no mode has a violation in ${SEEDS} seeds of ${scenario}`);
-  const { topology, counts } = entry;
-  const seed = Math.min(...counts.findings.map((/** @type {any} */ { smallestSeed }) => smallestSeed));
+  const [topology, seed] = [entry.topology, entry.data.smallestSeed];
   const replay = await faultline(["replay", scenario, "--topology", topology, "--seed", String(seed)], [1]);
   const [, fingerprint = ""] = /fingerprint ([0-9a-f ]+)/.exec(replay) ?? [];
   return { scenario, topology, seed, fingerprint: fingerprint.trim() };
@@ -288,7 +287,7 @@ async function followCode(context, address, build) {
   await page.waitForSelector(".notice-bad");
   check("a code of a newer format is refused", true);
   await page.goto(`${address}#pair?scenario=failover&left=raft:read-index&right=wal-stream:semi&seed=1`);
-  await page.waitForSelector(".paired progress");
+  await page.waitForSelector(".paired");
   await page.goto(`${address}#m1/${build}/compaction-race/single/1`);
   await waitForRun(page);
   check("a run goes on that is opened while two others are being compared", true);
@@ -402,12 +401,13 @@ async function openFiles(context, address, build) {
  */
 async function openOtherReport(context, folder, report) {
   const race = (/** @type {any} */ entry) =>
-    entry.scenario === "compaction-race" && entry.topology === "shared-disk:as-written";
+    entry.scenario === "hazard-compaction" && entry.topology === "shared-disk:as-written";
   const other = {
     ...report,
     build: "0000000",
     suite: `</template><script>window.scriptRan=1</script>`,
-    entries: report.entries.map((/** @type {any} */ entry) =>
+    // Older builds did not record what happened to the data.
+    entries: report.entries.map((/** @type {any} */ { data: _, ...entry }) =>
       race(entry)
         ? {
             ...entry,
@@ -420,11 +420,17 @@ async function openOtherReport(context, folder, report) {
   writeFileSync(json, JSON.stringify(other));
   await faultline(["report", json, "--out", html], [0]);
   const { page, problems } = await openPage(context);
-  await page.goto(`${pathToFileURL(html)}#m1/${report.build}/compaction-race/shared-disk:as-written/3`);
+  await page.goto(`${pathToFileURL(html)}#m1/${report.build}/hazard-compaction/shared-disk:as-written/3`);
   await waitForRun(page);
   const warning = await page.locator(".run-warning").textContent();
   const complete = ["dead beef dead beef", "0000000", report.build].every((part) => warning?.includes(part));
   check("the page shows that a run differs from the report, and names both builds", complete, warning ?? "");
+  await page.click('a[href="#verdicts"]');
+  await page.waitForSelector('.matrix-cell[data-state="broken"]');
+  check("no run of an older report is called safe", (await page.locator('main [data-state="safe"]').count()) === 0);
+  await page.click('.page-nav a[href="#comparison"]');
+  await page.waitForSelector(".hazards");
+  check("its table says that it shows recorded runs", await page.isVisible(".hazards-recorded"));
   check("text in a report is not treated as HTML", (await page.evaluate("window.scriptRan === undefined")) === true);
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
