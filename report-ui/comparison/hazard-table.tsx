@@ -144,7 +144,7 @@ function Cell({ row, cell }: { readonly row: HazardRow; readonly cell: HazardCel
       <DataSign state={state} /> {cellWords(cell, language)}
       <span class="hidden-text">
         {page.say("table-cell", {
-          legend: page.say(`data-means-${state}`),
+          legend: page.say(`hazard-legend-${state}`, { runs: cell.showing }),
           design: groupName(row, language),
           mode: rowName(row, language),
           hazard: hazardName(hazard, language),
