@@ -17,8 +17,11 @@ export const COMPARED_MODES = {
 
 const compared: readonly string[] = Object.values(COMPARED_MODES).flat();
 
-function entryOf({ name }: Scenario, topologies: readonly string[]): SuiteEntry {
-  return { scenario: name, topologies, seeds: WITHIN_SEEDS };
+/** For a mode that is not in the table, and has no flaw to show. */
+const FEW_SEEDS = 3;
+
+function entryOf({ name }: Scenario, topologies: readonly string[], seeds = WITHIN_SEEDS): SuiteEntry {
+  return { scenario: name, topologies, seeds };
 }
 
 /**
@@ -29,7 +32,10 @@ export const comparison: Suite = {
   name: "comparison",
   summary: "every design under the four hazards: what npm start compares",
   entries: [
-    entryOf(crashHazard, [...new Set([...compared, ...crashHazard.expectations.keys()])]),
+    entryOf(crashHazard, compared),
+    ...[...crashHazard.expectations]
+      .filter(([topology]) => !compared.includes(topology))
+      .map(([topology, { kind }]) => entryOf(crashHazard, [topology], kind === "holds" ? FEW_SEEDS : WITHIN_SEEDS)),
     ...HAZARDS.filter(({ scenario }) => scenario !== crashHazard).map(({ scenario }) => entryOf(scenario, compared)),
   ],
   cases: suiteCases(),

@@ -59,7 +59,7 @@ function upgradeBy(action: string, oneIn: number): Scheduling {
   return { ...ANY_DESIGN, procedures: [[action]], oneIn, schedules };
 }
 
-/** Scenario `failover` is not here: the comparison of designs takes its figures from those plans. */
+/** Scenario `failover` is not here: claims take their figures from those plans. */
 const SCHEDULED: ReadonlyMap<string, Scheduling> = new Map([
   ["ranked-failover", { ...ANY_DESIGN, oneIn: 3, schedules: BRIEF }],
   ["long-outages", { ...ANY_DESIGN, oneIn: 2, schedules: [...BRIEF, partialOutage, tornWrites, outgrownLog] }],

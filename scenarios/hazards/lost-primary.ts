@@ -20,8 +20,8 @@ const PRIMARY: FaultSubject = { role: "primary", choice: 0 };
 const REPLICA: FaultSubject = { role: "replica", choice: 0 };
 const FROM_NODES: Fault = { kind: "partition", shape: "from-nodes" };
 
-/** By then, every design that can replace its primary has done so. The shared disk's operator takes the longest. */
-const REPLACED: Duration = 3 * SECOND;
+/** By then, every design that can replace its primary has done so. WAL streaming first waits 2 s for the lost one to answer. */
+const REPLACED: Duration = 4 * SECOND;
 /** When clients reach the former primary again. */
 const RETURNS: Duration = REPLACED + 500 * MILLISECOND;
 /** Clients that waited longer for the former primary would make runs longer, and test nothing more. */
