@@ -10,6 +10,7 @@ import {
   rowName,
 } from "../../report/hazard-text.ts";
 import type { DataState } from "../../runs/judge/data-outcome.ts";
+import { paintOf } from "../reporters/print-data.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../terminal/terminal.ts";
 
 interface Column {
@@ -33,7 +34,7 @@ export function printHazards(out: Terminal, table: HazardTable): void {
   const gaps = columns.map((_, at) => (at < spare() ? "  " : " "));
   const printLine = (label: string, textIn: (column: Column) => string): void => {
     out.write(
-      `${(fit(label, labelWidth) + columns.map((column, at) => gaps[at] + textIn(column)).join("")).trimEnd()}\n`,
+      `${(fit(label, labelWidth) + columns.map((column, at) => (gaps[at] ?? "") + textIn(column)).join("")).trimEnd()}\n`,
     );
   };
 
@@ -41,7 +42,10 @@ export function printHazards(out: Terminal, table: HazardTable): void {
   for (const line of [0, 1]) printLine("", (column) => aligned(column, column.head[line] ?? "", out.bold));
   for (const [at, row] of rows.entries()) {
     if (row.group !== rows[at - 1]?.group) out.write(`${out.bold(groupName(row, out.language))}\n`);
-    printLine(labels[at] ?? "", (column) => aligned(column, column.texts[at] ?? "", paintOf(out, column.states?.[at])));
+    printLine(labels[at] ?? "", (column) => {
+      const state = column.states?.[at];
+      return aligned(column, column.texts[at] ?? "", state && paintOf(out, state));
+    });
   }
   printLegend(out, table);
 }
@@ -70,23 +74,20 @@ function widthOf({ head, texts }: Column): number {
 }
 
 /** Only the text is painted, so that the spaces at the end of a line can be removed. */
-function aligned(column: Column, text: string, paint: Terminal["dim"]): string {
+function aligned(column: Column, text: string, paint: Terminal["dim"] | undefined): string {
   const space = " ".repeat(widthOf(column) - displayWidth(text));
-  const painted = text.trim() === "" ? text : paint(text);
+  const painted = paint === undefined || text.trim() === "" ? text : paint(text);
   return column.states === undefined ? space + painted : painted + space;
 }
 
-function paintOf(out: Terminal, state: DataState | undefined): Terminal["dim"] {
-  if (state === undefined) return (text) => text;
-  return { safe: out.green, allowed: out.yellow, broken: out.red, untested: out.dim }[state];
-}
-
 function printLegend(out: Terminal, table: HazardTable): void {
-  const parts = legendOf(table, out.language).map(({ state, text }) => ({
-    state,
-    text: `${DATA_MARKS[state]} ${text}`,
-  }));
-  const isOneLine = displayWidth(parts.map(({ text }) => text).join("   ")) <= out.width;
-  out.write(`${parts.map(({ state, text }) => paintOf(out, state)(text)).join(isOneLine ? "   " : "\n")}\n`);
+  let used = 0;
+  for (const { state, text } of legendOf(table, out.language)) {
+    const part = `${DATA_MARKS[state]} ${text}`;
+    const gap = used === 0 ? "" : used + 3 + displayWidth(part) > out.width ? "\n" : "   ";
+    used = (gap === "\n" ? 0 : used + gap.length) + displayWidth(part);
+    out.write(gap + paintOf(out, state)(part));
+  }
+  out.write("\n");
   if (table.recorded) out.write(`${wrap(out.say("hazard-recorded"), out.width, "").map(out.dim).join("\n")}\n`);
 }

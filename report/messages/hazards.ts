@@ -31,7 +31,7 @@ export const hazardsEnglish = {
   "hazard-figure-writes-back": "writes|resume",
   "hazard-figure-highest-rate": "peak|ops/s",
   "hazard-figures":
-    "Median latency at {rate:count} ops/s; time until writes resume after the primary is lost. “As proposed” follows the evaluated design document to the letter. Rows without figures were not measured.",
+    "As proposed: the evaluated design document, to the letter. Figures, where measured: median at {rate:count} ops/s; time without writes after losing the primary.",
 
   "hazard-in-runs": "in {showing:count} of {runs:count} runs",
   "hazard-in-one-run": "in the only run",

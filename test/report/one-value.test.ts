@@ -17,8 +17,10 @@ import { ComparisonScreen } from "../../report-ui/comparison/comparison-screen.t
 import { parseLessons } from "../../report-ui/lesson/lesson.ts";
 import { Measured } from "../../report-ui/lesson/measured.tsx";
 import { FIGURE_GROUPS } from "../../report/designs/design-rows.ts";
+import { HAZARD_FIGURES } from "../../report/hazard-table.ts";
 import { render } from "../../report/messages/render.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
+import { COMPARED_MODES } from "../../scenarios/comparison-suite.ts";
 import { readLessons } from "../../tooling/build-page.js";
 import { answer } from "../cli/support/faultline.ts";
 import { draw, type Drawn } from "../report-ui/support/drawn.ts";
@@ -41,7 +43,6 @@ const ALL = Object.values(FIGURE_GROUPS).flat();
 
 /** Returns the figure that a column shows. Columns of different groups have the same heads, so the first one counts. */
 function figureUnder(head: string, ids: readonly string[]): string {
-  if (head === say("head-summary-rto")) return "writes-back";
   const id = ids.find((each) =>
     [say(`head-measured-${each}`), say(`measured-${each}`), say(`lesson-measured-${each}`)].includes(head),
   );
@@ -119,6 +120,18 @@ function inTerminalChoice(text: string): Found[] {
   return [recommendationIn(text), ...designs.flatMap(([, design = "", about = ""]) => inSentences(design, about))];
 }
 
+/** Reads the overview of `faultline start`, which knows a design by the number of its row. */
+function inOverview(text: string): Found[] {
+  const designIn = (row = ""): string => Object.values(COMPARED_MODES).flat()[Number(row) - 1] ?? "none";
+  const rows = text.matchAll(new RegExp(String.raw`^ ?(\d+) .*[a-z] +${VALUE} +${VALUE} +${VALUE}$`, "gm"));
+  return [
+    ["all", "recommendation", designIn(/Choose row (\d+)/.exec(text)?.[1])],
+    ...[...rows].flatMap(([, row, ...values]) =>
+      HAZARD_FIGURES.map((figure, column): Found => [designIn(row), figure, values[column] ?? ""]),
+    ),
+  ];
+}
+
 function inPageChoice(page: Drawn): Found[] {
   const itemsOf = (part: Drawn | undefined): string => (part?.all("li") ?? []).map(({ text }) => text).join("; ");
   const rows = page.all(".decision-designs").flatMap((table) => table.all("tr"));
@@ -159,8 +172,8 @@ async function readTerminal(): Promise<Reading[]> {
     read.push(...readings("compare --from", system, inTerminalTables(table.out)));
   }
   const [report, start] = [reportOf([]), textTerminal()];
-  printOverview(start, report, comparedBy(report), "report.html");
-  return [...read, ...readings("start", "one-rack", [recommendationIn(start.text), ...inTerminalTables(start.text)])];
+  printOverview(start, report, comparedBy(report), "out");
+  return [...read, ...readings("start", "one-rack", inOverview(start.text))];
 }
 
 function readPage(): Reading[] {
@@ -258,7 +271,7 @@ test.each([
   ["compare", 150],
   ["compare --from", 600],
   ["compare --system", 40],
-  ["start", 40],
+  ["start", 28],
   ["page", 600],
   ["page's choice", 80],
   ["page's hazards", 96],

@@ -4,8 +4,11 @@ import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { displayWidth } from "../../../cli/terminal/terminal.ts";
+import { printOverview } from "../../../cli/compare/print-overview.ts";
+import { displayWidth, textTerminal } from "../../../cli/terminal/terminal.ts";
+import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { COLUMN_IDS } from "../../../report/comparison/columns.ts";
+import { languages } from "../../../report/messages/render.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { topologies } from "../../../scenarios/catalogue.ts";
 import { answer, faultline, withoutColours } from "../support/faultline.ts";
@@ -41,6 +44,15 @@ describe("faultline start", () => {
       expect(displayWidth(line), line).toBeLessThanOrEqual(100);
     }
     expect(lines.at(-1)).toContain(html);
+  });
+
+  test.each(languages)("keeps to 36 lines in a window of 80 columns, in %s", (language) => {
+    const out = textTerminal(language, false, 80);
+    const report = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
+    // With all its seeds, no expectation is undecided.
+    const entries = report.entries.map((entry) => ({ ...entry, agreement: "met" as const }));
+    printOverview(out, { ...report, entries }, comparedBy({}), "out");
+    expect(`the title\n${out.text}`.trimEnd().split("\n").length).toBeLessThanOrEqual(36);
   });
 
   test("offers a command that opens the worst run of a cell", async () => {

@@ -2,12 +2,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { planArbitrary } from "../../../library/test/index.ts";
-import type { Plan } from "../../../runs/plan.ts";
 import { planSize } from "../../../runs/shrink/items.ts";
 import { keepsItsPromises } from "./property.ts";
 
-/** Enough to show that a plan shrinks. The smallest plan takes several hundred runs. */
-const MAX_SHRINKS = 24;
+/** Enough to find one smaller plan that fails too. The smallest plan takes several hundred runs. */
+const MAX_SHRINKS = 100;
 
 test.each([
   { bug: "shared-disk:careful+SS-1", hazard: "hazard-compaction" },
@@ -16,9 +15,16 @@ test.each([
   { bug: "sharded:read-index+SR-23", hazard: "hazard-crash" },
 ])("$bug fails the property under $hazard, and its plan shrinks", { tags: ["slow"] }, async ({ bug, hazard }) => {
   const plans = fc.limitShrink(planArbitrary(hazard, bug), MAX_SHRINKS);
-  const settings = { numRuns: 50, seed: 1, verbose: true };
-  const { failures } = await fc.check(fc.asyncProperty(plans, keepsItsPromises), settings);
-  const sizes = failures.map(([plan]: [Plan]) => planSize(plan));
+  const sizes: number[] = [];
+  const property = fc.asyncProperty(plans, async (plan) => {
+    // Once a plan has shrunk, the remaining candidates need not run.
+    if (sizes.some((size) => size < (sizes[0] as number))) return;
+    await keepsItsPromises(plan).catch((error: unknown) => {
+      sizes.push(planSize(plan));
+      throw error;
+    });
+  });
+  await fc.check(property, { numRuns: 50, seed: 1 });
   expect(sizes).not.toEqual([]);
   expect(sizes.at(-1)).toBeLessThan(sizes[0] as number);
 });

@@ -1,0 +1,43 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { printHazards } from "../../../cli/compare/print-hazards.ts";
+import { displayWidth, textTerminal } from "../../../cli/terminal/terminal.ts";
+import { comparedBy } from "../../../evaluation/saved/shipped.ts";
+import { buildHazardTable, RECORDED_ENTRIES } from "../../../report/hazard-table.ts";
+import { languages, type Language } from "../../../report/messages/render.ts";
+import { withoutColours } from "../support/faultline.ts";
+
+const table = buildHazardTable({ entries: RECORDED_ENTRIES }, comparedBy({}));
+
+function printed(language: Language, colours = false, width = 100): string {
+  const out = textTerminal(language, colours, width);
+  printHazards(out, table);
+  return out.text;
+}
+
+test.each([
+  ["README.md", "en"],
+  ["README.zh-CN.md", "zh-CN"],
+] as const)("%s shows the table of the recorded runs", (readme, language) => {
+  expect(readFileSync(new URL(`../../../${readme}`, import.meta.url), "utf8")).toContain(printed(language));
+});
+
+test.each(languages)(
+  "in %s, a window of 80 columns has room for all hazards, and a wider one for the figures too",
+  (language) => {
+    const narrow = printed(language, false, 80);
+    expect(Math.max(...narrow.split("\n").map(displayWidth))).toBeLessThanOrEqual(80);
+    expect(narrow).toMatch(/ A .* B .* C .* D /);
+    expect([narrow.includes("ops/s"), printed(language).includes("ops/s")]).toEqual([false, true]);
+  },
+);
+
+test("only what is safe is green, and colours change no text", () => {
+  const coloured = printed("en", true);
+  const green = coloured
+    .split("\u001b[32m")
+    .slice(1)
+    .map((rest) => rest.split("\u001b")[0]);
+  expect(new Set(green)).toEqual(new Set(["✔ safe", "✔ no harm in 10 runs"]));
+  expect(withoutColours(coloured)).toBe(printed("en"));
+});

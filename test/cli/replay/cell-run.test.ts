@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import { isCellAddress } from "../../../cli/replay/cell-run.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
+import { answer } from "../support/faultline.ts";
+
+test("a cell names a scenario by its column and a mode by its row, in either case", async () => {
+  const { out } = await answer("replay c5 --plan");
+  expect(JSON.parse(out)).toMatchObject({ scenario: "hazard-partition", topology: "wal-stream:semi:as-written" });
+});
+
+test("the plan of a cell can run on another mode", async () => {
+  const { out } = await answer("replay D4 --topology raft:lease --plan");
+  expect(JSON.parse(out)).toMatchObject({ scenario: "hazard-crash", topology: "raft:lease" });
+});
+
+test.each(["E1", "A13", "A0"])("%s is refused with the range of the cells", async (address) => {
+  const { code, err } = await answer(`replay ${address}`);
+  expect([code, err.split("\n")[0]]).toEqual([254, `error: the table has no cell ${address}; its cells are A1 to D12`]);
+});
+
+test("a report that was asked for and is missing is an error, not a reason to use the recorded runs", async () => {
+  const { err } = await answer("replay D4 --report no-such-folder/report.json");
+  expect(err).toContain("error: report no-such-folder/report.json: there is no such file");
+});
+
+test("no scenario has a name that looks like a cell", () => {
+  expect([...scenarios.keys()].filter(isCellAddress)).toEqual([]);
+});
