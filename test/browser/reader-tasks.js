@@ -15,6 +15,9 @@ import { inEachLanguage } from "./languages.js";
  * @property {string} address
  */
 
+/** As in report/story/story.ts. */
+const MAX_STEPS = 7;
+
 /** Uses a page like a reader, and counts the clicks. */
 class Reader {
   /** @param {Page} page */
@@ -114,7 +117,7 @@ export async function doReaderTasks({ check, say, open, address }) {
     await inEachLanguage(page, async (language) => {
       const lanes = await page.locator(".story-lanes").boundingBox();
       const fits = lanes !== null && lanes.y + lanes.height <= 800;
-      check(`${language}: "${title}" is told in ${steps} steps on one screen`, steps <= 6 && fits, lanes);
+      check(`${language}: "${title}" is told in ${steps} steps on one screen`, steps <= MAX_STEPS && fits, lanes);
     });
   }
 
