@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * Bundles a benchmark and runs it in a new Node process, so that it measures the code as it ships: `node bench/run.js disk`.
+ * Bundles a benchmark and runs it in a new Node process, to measure the code as it ships: `node bench/run.js disk`.
  * Arguments before `--` go to the benchmark, those after it to Node.
  */
 import { spawn } from "node:child_process";

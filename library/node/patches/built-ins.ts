@@ -1,6 +1,6 @@
 /**
  * All processes share Node's classes and settings with the test runner. Libraries change them, for example with a
- * polyfill or to trace calls. Each run ends by undoing that, so that it affects neither the next seed nor the next test.
+ * polyfill or to trace calls. Each run ends by undoing that, so that it affects no later seed or test.
  */
 import dns from "node:dns";
 import { EventEmitter } from "node:events";
