@@ -121,9 +121,12 @@ const HARM_OF_FIGURE: ReadonlyMap<string, Harm> = new Map([
 ]);
 
 /** Returns the finding or the harm whose story is the evidence for a figure; undefined for one such as a latency. */
-export function evidenceShows({ measure, figure }: JudgedObservation): FindingKind | Harm | undefined {
+export function evidenceShows({ measure, figure, threshold }: JudgedObservation): FindingKind | Harm | undefined {
   if (figure === null || figure.value === 0 || measure.of === "comparison") return undefined;
   if (measure.of === "finding") return measure.finding;
+  // Where low values are looked for, the seed of a quantile or a ratio is the best run, which may have no harm at all.
+  const isSum = measure.of === "metric" && (measure.take === "total" || measure.take === "shown");
+  if (!isSum && (threshold.is === "below" || threshold.is === "at-most")) return undefined;
   // A metric such as "lost-writes/semi" counts a part of its family.
   const [name = ""] = (measure.of === "metric" ? measure.metric : measure.ratio).split("/");
   return HARM_OF_FIGURE.get(name);

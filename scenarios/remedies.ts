@@ -51,7 +51,6 @@ const WITHIN_DESIGN: readonly Rule[] = [
   { of: ["wal-stream:semi:as-written"], advice: "wait-then-show", topology: "wal-stream:semi" },
   { of: ["wal-stream:full:as-written"], advice: "wait-then-show", topology: "wal-stream:full" },
   { of: ["raft:as-written"], advice: "commit-and-confirm", topology: "raft:read-index" },
-  { of: ["raft:leader"], advice: "confirm-leader", topology: "raft:read-index" },
   { of: ["sharded:as-written"], advice: "routes-and-confirm", topology: "sharded:read-index" },
 ];
 

@@ -1,11 +1,14 @@
 /** The stories of safe runs: the moment at which a design protected the data. */
 export const protectionEnglish = {
-  "story-why-safe": "Why it is safe",
+  "story-why-safe": "What protected the data",
 
   "story-title-kept-taken-over": "An acknowledged write survived a failover",
   "story-title-kept-restarted": "An acknowledged write survived a crash",
   "story-title-kept-outlasted": "An acknowledged write was still there after the fault",
   "story-title-kept-moved": "An acknowledged write moved with its shard",
+  "story-title-kept-caught-up": "A replica that had been away caught up",
+  "story-kept-caught-up":
+    "{writer} acknowledged {key} = {value:value} during the fault on {host}. {host} caught up afterwards, and answered a later read with {got:value}, which is no older.",
   "story-kept-taken-over":
     "{writer} had acknowledged {key} = {value:value} before the fault struck it. {successor} took over with that write, and a later read returned it.",
   "story-kept-restarted":
@@ -21,7 +24,7 @@ export const protectionEnglish = {
   "story-title-deposed-held-back": "A replaced leader did not answer with its old value",
   "story-while-old": "{event:nested}, while it has {key} = {old:value}",
   "story-held-back-read":
-    "{writer} had acknowledged {key} = {value:value}, but {host} did not have that yet when the read reached it. {result:nested}",
+    "{writer} had acknowledged {key} = {value:value}, but {host} had not applied that when the read reached it. {result:nested}",
   "story-held-back-waited": "It answered only once it had {got:value}, {wait:duration} later.",
   "story-held-back-elsewhere": "It returned no value, and the client got {got:value} from {node}.",
   "story-held-back-failed": "It returned no value, and the client got an error ({code}) instead of an old value.",
@@ -43,11 +46,14 @@ export const protectionEnglish = {
 } as const;
 
 export const protectionChinese: Readonly<Record<keyof typeof protectionEnglish, string>> = {
-  "story-why-safe": "为什么安全",
+  "story-why-safe": "数据如何得到保护",
 
   "story-title-kept-taken-over": "故障切换后，已确认的写入仍在",
   "story-title-kept-restarted": "崩溃重启后，已确认的写入仍在",
   "story-title-kept-outlasted": "故障结束后，已确认的写入仍在",
+  "story-title-kept-caught-up": "掉队的副本追了上来",
+  "story-kept-caught-up":
+    "{writer} 确认 {key} = {value:value} 时，{host} 正处于故障中。{host} 事后追了上来，之后返回的 {got:value} 不比这条写入旧。",
   "story-title-kept-moved": "已确认的写入随分片一起迁移",
   "story-kept-taken-over":
     "{writer} 在遇到故障之前确认了 {key} = {value:value}。接任的 {successor} 有这条写入，之后的读也读到了它。",

@@ -9,6 +9,9 @@ export const storyEnglish = {
   "story-stored": "{replica:nested} stores {key} = {value:value} (was {before:value})",
   "story-deleted": "{replica:nested} deletes {key} (was {before:value})",
   "story-taken-back": "{replica:nested} takes {key} = {before:value} back, and has {value:value} again",
+  "story-copied-over": "{replica:nested} replaces its data with a copy, and loses {key} = {before:value}",
+  "story-assignment": "{key} = {value:value}",
+  "story-deletion": "the deletion of {key}",
   "story-checks-file": "{host} last checks {file} on the shared disk",
   "story-cleared": "{replica:nested} drops {key}, which it no longer owns",
   "story-stored-after": "{host} stores {key} = {value:value}, from an entry after {reached}",
@@ -17,7 +20,7 @@ export const storyEnglish = {
   "story-has-no-role": "{host} has no role",
   "story-copied": "{replica:nested} gets {key} = {value:value} with a copy of the data (had {before:value})",
   "story-recovered": "{replica:nested} opens its data again and has {key} = {value:value} (had {before:value})",
-  "story-without": "{event:nested}, without {key} = {value:value}",
+  "story-without": "{event:nested}, without {missed:nested}",
   "story-resumes":
     "{host} is back with {key} = {value:value} in its data, but thinks that it has applied only entry {entry}",
   "story-differ": "at the end, {host} has {key} = {value:value} and {other} has {otherValue:value}",
@@ -61,11 +64,11 @@ export const storyEnglish = {
     "{key} had moved to group {group}, which has {value:value}, but {host} still answered for group {other}, its former owner.",
   "story-why-other-group": "{key} = {value:value} was stored in group {group}, but {host} answered from group {other}.",
   "story-why-left-behind":
-    "{successor} took over without {key} = {value:value}, which only {holders} had applied, so the change was lost.",
+    "{successor} took over without {missed:nested}, which only {holders} had applied, so the change was lost.",
   "story-why-all-lost":
     "{writer} had stored {key} = {value:value}, but no node had it any more when {successor} took over.",
   "story-why-deposed-writer":
-    "{writer} still took {key} = {value:value} after {successor} had replaced it, so the change never reached the new leader.",
+    "{writer} still took {missed:nested} after {successor} had replaced it, so the change never reached the new leader.",
   "story-why-undone-recovered":
     "{loser} had {key} = {value:value}, but not durably: when it opened its data again, it was back at {old:value}.",
   "story-why-undone-copied":
@@ -73,27 +76,25 @@ export const storyEnglish = {
   "story-why-undone-computed":
     "{loser} had {key} = {value:value}, and overwrote it with {old:value}, which was computed from an older value.",
   "story-why-undone-restored": "{loser} had {key} = {value:value}, and then stored the older {old:value} again.",
-  "story-why-older-state":
-    "{host} already had {key} = {value:value} when the read began, but answered from an older state.",
+  "story-why-older-state": "{host} already had {missed:nested} when the read began, but answered from an older state.",
   "story-why-former-leader":
-    "{host} answered from its own data as if it still led, but {successor} had taken over and stored {key} = {value:value}.",
+    "{host} answered from its own data as if it still led, but {successor} had taken over and stored {missed:nested}.",
   "story-why-lagged":
-    "{host} answered without {key} = {value:value}, which only {holders} had applied when the read began. {host} applied it {lag:duration} after {writer}.",
+    "{host} answered without {missed:nested}, which only {holders} had applied when the read began. {host} caught up {lag:duration} after {writer} had applied it.",
   "story-why-never-arrived":
     "{key} = {value:value} reached only {holders}. It never got to {host}, and nothing made up for that.",
   "story-why-table-skipped":
     "{host} did not find a table that it needed, and answered without it instead of reporting an error.",
   "story-why-old-epoch":
     "{host} still read the files of an earlier primary, while {writer} had stored {key} = {value:value} in those of a new epoch.",
-  "story-why-cached":
-    "{host} looked at the primary's files through its cache, which did not show {key} = {value:value} yet.",
+  "story-why-cached": "{host} looked at the primary's files through its cache, which did not show {missed:nested} yet.",
   "story-why-not-looked":
-    "{host} answered from what it had loaded earlier. It had not looked at the primary's files since {key} = {value:value} was stored, {age:duration} before the read.",
+    "{host} answered from what it had loaded earlier. It had not looked at the primary's files since {missed:nested} was stored, {age:duration} before the read.",
   "story-why-only-in-log":
-    "{host} had looked at the primary's files, but {key} = {value:value} was only in the primary's memory and WAL, in no table yet.",
+    "{host} had looked at the primary's files, but {missed:nested} was only in the primary's memory and WAL, in no table yet.",
   "story-why-log-behind":
-    "{host} follows the primary's WAL, but answered from a state without {key} = {value:value}, which was stored {age:duration} before the read.",
-  "story-in-table": "{host} has flushed {key} = {value:value} to a table",
+    "{host} follows the primary's WAL, but answered from a state without {missed:nested}, which was stored {age:duration} before the read.",
+  "story-in-table": "{host} flushes {missed:nested} to a table",
   "story-why-older-files":
     "{key} = {value:value} was in a table on the shared disk, but {host} answered from an older version.",
   "story-why-file-deleted": "{host} still needed {file}, which {deleter} had begun to delete {gap:duration} earlier.",
@@ -106,7 +107,7 @@ export const storyEnglish = {
     "The client was told that its change of {key} had failed ({code}), but {host} stored it all the same.",
   "story-why-shown-early": "{host} showed a change of {key} that had not been acknowledged. {why:nested}",
   "story-why-not-there":
-    "{host} answered without {key} = {value:value}, which only {holders} had applied when the read began.",
+    "{host} answered without {missed:nested}, which only {holders} had applied when the read began.",
   "story-unsure": "{event:nested} (outcome unknown: {code})",
   "story-why-changed-meanwhile":
     "The transaction of {client} had read {key} = {shown:value}, and another one could change that to {value:value} before it ended.",
@@ -158,7 +159,6 @@ export const storyEnglish = {
   "story-remedy-wait-then-show": "Wait for the replicas first, and only then let readers see a write.",
   "story-remedy-commit-and-confirm":
     "Acknowledge a write only when it is committed, and answer a read only after a majority has confirmed the leader.",
-  "story-remedy-confirm-leader": "Answer a read only after a majority has confirmed the leader.",
   "story-remedy-routes-and-confirm":
     "Find a key's shard by its range, and answer a read only after a majority has confirmed the shard's leader.",
 
@@ -212,6 +212,9 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-stored": "{replica:nested} 写入 {key} = {value:value}（原值：{before:value}）",
   "story-deleted": "{replica:nested} 删除 {key}（原值：{before:value}）",
   "story-taken-back": "{replica:nested} 撤销 {key} = {before:value}（退回：{value:value}）",
+  "story-copied-over": "{replica:nested} 的数据被全量同步覆盖，失去了 {key} = {before:value}",
+  "story-assignment": "{key} = {value:value}",
+  "story-deletion": "对 {key} 的删除",
   "story-checks-file": "{host} 最后一次查看共享磁盘上的 {file}",
   "story-cleared": "{replica:nested} 不再负责 {key}，将其清除",
   "story-stored-after": "{host} 写入 {key} = {value:value}，它来自第 {reached} 条之后的日志",
@@ -220,7 +223,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-has-no-role": "{host} 没有角色",
   "story-copied": "{replica:nested} 通过全量同步得到 {key} = {value:value}（原值：{before:value}）",
   "story-recovered": "{replica:nested} 重新打开数据，{key} = {value:value}（原值：{before:value}）",
-  "story-without": "{event:nested}，但没有 {key} = {value:value}",
+  "story-without": "{event:nested}，但没有 {missed:nested}",
   "story-resumes": "{host} 重启后数据里已有 {key} = {value:value}，记录的应用位点却停在第 {entry} 条",
   "story-differ": "结束时 {host} 上 {key} = {value:value}，{other} 上却是 {otherValue:value}",
   "story-differ-at-entry": "复制位点同为 {entry}，{host} 上 {key} = {value:value}，{other} 上却是 {otherValue:value}",
@@ -261,32 +264,32 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
     "目标分组 {other} 已经收到 {key} = {value:value}，却被迁移中更旧的一批数据覆盖成 {old:value}。",
   "story-why-old-owner": "{key} 已迁到分组 {group}（值为 {value:value}），{host} 却仍用源分组 {other} 的数据响应。",
   "story-why-other-group": "{key} = {value:value} 在分组 {group}，{host} 读的却是分组 {other}。",
-  "story-why-left-behind": "{successor} 接任时没有 {key} = {value:value}，只有 {holders} 应用过它，这条变更因此丢失。",
+  "story-why-left-behind": "{successor} 接任时没有 {missed:nested}，只有 {holders} 应用过它，这条变更因此丢失。",
   "story-why-all-lost": "{writer} 写入过 {key} = {value:value}，但 {successor} 接任时已经没有节点保存着它。",
   "story-why-deposed-writer":
-    "{writer} 被 {successor} 取代之后仍接受了 {key} = {value:value}，新的 Leader 从未得到这条变更。",
+    "{writer} 被 {successor} 取代之后仍接受了 {missed:nested}，新的 Leader 从未得到这条变更。",
   "story-why-undone-recovered":
     "{loser} 原本已有 {key} = {value:value}，但没有落盘：重新打开数据后退回了 {old:value}。",
   "story-why-undone-copied": "{loser} 原本已有 {key} = {value:value}，全量同步却把它覆盖成了 {old:value}。",
   "story-why-undone-computed": "{loser} 原本已有 {key} = {value:value}，却被按更旧的值算出的 {old:value} 覆盖。",
   "story-why-undone-restored": "{loser} 原本已有 {key} = {value:value}，之后却又写回了更旧的 {old:value}。",
-  "story-why-older-state": "读请求到达时 {host} 已有 {key} = {value:value}，返回的却是更早的状态。",
+  "story-why-older-state": "读请求到达时 {host} 已有 {missed:nested}，返回的却是更早的状态。",
   "story-why-former-leader":
-    "{host} 以为自己仍是 Leader，直接返回了本地数据；其实 {successor} 已经接任，并写入了 {key} = {value:value}。",
+    "{host} 以为自己仍是 Leader，直接返回了本地数据；其实 {successor} 已经接任，并写入了 {missed:nested}。",
   "story-why-lagged":
-    "读开始时只有 {holders} 应用了 {key} = {value:value}，{host} 返回的结果里没有它。{host} 比 {writer} 晚 {lag:duration} 才应用这条写入。",
+    "读开始时只有 {holders} 应用了 {missed:nested}，{host} 返回的结果里没有它。{writer} 应用之后 {lag:duration}，{host} 才追上。",
   "story-why-never-arrived": "{key} = {value:value} 只到达了 {holders}，始终没有到达 {host}，事后也没有补上。",
   "story-why-table-skipped": "{host} 找不到所需的 SSTable，却没有报错，跳过它返回了结果。",
   "story-why-old-epoch":
     "{host} 还在读前任主节点的文件，而 {writer} 已把 {key} = {value:value} 写进了新 epoch 的文件。",
-  "story-why-cached": "{host} 通过本机缓存读主节点的文件，缓存里还没有 {key} = {value:value}。",
+  "story-why-cached": "{host} 通过本机缓存读主节点的文件，缓存里还没有 {missed:nested}。",
   "story-why-not-looked":
-    "{host} 返回的是早先加载的数据。{key} = {value:value} 在读之前 {age:duration} 就已写入，此后它没有再查看主节点的文件。",
+    "{host} 返回的是早先加载的数据。{missed:nested} 在读之前 {age:duration} 就已写入，此后它没有再查看主节点的文件。",
   "story-why-only-in-log":
-    "{host} 查看过主节点的文件，但 {key} = {value:value} 当时只在主节点的内存和 WAL 里，还没有写入 SSTable。",
+    "{host} 查看过主节点的文件，但 {missed:nested} 当时只在主节点的内存和 WAL 里，还没有写入 SSTable。",
   "story-why-log-behind":
-    "{host} 会跟读主节点的 WAL，但返回结果时还没有读到 {key} = {value:value}，而它在读之前 {age:duration} 就已写入。",
-  "story-in-table": "{host} 已把 {key} = {value:value} 刷入 SSTable",
+    "{host} 会跟读主节点的 WAL，但返回结果时还没有读到 {missed:nested}，而它在读之前 {age:duration} 就已写入。",
+  "story-in-table": "{host} 把 {missed:nested} 刷入 SSTable",
   "story-why-older-files": "{key} = {value:value} 已在共享磁盘的 SSTable 里，{host} 读的却是旧版本。",
   "story-why-file-deleted": "{host} 还需要 {file}，而 {deleter} 在 {gap:duration} 之前已开始删除它。",
   "story-why-file-dropped": "{host} 还需要 {file}，而 {deleter} 在 {gap:duration} 之前已把它移出数据库。",
@@ -294,7 +297,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-why-twice": "对 {key} 的同一条变更执行了两次：{host} 再次应用，得到 {value:value}。",
   "story-why-refused-but-stored": "客户端得知对 {key} 的变更已失败（{code}），{host} 却照样写入了它。",
   "story-why-shown-early": "对 {key} 的变更尚未确认，{host} 就让它可见了。{why:nested}",
-  "story-why-not-there": "读开始时只有 {holders} 应用了 {key} = {value:value}，{host} 返回的结果里没有它。",
+  "story-why-not-there": "读开始时只有 {holders} 应用了 {missed:nested}，{host} 返回的结果里没有它。",
   "story-unsure": "{event:nested}（结果未知：{code}）",
   "story-why-changed-meanwhile":
     "{client} 的事务读到 {key} = {shown:value}，在它结束之前，另一个事务却能把它改成 {value:value}。",
@@ -337,7 +340,6 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-remedy-promote-most-advanced": "先询问各从节点的进度，提升日志最长的那一个。",
   "story-remedy-wait-then-show": "等从节点确认后，再让写入可见。",
   "story-remedy-commit-and-confirm": "写入提交后才返回成功；处理读请求前，先向多数派确认 Leader 身份。",
-  "story-remedy-confirm-leader": "处理读请求前，先向多数派确认 Leader 身份。",
   "story-remedy-routes-and-confirm": "按键范围路由到分片；处理读请求前，先向多数派确认该分片的 Leader 身份。",
 
   "story-title-illustration": "这个场景展示了什么",

@@ -84,7 +84,7 @@ export function isTakeover({ data }: TraceRecord): boolean {
 
 /** Finds the first message after a record that did not get from its host to another node. */
 export function lostMessage(run: ToldRun, first: TraceRecord, to: string, until: number): Clue[] {
-  const lost = recordsIn(run, first.time, until).find((record) => {
+  const lost = recordsIn(run, first.time, until).filter((record) => {
     const { kind, from, to: receiver, peer } = record.data;
     if (kind === "connection-refused" || kind === "connection-reset") return record.host === first.host && peer === to;
     const isStopped = kind === "message-dropped" || kind === "message-held";
@@ -92,7 +92,11 @@ export function lostMessage(run: ToldRun, first: TraceRecord, to: string, until:
     const isOfOthers = group !== undefined && ![Number(group), undefined].includes(first.data["group"] as number);
     return isStopped && from === first.host && receiver === to && !isRoutineMessage(record) && !isOfOthers;
   });
-  return clueAt(lost, Weight.IMPORTANT);
+  // A message of the log says more than one that happened to be lost before it.
+  return clueAt(
+    lost.find(({ data }) => /^(WAL|AppendEntries) \d/.test(String(data["name"]))) ?? lost[0],
+    Weight.IMPORTANT,
+  );
 }
 
 /**

@@ -128,7 +128,7 @@ function reordered(lineage: Lineage, sides: readonly [Side, Side]): Trail | unde
 }
 
 function versionOn(lineage: Lineage, side: Side): Version {
-  return lineage.heldAt(side.index).find((holding) => isOn(holding, side))?.version ?? lineage.root;
+  return lineage.heldAt(side.index).find((holding) => isOn(holding, side))?.version ?? lineage.initial;
 }
 
 function placesIn({ trace }: ToldRun): Place[] {

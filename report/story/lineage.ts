@@ -12,7 +12,7 @@ export interface Version {
   readonly parent: Version | undefined;
   /** Undefined if no operation explains it. */
   readonly operation: RecordedOperation | undefined;
-  /** Where it was stored first; undefined for the missing value with which every key begins. */
+  /** Where it was stored first; undefined for a value with which the key begins. */
   readonly record: TraceRecord | undefined;
 }
 
@@ -43,6 +43,8 @@ const MOVES: ReadonlySet<string> = new Set(["shard-fill", "shard-hand-over", "sh
 export class Lineage {
   readonly place: Place;
   readonly root: Version = { value: NOTHING, parent: undefined, operation: undefined, record: undefined };
+  /** What the replicas have when the run begins: the root, or the value with which a load has prepared the key. */
+  readonly initial: Version = this.root;
   readonly versions: Version[] = [this.root];
   /** In order of time. */
   readonly holdings: Holding[] = [];
@@ -54,6 +56,10 @@ export class Lineage {
   private readonly opened = new Map<string, number>();
   /** The replicas whose next store of the key is a step of a move, and no change by a client. */
   private readonly moving = new Map<string, "copied" | "cleared">();
+  /** The record in which each replica last opened a database. */
+  private readonly lastOpened = new Map<string, TraceRecord>();
+  /** The copy that a replica has opened beside its own database. It answers from the old one until it installs the copy. */
+  private readonly staged = new Map<string, string>();
   private readonly latest = new Map<string, Version>();
   private readonly isShared: boolean;
   private lastWritten: Content = [];
@@ -63,7 +69,12 @@ export class Lineage {
     this.isShared = machines.disks.length > 0;
     for (const operation of operations) {
       const effect = effectsOf(operation).findLast((each) => isAt(each, place));
-      if (effect !== undefined) this.effects.set(operation, effect);
+      if (effect === undefined) continue;
+      if (operation.by !== "preparation") this.effects.set(operation, effect);
+      else {
+        this.initial = { value: operation.input as string, parent: this.root, operation, record: undefined };
+        this.versions.push(this.initial);
+      }
     }
     this.changes = [...this.effects.keys()];
     for (const record of trace.records) this.follow(record);
@@ -100,6 +111,7 @@ export class Lineage {
     const isOfKey = key === this.place.key && space === this.place.space;
     if (isOfKey && (kind === "key-stored" || (kind === "key-replayed" && this.isNew(record)))) this.stored(record);
     else if (kind === "database-opened") this.reopened(record, Number(sequence));
+    else if (kind === "full-sync-installed") this.install(record);
     else if (MOVES.has(kind) && namesKey(record, this.place.key))
       this.moving.set(nameOf(replicaOf(record)), kind === "shard-fill" ? "copied" : "cleared");
     else if (kind === "checkpoint-created")
@@ -115,8 +127,9 @@ export class Lineage {
 
   private stored(record: TraceRecord): void {
     const replica = nameOf(replicaOf(record));
+    if (this.staged.get(replica) === databaseOf(record)) this.install(record);
     const value = String(record.data["value"]);
-    const held = this.latest.get(replica) ?? this.root;
+    const held = this.latest.get(replica) ?? this.initial;
     const move = this.moving.get(replica);
     this.moving.delete(replica);
     const moved = move === "cleared" ? this.root : move && this.versions.findLast((each) => each.value === value);
@@ -182,6 +195,9 @@ export class Lineage {
     const { host, group } = replicaOf(record);
     const since = this.opened.get(database) ?? -1;
     this.opened.set(database, record.index);
+    const replica = nameOf({ host, group });
+    const former = this.lastOpened.get(replica);
+    this.lastOpened.set(replica, record);
     const source = this.checkpoints.findLast(
       ({ record: made }) => made.data["sequence"] === sequence && made.index > since && made.data["group"] === group,
     );
@@ -191,14 +207,29 @@ export class Lineage {
     if (origin === undefined) return;
     const content = origin.filter((each) => each.sequence <= sequence);
     this.contents.set(database, content);
-    const version = content.at(-1)?.version ?? this.root;
-    if (version !== (this.latest.get(nameOf({ host, group })) ?? this.root))
-      this.hold(record, version, isCopy ? "copied" : "recovered");
+    if (isCopy && former?.incarnation === record.incarnation) this.staged.set(replica, database);
+    else if (this.staged.get(replica) === database) this.install(record);
+    else {
+      const start = sequence === 0 ? this.root : this.initial;
+      const version = content.at(-1)?.version ?? start;
+      if (version !== (this.latest.get(replica) ?? start)) this.hold(record, version, isCopy ? "copied" : "recovered");
+    }
+  }
+
+  private install(record: TraceRecord): void {
+    const replica = nameOf(replicaOf(record));
+    const database = this.staged.get(replica);
+    if (database === undefined) return;
+    this.staged.delete(replica);
+    const version = this.contents.get(database)?.at(-1)?.version ?? this.initial;
+    if (version !== (this.latest.get(replica) ?? this.initial)) this.hold(record, version, "copied");
   }
 
   private hold(record: TraceRecord, version: Version, how: Holding["how"]): void {
     const replica = replicaOf(record);
-    const before = this.latest.get(nameOf(replica)) ?? this.root;
+    // A group that gets the key with a move has not had it from the start.
+    const isMoved = how === "copied" && record.data.kind === "key-stored";
+    const before = this.latest.get(nameOf(replica)) ?? (isMoved ? this.root : this.initial);
     this.latest.set(nameOf(replica), version);
     this.holdings.push({ ...replica, record, version, before, how });
   }

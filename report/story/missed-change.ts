@@ -1,4 +1,5 @@
 import type { Message } from "../../checkers/message.ts";
+import { NOTHING } from "../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { placeOf } from "../../topologies/position.ts";
@@ -36,7 +37,8 @@ export async function followMiss(run: ToldRun, miss: Miss): Promise<Trail> {
   const source =
     held.findLast((each) => each.host === host) ?? (own.length > 1 ? held.at(-1) : (own[0] ?? held.at(-1)));
   const value = valueOf(lineage, version);
-  const stored = { ...miss, run, first, source, params: { ...params, value, writer: first.host } };
+  const missed = told(version.value === NOTHING ? "deletion" : "assignment").id;
+  const stored = { ...miss, run, first, source, params: { ...params, value, missed, writer: first.host } };
   const trail =
     missedInMove(stored) ??
     (await acknowledgedEarly(stored)) ??

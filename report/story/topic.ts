@@ -9,7 +9,11 @@ type Judged = Pick<RunReport, "findings" | "data">;
 
 /** Returns what a link or `--finding` names: a kind of finding, or a harm. */
 export function findingNamed({ findings, data }: Judged, name: string | undefined): Finding | undefined {
-  return findings.find(({ kind }) => kind === name) ?? data.harms.find(({ harm }) => harm === name)?.evidence.finding;
+  const evidenceOf = (named: string | undefined): Finding | undefined =>
+    data.harms.find(({ harm }) => harm === named)?.evidence.finding;
+  // A stale read that proves a write to be lost counts only for that worse harm.
+  const lost = name === "stale-reads" ? evidenceOf("lost-writes") : undefined;
+  return findings.find(({ kind }) => kind === name) ?? evidenceOf(name) ?? lost;
 }
 
 /** Whether a finding is a broken promise, and not just the evidence of an allowed harm. */

@@ -1,9 +1,10 @@
 import type { Message } from "../../checkers/message.ts";
+import { PlanError } from "../../runs/cluster.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
-import { runPlanOn, type RunPlanOptions } from "../../runs/run.ts";
+import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { repairsFor, type Repair, type Trouble } from "../../scenarios/remedies.ts";
 import type { Topology } from "../../topologies/topology.ts";
@@ -31,7 +32,9 @@ export async function tryRemedy(
   for (const repair of repairsFor(plan.topology, trouble)) {
     const topology = topologyNamed(repair.topology);
     if (topology === undefined) continue;
-    const remedy = await tried(plan, repair, topology, harm, runner);
+    const report = await runOn(topology, plan, runner);
+    if (report === undefined) continue;
+    const remedy = judged(repair, report, harm);
     if (remedy.cures !== true) failed.push(remedy);
     // A replica that is allowed to lag may have been in time by luck.
     else if (harm !== "stale-reads" || promisesNewest(topology, read)) {
@@ -43,18 +46,21 @@ export async function tryRemedy(
   return finding === undefined ? undefined : failed[0];
 }
 
-async function tried(
-  plan: Plan,
-  repair: Repair,
-  topology: Topology,
-  harm: Harm | undefined,
-  runner: Runner,
-): Promise<Remedy> {
-  const report = await runPlanOn(topology, { ...plan, topology: topology.id }, { ...runner, unmeasured: true });
+/** Returns undefined if the plan does not fit another design, as when a client has the name of one of its nodes. */
+async function runOn(topology: Topology, plan: Plan, runner: Runner): Promise<RunReport | undefined> {
+  try {
+    return await runPlanOn(topology, { ...plan, topology: topology.id }, { ...runner, unmeasured: true });
+  } catch (error) {
+    if (error instanceof PlanError) return undefined;
+    throw error;
+  }
+}
+
+function judged(repair: Repair, report: RunReport, harm: Harm | undefined): Remedy {
   const { verdict } = conclusionOf(report);
   const say = (id: string, named: Readonly<Record<string, Harm>> = {}): Message => {
     const parts = Object.entries(named).map(([name, each]) => [name, told(`harm-${each}`)] as const);
-    return told(`remedy-${id}`, { topology: topology.id }, Object.fromEntries(parts));
+    return told(`remedy-${id}`, { topology: repair.topology }, Object.fromEntries(parts));
   };
   // A plan that tests nothing there proves nothing either way.
   if (verdict !== "holds" && verdict !== "violated") return { ...repair, result: say("mode") };

@@ -23,7 +23,8 @@ export function holdingClue(lineage: Lineage, holding: Holding | undefined, weig
   const { record, version, before, how } = holding;
   const params = { key: lineage.place.key, value: valueOf(lineage, version), before: valueOf(lineage, before) };
   const isUndone = version !== before && ancestorsOf(before).includes(version);
-  const id = how !== "stored" ? how : isUndone ? "taken-back" : version.value === NOTHING ? "deleted" : how;
+  const stored = isUndone ? "taken-back" : version.value === NOTHING ? "deleted" : "stored";
+  const id = how === "stored" ? stored : how === "copied" && isUndone ? "copied-over" : how;
   return [{ record, weight, message: told(id, params, { replica: nameOf(record) }) }];
 }
 

@@ -7,7 +7,7 @@ import { ancestorsOf, includes, replicaOf } from "../lineage.ts";
 import { observationsOf } from "../observations.ts";
 import { recordsIn } from "../told-run.ts";
 import { holdingClue, operationClue, valueOf } from "../value-clues.ts";
-import { MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
+import { isOutage, MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
 
 /** Finds a request that reached a node whose answer would have been wrong, and that the node did not give. */
 
@@ -22,11 +22,13 @@ interface Request {
 /**
  * Finds a read that reached a node which lacked an acknowledged write, and did not get the old value.
  *
- * @param outages only nodes that one of these has struck before count; by default, all do
+ * @param outages only nodes count that one of these has struck, and that fell behind during an outage; by default, all do
  */
 export function heldBackRead(run: SafeRun, outages?: readonly TraceRecord[]): Protection | undefined {
   const found = requestsOf(run, "read", outages).flatMap((request) => outdated(run, request) ?? []);
-  return found.toSorted((a, b) => b.danger - a.danger)[0];
+  return found
+    .filter(({ isDueToOutage }) => isDueToOutage || outages === undefined)
+    .sort((a, b) => b.danger - a.danger || b.behindFor - a.behindFor)[0];
 }
 
 /** Finds a write that reached a leader whose messages no longer got to its successor, and that it did not acknowledge. */
@@ -45,9 +47,9 @@ export function heldBackWrite(run: SafeRun, outages: readonly TraceRecord[]): Pr
       clues: [
         ...faultClues(run, [host], time, time, Weight.ESSENTIAL).slice(0, 1),
         ...clueAt(arrival, Weight.ESSENTIAL),
-        ...lost.map((clue) => ({ ...clue, protects: true })),
+        ...lost.map((clue) => ({ ...clue, protects: reply === undefined })),
         ...clueAt(takeover, Weight.ESSENTIAL),
-        ...clueAt(reply, Weight.IMPORTANT),
+        ...clueAt(reply, Weight.IMPORTANT).map((clue) => ({ ...clue, protects: true })),
         ...clueAt(endOf(run, operation), Weight.ESSENTIAL),
       ],
       why: told("held-back-write", { host, key: lineage.place.key, successor: takeover.host }),
@@ -63,11 +65,11 @@ function outdated(run: SafeRun, { operation: read, arrival, reply }: Request) {
   const lineage = run.lineageOf({ space: "register", key: read.key ?? "" });
   const change = lineage.changes.findLast(({ outcome, completed }) => outcome === "ok" && completed <= read.invoked);
   const version = change && lineage.versionBy(change);
-  if (change === undefined || version?.record === undefined) return undefined;
+  if (change?.op !== "write" || version?.record === undefined) return undefined;
   const replica = { host, group: replicaOf(version.record).group };
   const own = lineage.holdings.filter((each) => each.host === host);
   const held = own.findLast(({ record }) => record.index < index);
-  const old = held?.version ?? lineage.root;
+  const old = held?.version ?? lineage.initial;
   const leads = stillLeads(run, replica, time);
   // A node that never stores the key is no replica of it, and a replica of a shared disk reads what another has stored.
   const isReplica = own.length > 0 && own.every(({ group }) => group === replica.group);
@@ -90,10 +92,12 @@ function outdated(run: SafeRun, { operation: read, arrival, reply }: Request) {
   };
   const [action] = waited ? holdingClue(lineage, waited, Weight.ESSENTIAL) : clueAt(reply, Weight.ESSENTIAL);
   const isInTime = action !== undefined && action.record.index < end.index;
-  const successor = recordsIn(run, 0, time).findLast(
-    (each) => isTakeover(each) && each.data["group"] === replica.group,
-  );
-  const isDeposed = leads && successor !== undefined && successor.host !== host;
+  const takeovers = recordsIn(run, 0, time).filter((each) => isTakeover(each) && each.data["group"] === replica.group);
+  const successor = takeovers.at(-1);
+  const isReplaced = successor?.host !== host && takeovers.at(-2)?.host === host;
+  const since = ancestorsOf(version).find(({ parent }) => parent === old)?.record?.time ?? time;
+  const faults = faultClues(run, [host], since, time, Weight.IMPORTANT);
+  const outage = faults.find(({ record }) => isOutage(record));
   const result =
     waited !== undefined
       ? told("held-back-waited", { wait: waited.record.time - time, got: valueOf(lineage, waited.version) })
@@ -102,11 +106,13 @@ function outdated(run: SafeRun, { operation: read, arrival, reply }: Request) {
         : told("held-back-elsewhere", { node: read.node ?? "", got: valueOf(lineage, answer) });
   return {
     // That a follower sends a client on to the leader says least about a design.
-    danger: isDeposed ? 2 : waited !== undefined || reply === undefined ? 1 : 0,
-    title: told(isDeposed ? "title-deposed-held-back" : "title-read-held-back"),
+    danger: leads && isReplaced ? 2 : waited !== undefined || reply === undefined ? 1 : 0,
+    isDueToOutage: outage !== undefined,
+    behindFor: time - since,
+    title: told(isReplaced ? "title-deposed-held-back" : "title-read-held-back"),
     clues: [
-      ...faultClues(run, [host], version.record.time, time, Weight.IMPORTANT).slice(0, 1),
-      ...clueAt(isDeposed ? successor : undefined, Weight.ESSENTIAL),
+      ...(outage === undefined ? faults.slice(0, 1) : [outage]),
+      ...clueAt(isReplaced ? successor : undefined, Weight.ESSENTIAL),
       ...operationClue(run, change, Weight.ESSENTIAL),
       ...(isInTime ? [asked, { ...action, protects: true }] : [{ ...asked, protects: true }]),
       ...clueAt(end, Weight.ESSENTIAL),

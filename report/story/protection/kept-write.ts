@@ -2,13 +2,13 @@ import { tableName } from "../../../engine/base/file-names.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import { clueAt, faultClues, isDown, isTakeover, told, Weight, type Clue } from "../clues.ts";
-import { replicaOf, type Lineage, type Version } from "../lineage.ts";
+import { includes, replicaOf, type Lineage, type Version } from "../lineage.ts";
 import { effectsOf, isAt, observationsOf } from "../observations.ts";
 import { arrivalsOf, commandsIn } from "../shard-steps.ts";
 import { dropsTable } from "../table-events.ts";
 import { recordsIn } from "../told-run.ts";
 import { holdingClue, operationClue, storeClue, valueOf } from "../value-clues.ts";
-import { MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
+import { isOutage, MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
 
 /** Follows an acknowledged write through what could have lost it, to a read that returned it. */
 
@@ -39,22 +39,57 @@ export function keptThrough(run: SafeRun, faults: readonly TraceRecord[]): Prote
 /** Finds a write that one group had acknowledged, and that a read returned after its key had moved to another. */
 export function keptInMove(run: SafeRun): Protection | undefined {
   const commands = commandsIn(run.trace.records);
-  const moved = commands.find(({ data }) => data.kind === "shard-hand-over" && data["group"] === data["owner"]);
-  for (const change of changesUntil(run, moved?.time ?? 0).slice(0, MAX_TRIED)) {
+  const arrivals = commands.filter(({ data }) => data.kind === "shard-hand-over" && data["group"] === data["owner"]);
+  const candidates = arrivals.flatMap((arrival) =>
+    changesUntil(run, arrival.time)
+      .filter(({ key = "" }) => arrivalsOf(commands, key).includes(arrival))
+      .map((change) => ({ arrival, change })),
+  );
+  for (const { arrival, change } of candidates.slice(0, MAX_TRIED)) {
     const written = writtenBy(run, change);
     if (written === undefined) continue;
     const { lineage, version, first } = written;
-    const { group } = replicaOf(first);
-    const arrival = arrivalsOf(commands, lineage.place.key).find(({ index }) => index > first.index);
-    const other = arrival?.data["group"];
-    const copy = lineage.holdings.find((each) => each.version === version && each.group === other);
-    const [read] = arrival === undefined ? [] : readsOf(run, written, arrival.time);
-    if (arrival === undefined || copy === undefined || read === undefined || other === group) continue;
+    const [group, other] = [first.data["group"], arrival.data["group"]];
+    const copy = lineage.holdings.find(
+      (each) => each.version === version && each.group === other && each.record.index < arrival.index,
+    );
+    const [read] = readsOf(run, written, arrival.time);
+    if (copy === undefined || read === undefined || other === group) continue;
     const steps = [
       ...holdingClue(lineage, copy, Weight.ESSENTIAL).map((clue) => ({ ...clue, protects: true })),
       ...clueAt(arrival, Weight.ESSENTIAL),
     ];
     return protection(run, written, read, "moved", steps, { group: String(group), other: String(other) });
+  }
+  return undefined;
+}
+
+/** Finds a write that was acknowledged during the outage of a replica, and that this replica had when it was asked later. */
+export function keptInCatchUp(run: SafeRun, outages: readonly TraceRecord[]): Protection | undefined {
+  const candidates = outages.flatMap(({ host, time }) =>
+    run.operations
+      .filter(({ op, outcome, invoked, node }) => op === "write" && outcome === "ok" && invoked > time && node !== host)
+      .map((change) => ({ host, change })),
+  );
+  for (const { host, change } of candidates.slice(0, MAX_TRIED)) {
+    const { completed } = change;
+    const outage = faultClues(run, [host], completed, completed, Weight.ESSENTIAL).find(({ record }) =>
+      isOutage(record),
+    );
+    const written = outage && writtenBy(run, change);
+    if (outage === undefined || written === undefined) continue;
+    const { lineage } = written;
+    const [caughtUp, ...newer] = lineage.holdings.filter(
+      (each) => each.host === host && includes(each.version, change),
+    );
+    if (caughtUp === undefined || caughtUp.record.time <= completed) continue;
+    // The key may have been written again by the time that somebody asks this replica.
+    for (const { version, record } of [caughtUp, ...newer].slice(0, MAX_TRIED)) {
+      const read = readsOf(run, { lineage, version }, record.time).find(({ node }) => node === host);
+      if (read === undefined) continue;
+      const steps = holdingClue(lineage, caughtUp, Weight.ESSENTIAL).map((clue) => ({ ...clue, protects: true }));
+      return protection(run, written, read, "caught-up", [outage, ...steps], { host, got: valueOf(lineage, version) });
+    }
   }
   return undefined;
 }
@@ -68,11 +103,10 @@ export function keptInCompaction(run: SafeRun): Protection | undefined {
       ({ host, version, how }) => host === read?.node && version === written.version && how === "stored",
     )?.record;
     if (read === undefined || stored === undefined) continue;
-    const own = recordsIn(run, stored.time, read.invoked).filter(
-      ({ host, data }) => host === stored.host && data["database"] === stored.data["database"],
-    );
-    // After a restart, the same number may belong to another write.
-    const later = own.filter(({ incarnation }) => incarnation === stored.incarnation);
+    const own = recordsIn(run, stored.time, read.invoked).filter(({ host }) => host === stored.host);
+    // After a restart or a copy, the same numbers may belong to other writes and tables.
+    if (own.some(({ data }) => data.kind === "database-opened")) continue;
+    const later = own.filter(({ data }) => data["database"] === stored.data["database"]);
     const installed = later.filter(({ data }) => data.kind === "version-installed");
     const flush = installed.find(({ data }) => Number(data["flushed"]) >= Number(stored.data["sequence"]));
     const table = String(flush?.data["added"]);
@@ -134,7 +168,7 @@ function protection(
   run: SafeRun,
   { change, lineage, version }: Written,
   read: RecordedOperation,
-  how: "taken-over" | "restarted" | "replayed" | "outlasted" | "moved" | "compacted",
+  how: "taken-over" | "restarted" | "replayed" | "outlasted" | "moved" | "caught-up" | "compacted",
   steps: readonly Clue[],
   more: Readonly<Record<string, string>> = {},
 ): Protection {
@@ -169,7 +203,11 @@ function writtenBy(run: SafeRun, change: RecordedOperation): Written | undefined
 }
 
 /** Returns the reads that began at a time or later, and returned exactly the version. */
-function readsOf({ operations }: SafeRun, { lineage, version }: Written, from: number): RecordedOperation[] {
+function readsOf(
+  { operations }: SafeRun,
+  { lineage, version }: Pick<Written, "lineage" | "version">,
+  from: number,
+): RecordedOperation[] {
   return operations.filter(
     (read) =>
       read.readOnly &&

@@ -42,7 +42,7 @@ export function explainVanished(finding: Finding, record: TraceRecord, trace: Re
   if (steps === undefined) {
     const table = String(Number.parseInt(file, 10));
     const compaction = before.findLast(
-      ({ data }) => data.kind === "compaction-finished" && tablesIn(data["inputs"]).includes(table),
+      ({ data }) => data.kind === "compaction-started" && tablesIn(data["inputs"]).includes(table),
     );
     return compaction === undefined ? telling : { ...telling, context: [...telling.context, compaction] };
   }

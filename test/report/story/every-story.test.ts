@@ -5,7 +5,7 @@ import { expectTrueStory, told } from "./told.ts";
 
 test.each([...keptCases()])("the story of %s names a cause and a remedy, and is true", async (_, { plan, shows }) => {
   const { story } = await told(plan, shows.finding);
-  expect(story).toMatchObject({ explained: true, remedy: { holds: true } });
+  expect(story).toMatchObject({ explained: true, remedy: { holds: true, cures: true } });
   expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
 });
 

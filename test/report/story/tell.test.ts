@@ -34,6 +34,17 @@ describe("a value that is wrong", () => {
     expect(story.machines).toEqual(expect.arrayContaining(["node-3", "node-5"]));
   });
 
+  test("came from a replica that had opened a copy of the data, but still answered from its own", async () => {
+    const { story, trace } = await told(planOf("hazard-manifest", "wal-stream:async", 1), "stale-reads");
+    expect(story.why.id).toBe("story-why-lagged");
+    const [read, copied] = story.steps.slice(-2);
+    expect(copied.message.id).toBe("story-copied");
+    const opened = trace.records.findLast(
+      ({ host, index, data }) => host === copied.hosts[0] && index < read.record && data.kind === "database-opened",
+    );
+    expect(opened.data["database"]).toBe(trace.records[copied.record].data["database"]);
+  });
+
   test("was left behind when a replica without it was promoted", async () => {
     const found = await firstTold("stale-promotion", "wal-stream:semi:as-written", "lost-write");
     expect(found.story.why).toMatchObject({ id: "story-why-left-behind", params: { successor: "node-2" } });

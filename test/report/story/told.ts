@@ -3,6 +3,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { languages, render } from "../../../report/messages/render.ts";
 import { MAX_STEPS, type Story } from "../../../report/story/story.ts";
 import { storyOfRun } from "../../../report/story/story-of-run.ts";
+import { findingNamed } from "../../../report/story/topic.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import type { Plan } from "../../../runs/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
@@ -18,14 +19,14 @@ export const planOf = (scenario: string, topology: string, seed: number): Plan =
 /**
  * Runs a plan and tells its story, which must agree with the run.
  *
- * @param kind the finding to tell; by default the first, and null for what the scenario illustrates
+ * @param kind the finding or harm to tell; by default the first finding, and null for what a run without one is told by
  */
 export async function told(plan: Plan, kind?: string | null, topology = topologyOf(plan)) {
   const trace = new RetainedTrace();
   const drain = new NodeDrain();
   const report = await runPlanOn(topology, plan, { drain, trace });
   if (report.shownBy !== undefined) return told(report.shownBy, kind, topology);
-  const finding = report.findings.find((each) => kind === undefined || each.kind === kind);
+  const finding = kind === undefined ? report.findings[0] : findingNamed(report, kind ?? undefined);
   const traced = { topology, plan, report, trace };
   const story = finding === undefined && kind !== null ? undefined : await storyOfRun(traced, finding, { drain });
   if (story !== undefined) {
@@ -56,6 +57,11 @@ export async function expectTrueStory(scenario: string, topology: string, seeds:
 }
 
 function textOf({ title, steps, why, remedy }: Story, language = "en"): string {
-  const messages = [title, ...steps.map(({ message }) => message), why, ...(remedy ? [remedy.message] : [])];
+  const messages = [
+    title,
+    ...steps.map(({ message }) => message),
+    why,
+    ...(remedy ? [remedy.message, remedy.result] : []),
+  ];
   return messages.map((message) => render(message, language)).join("\n");
 }

@@ -7,6 +7,7 @@ import { runPlanOn } from "../../../runs/run.ts";
 import { placeOf } from "../../../topologies/position.ts";
 import type { RaftNodeState } from "../../../topologies/raft/node.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
+import { untrueOutcome } from "./untrue-outcome.ts";
 
 /**
  * Checks a story against its run, and returns what is wrong with it. It reads the English sentences, as a person would, and
@@ -28,7 +29,7 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
   // A long list is shown by its end.
   const shows = (value: unknown, shown: string): boolean =>
     shown.startsWith("[") ? String(value).endsWith(shown.replaceAll(/^\[(… )?|\]$/g, "")) : value === shown;
-  const VALUE = String.raw`(\[[^\]]*\]|[\w~-]+)`;
+  const VALUE = String.raw`(\[[^\]]*\]|[\w~/-]+)`;
   const fields: Field[] = [];
   story.steps.forEach(({ record: index, time, hosts }, at) => {
     const [record, text] = [records[index], texts[at]];
@@ -83,7 +84,7 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
         `${holder}: ${why}`,
       );
   }
-  return [...wrong, ...(await untrueFields(fields, run))];
+  return [...wrong, ...untrueOutcome(story, run), ...(await untrueFields(fields, run))];
 }
 
 interface Field {

@@ -1,0 +1,78 @@
+import { describe, expect, test } from "vitest";
+import { chooseDesign } from "../../../evaluation/choice/choose.ts";
+import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
+import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { sightOf, type Sight } from "../../../report/choice/sights.ts";
+import { verdictsOf } from "../../../report/choice/verdicts.ts";
+import { evidenceCommand, evidenceShows, evidenceTitle } from "../../../report/describe-claim.ts";
+import { documentClaims } from "../../../report/document/document-claims.ts";
+import { buildHazardTable } from "../../../report/hazard-table.ts";
+import { findingNamed } from "../../../report/story/topic.ts";
+import type { JudgedObservation } from "../../../scenarios/claims/judge-claim.ts";
+import { keptCases } from "../../../scenarios/kept-cases.ts";
+import { runPlan } from "../../../scenarios/run-plan.ts";
+import { planOf, told } from "./told.ts";
+
+describe("a cell of the table opens a story that agrees with it", { tags: ["slow"] }, () => {
+  const cells = buildHazardTable(undefined, SHIPPED["one-rack"]).rows.flatMap(({ topology, cells: own }) =>
+    own.map((cell) => [topology, cell.hazard, cell] as const),
+  );
+
+  test.each(cells)("%s under %s", async (topology, _, { state, harm, run }) => {
+    const plan = run.case === null ? planOf(run.scenario, topology, run.seed) : keptCases().get(run.case).plan;
+    const { story } = await told(plan, state === "safe" ? null : harm);
+    expect(story).toMatchObject({ safe: state === "safe", explained: true });
+    expect(story.harm).toEqual(harm && { harm, allowed: state === "allowed" });
+    expect(story.remedy?.cures).toBe(state === "safe" ? undefined : true);
+  });
+});
+
+describe("the link of a card opens what it names", { tags: ["slow"] }, () => {
+  const EXPECTED: Partial<Record<Sight["shows"], object>> = {
+    "failed-read": { harm: { harm: "failed-reads" } },
+    "lost-writes": { harm: { harm: "lost-writes" } },
+    failover: { safe: true, title: { id: "story-title-kept-taken-over" } },
+    "shard-move": { safe: true, title: { id: "story-title-kept-moved" } },
+  };
+  const all = Object.entries(SHIPPED).flatMap(([system, measured]) =>
+    verdictsOf(chooseDesign(MAIN_DESIGNS, measured), "en").map((verdict) => {
+      const sight = sightOf(verdict, measured) as Sight;
+      return [JSON.stringify(sight), [sight.shows, system, sight] as const] as const;
+    }),
+  );
+
+  test.each([...new Map(all).values()])("%s on %s", async (shows, _, { plan }) => {
+    const { story } = await told(plan, shows === "failed-read" ? undefined : null);
+    expect(story).toMatchObject({ ...EXPECTED[shows], explained: true });
+    expect(EXPECTED).toHaveProperty(shows);
+  });
+});
+
+describe("the evidence of a claim", () => {
+  const claims = documentClaims({ claims: [] }).flatMap(({ items }) => items.map(({ claim }) => claim));
+  const named = claims.flatMap(({ observations }) => observations.filter((each) => evidenceShows(each) !== undefined));
+
+  test("for stale reads names them, and opens the story of the lost write that they missed", async () => {
+    const observation = claims.find(({ id }) => id === "Q3-2")?.observations[1] as JudgedObservation;
+    const { scenario, topology, figure } = observation;
+    expect(evidenceCommand(observation)).toMatch(/ --finding stale-reads$/);
+    expect(evidenceTitle(observation, "en")).toContain("stale reads");
+    const { story, report } = await told(planOf(scenario, topology, figure.seed), evidenceShows(observation));
+    expect(story).toMatchObject({ finding: undefined, harm: { harm: "lost-writes", allowed: true }, explained: true });
+    expect(report.metrics.find(({ name }) => name === "stale-reads").values.max).toBeGreaterThan(0);
+  });
+
+  test.each([...new Map(named.map((each) => [evidenceCommand(each), each]))])(
+    "has what it names: %s",
+    { tags: ["slow"] },
+    async (_, observation) => {
+      const { scenario, topology, figure } = observation;
+      const options = { drain: new NodeDrain(), unmeasured: true };
+      const report = await runPlan(planOf(scenario, topology, figure.seed), options);
+      // A replay tells the run without the faults that go beyond the fault model.
+      const shown = report.shownBy === undefined ? report : await runPlan(report.shownBy, options);
+      expect(findingNamed(shown, evidenceShows(observation))).toBeDefined();
+    },
+  );
+});

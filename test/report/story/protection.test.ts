@@ -1,0 +1,50 @@
+import { expect, test } from "vitest";
+import type { Story } from "../../../report/story/story.ts";
+import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { planOf, told } from "./told.ts";
+import { untruths } from "./untruths.ts";
+
+/** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
+async function protectedBy(why: string, scenario: string, topology: string) {
+  for (let seed = 1; seed <= 12; seed++) {
+    const plan = planOf(scenario, topology, seed);
+    const found = await told(plan, null);
+    if (found.story?.why.id === `story-${why}`) return { ...found, plan };
+  }
+  throw new Error(`no ${why} in 12 seeds`);
+}
+
+test.each([
+  ["kept-replayed", "hazard-crash", "single", "key-replayed"],
+  ["kept-taken-over", "hazard-crash", "raft:read-index", "became-leader"],
+  ["kept-outlasted", "hazard-partition", "single", "fault-ended"],
+  ["kept-compacted", "hazard-manifest", "single", "version-installed"],
+  ["kept-caught-up", "hazard-manifest", "raft:lease", "key-stored"],
+  ["kept-table", "hazard-compaction", "raft:read-index", "tables-released"],
+  ["held-back-read", "hazard-partition", "raft:read-index", "message-sent"],
+  ["held-back-write", "hazard-partition", "raft:lease", "message-sent"],
+])("%s is told for %s on %s, and its moment is %s", { tags: ["slow"] }, async (why, scenario, topology, kind) => {
+  const { story, trace } = await protectedBy(why, scenario, topology);
+  expect(story).toMatchObject({ safe: true, finding: undefined, harm: undefined, remedy: undefined });
+  expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).toBe(kind);
+});
+
+test("a run with allowed harm is told by that harm, and never as safe", async () => {
+  const { story, text } = await told(planOf("hazard-crash", "wal-stream:async", 1), null);
+  expect(story).toMatchObject({ safe: false, finding: undefined, harm: { harm: "lost-writes", allowed: true } });
+  expect(text).toMatch(/write (k\d+) = (\S+) ✔ by node-\d[^]*loses power[^]*, without \1 = \2[^]*read \1 → nothing/);
+  expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
+});
+
+test("the check of stories notices a protection that did not happen, and a harm that the run lacks", async () => {
+  const { story, plan, report, trace } = await protectedBy("kept-replayed", "hazard-crash", "single");
+  const check = (changes: Partial<Story>) =>
+    untruths({ ...story, ...changes }, { topology: topologyOf(plan), plan, report, trace });
+  const { why } = story as Story;
+  expect(await check({ why: { ...why, params: { ...why.params, value: "other-1" } } })).toHaveLength(1);
+  expect(
+    await check({ why: { id: "story-kept-taken-over", params: { ...why.params, successor: "primary" } } }),
+  ).toHaveLength(1);
+  expect(await check({ safe: false })).toEqual(["not one moment of protection"]);
+  expect(await check({ harm: { harm: "lost-writes", allowed: true } })).toHaveLength(1);
+});

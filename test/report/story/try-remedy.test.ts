@@ -1,0 +1,89 @@
+import { describe, expect, test } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { render } from "../../../report/messages/render.ts";
+import { HARMS, type Harm } from "../../../runs/judge/data-outcome.ts";
+import type { Plan } from "../../../runs/plan.ts";
+import { topologies } from "../../../scenarios/catalogue.ts";
+import { keptCases } from "../../../scenarios/kept-cases.ts";
+import { repairsFor } from "../../../scenarios/remedies.ts";
+import { runPlan } from "../../../scenarios/run-plan.ts";
+import { planOf, told } from "./told.ts";
+
+/** A broken promise, or none. Its kind does not choose the remedy. */
+const FINDINGS = ["nonlinearizable", undefined] as const;
+
+const saved = (name: string): Plan => keptCases().get(`scenarios/cases/${name}.json`).plan;
+
+/** Lets each client ask that its writes wait for no replica. */
+const withoutWaiting = (plan: Plan): Plan => ({
+  ...plan,
+  clients: plan.clients.map((client) => ({
+    ...client,
+    steps: client.steps.map((step) => ({ ...step, sync: "async" })),
+  })),
+});
+
+/** A run for each remedy: its advice, the harm, the plan, and the mode that cures it. */
+const EXAMPLES: readonly (readonly [string, Harm, Plan, string])[] = [
+  ["keep-tables", "failed-reads", saved("vanishing-table"), "shared-disk:careful"],
+  [
+    "all-mitigations",
+    "failed-reads",
+    planOf("paused-replica", "shared-disk:as-written+deferred-deletion", 1),
+    "shared-disk:careful",
+  ],
+  ["wait-for-replica", "lost-writes", planOf("hazard-crash", "wal-stream:async", 1), "wal-stream:semi"],
+  ["number-entries", "diverged-replicas", saved("missed-entry"), "wal-stream:async"],
+  [
+    "promote-most-advanced",
+    "lost-writes",
+    planOf("stale-promotion", "wal-stream:semi:as-written", 4),
+    "wal-stream:semi",
+  ],
+  ["wait-then-show", "stale-reads", planOf("early-reads", "wal-stream:full:as-written", 1), "wal-stream:full"],
+  ["commit-and-confirm", "lost-writes", planOf("hazard-crash", "raft:as-written", 1), "raft:read-index"],
+  ["routes-and-confirm", "stale-reads", saved("stale-shard-read"), "sharded:read-index"],
+  ["without-switch", "stale-reads", planOf("hard-failover", "raft:read-index+RF-17", 1), "raft:read-index"],
+  ["commit-first", "lost-writes", withoutWaiting(planOf("hazard-crash", "wal-stream:semi", 1)), "raft:read-index"],
+  ["confirm-and-wait", "stale-reads", saved("late-replica"), "raft:read-index"],
+];
+
+describe("a remedy cures", () => {
+  test.each(EXAMPLES)("%s: the same plan has no %s", { tags: ["slow"] }, async (advice, harm, plan, topology) => {
+    const { story } = await told(plan, harm);
+    expect(story.remedy).toMatchObject({ message: { id: `story-remedy-${advice}` }, topology, cures: true });
+    const { data } = await runPlan({ ...plan, topology }, { drain: new NodeDrain(), unmeasured: true });
+    expect(["safe", "allowed"]).toContain(data.state);
+    expect(data.harms.map((each) => each.harm)).not.toContain(harm);
+  });
+
+  test("and every remedy has an example here", () => {
+    const modes = [...topologies.keys()].flatMap((mode) => [mode, `${mode}+switch`]);
+    const troubles = [...HARMS, undefined].flatMap((harm) => FINDINGS.map((finding) => ({ harm, finding })));
+    const offered = modes.flatMap((mode) => troubles.flatMap((trouble) => repairsFor(mode, trouble)));
+    const examples = new Set(EXAMPLES.map(([advice]) => `story-remedy-${advice}`));
+    expect(new Set(offered.map(({ message }) => message.id))).toEqual(examples);
+  });
+});
+
+test("a mode that holds only because it allows the harm is named as such, beside the one that cures", async () => {
+  const { story } = await told(saved("late-replica"));
+  expect(story.remedy).toMatchObject({ topology: "raft:read-index", holds: true, cures: true });
+  expect(render(story.remedy.result)).toBe(
+    "On raft:read-index, the same plan has no stale reads. " +
+      "On wal-stream:full, the same plan still has stale reads, and holds only because that mode allows them.",
+  );
+});
+
+test("a remedy says which other harm remains", async () => {
+  const { story } = await told(planOf("hazard-crash", "wal-stream:async", 1), "lost-writes");
+  expect(render(story.remedy.result)).toMatch(/has no lost writes, but it has stale reads/);
+});
+
+test("a design in which the plan cannot run is not offered", async () => {
+  const plan = saved("stale-manifest");
+  const clients = plan.clients.map((client, at) => (at === 0 ? { ...client, name: "node-1" } : client));
+  const { story } = await told({ ...plan, clients });
+  expect(story.remedy?.topology).not.toBe("raft:read-index");
+  expect(story.harm.harm).toBe("stale-reads");
+});
