@@ -19,12 +19,6 @@ export type TestedCounts = Pick<Counts, "seeds" | "faults" | "tested">;
 /** The number of error codes to name. */
 const ERRORS_SHOWN = 3;
 
-/** Returns the kinds of faults that made a difference in some of these runs, by name. An operator's step is no fault. */
-export function struckKinds(entries: readonly { readonly counts: Pick<Counts, "faults"> }[]): string[] {
-  const struck = entries.flatMap(({ counts }) => counts.faults.filter(({ fired }) => fired > 0));
-  return [...new Set(struck.map((fault) => fault.class))].filter((kind) => kind !== "operator").sort();
-}
-
 /** Says why runs tested nothing. */
 export function gapMessage(gap: Gap): Message {
   const { kind: _, ...params } = gap;

@@ -3,7 +3,6 @@ import { chooseDesign } from "../../evaluation/choice/choose.ts";
 import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
-import { huntsOf } from "../../report/comparison/hunts.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { Decision } from "../decision/decision.tsx";
 import { chosenSystem, currentSettings, systemsOf, withNeeds } from "../decision/question.ts";
@@ -18,7 +17,6 @@ import "./comparison.css";
 export function ComparisonScreen({ report }: { readonly report: SuiteReport | undefined }) {
   const page = usePage();
   const systems = useMemo(() => systemsOf(report ?? {}), [report]);
-  const hunts = useMemo(() => huntsOf(report ?? { entries: [] }), [report]);
   const system = chosenSystem(systems, page.settings);
   const measured = systems.all.get(system) as Measurements;
   const known = useMemo(() => new KnownFigures(), [measured]);
@@ -27,9 +25,9 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const choice = chooseDesign(MAIN_DESIGNS, measurements, { known });
   return (
     <article class="comparison">
-      <Decision systems={systems} measured={measured} choice={choice} hunts={hunts} />
+      <Decision systems={systems} measured={measured} choice={choice} report={report} />
       <HazardTable report={report} measurements={measured} chosen={choice.fitting[0]?.topology.id} />
-      <ChoiceReasons choice={choice} measurements={measurements} hunts={hunts} />
+      <ChoiceReasons choice={choice} measurements={measurements} />
       <Fold name="figures" title={page.say("decide-figures")} opensFor={figure && `${figure} ${design}`}>
         {() => <FigureTables system={system} measurements={measured} />}
       </Fold>

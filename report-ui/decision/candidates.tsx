@@ -2,22 +2,18 @@ import type { Choice } from "../../evaluation/choice/choose.ts";
 import { missedBy, type Candidate, type Judgement } from "../../evaluation/choice/judge-needs.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { factsOf, reasonText } from "../../report/choice/reason.ts";
-import type { Hunt } from "../../report/comparison/hunts.ts";
 import { playablePlan } from "../../report/designs/figure-runs.ts";
 import { planAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { DesignLabel } from "../shell/topology-name.tsx";
-import { HuntVerdict } from "./hunt-results.tsx";
 
 /** Lists every design with what it achieves, or with the needs that it misses. */
 export function Candidates({
   choice: { fitting, others, unmeasured },
   measurements,
-  hunts,
 }: {
   readonly choice: Choice;
   readonly measurements: Measurements;
-  readonly hunts: ReadonlyMap<string, Hunt>;
 }) {
   const page = usePage();
   const row = (design: string, candidate: Candidate | undefined) => (
@@ -32,10 +28,6 @@ export function Candidates({
           <Reasons candidate={candidate} measurements={measurements} />
         )}
       </td>
-      <td>
-        <span class="card-label">{page.say("decide-hunts")}</span>
-        <HuntVerdict hunt={hunts.get(design)} />
-      </td>
     </tr>
   );
   return (
@@ -46,7 +38,6 @@ export function Candidates({
           <tr>
             <th scope="col">{page.say("column-mode")}</th>
             <th scope="col">{page.say("decide-needs")}</th>
-            <th scope="col">{page.say("decide-hunts")}</th>
           </tr>
         </thead>
         <tbody>

@@ -2,7 +2,6 @@ import type { Choice } from "../../evaluation/choice/choose.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { becauseText, caveatsOf } from "../../report/choice/reason.ts";
-import type { Hunt } from "../../report/comparison/hunts.ts";
 import { familyOf } from "../../report/designs/family.ts";
 import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
@@ -12,11 +11,9 @@ import { Candidates } from "./candidates.tsx";
 export function ChoiceReasons({
   choice,
   measurements,
-  hunts,
 }: {
   readonly choice: Choice;
   readonly measurements: Measurements;
-  readonly hunts: ReadonlyMap<string, Hunt>;
 }) {
   const page = usePage();
   const language = page.language.value;
@@ -44,7 +41,7 @@ export function ChoiceReasons({
               <li key={caveat}>{caveat}</li>
             ))}
           </ul>
-          <Candidates choice={choice} measurements={measurements} hunts={hunts} />
+          <Candidates choice={choice} measurements={measurements} />
         </>
       )}
     </Fold>

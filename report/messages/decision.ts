@@ -27,13 +27,11 @@ export const decisionEnglish = {
   "decide-figures": "All figures, with their intervals and runs",
   "decide-all": "Every mode against your needs",
   "decide-needs": "what it achieves, or what it misses",
-  "decide-hunts": "its promises in this report",
   "decide-fits": "fits: ",
   "decide-need": "{need}: ",
   "decide-run": "see the run",
   "decide-runs-about":
     "A run shows what happens, not the figure beside it: it shortens the assumed times of repairs and people, and may write less often.",
-  "decide-held": "kept in {runs:count} runs, {kinds} kinds of faults",
   "list-semicolon": "; ",
   "designs-copied": "After a figure stands its 95 % interval, or in parentheses the range of a few seeds.",
 
@@ -177,13 +175,11 @@ export const decisionChinese: Readonly<Record<keyof typeof decisionEnglish, stri
   "decide-figures": "全部指标、置信区间及对应的运行",
   "decide-all": "各模式是否满足需求",
   "decide-needs": "达到的指标，或不满足的需求",
-  "decide-hunts": "本报告的故障测试",
   "decide-fits": "满足：",
   "decide-need": "{need}：",
   "decide-run": "查看运行",
   "decide-runs-about":
     "运行只展示故障过程：其中假定的修复和人工响应时间已缩短，写入速率也可能更低，因此数值与上表不同。",
-  "decide-held": "{runs:count} 次无违例，{kinds} 种故障",
   "list-semicolon": "；",
   "designs-copied": "数值之后是 95% 置信区间；种子较少时为括号中的取值范围。",
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { changedSource } from "../../report/changed-source.ts";
-import { struckKinds, testedText } from "../../report/describe-tested.ts";
+import { testedText } from "../../report/describe-tested.ts";
 import type { RecordedRun } from "../../report/entry-record.ts";
 import { judgedConsistency } from "../../report/judged-consistency.ts";
 import { render } from "../../report/messages/render.ts";
@@ -49,10 +49,6 @@ describe("the evidence of an entry", () => {
       "faults 4 struck: operator, pause; never: disk-full (it had no effect, or no node held the role)",
     ]);
     expect(testedText(entry.counts, "zh-CN").join()).not.toMatch(/[{}]|tested-/);
-  });
-
-  test("counts only the kinds of faults that struck", () => {
-    expect(struckKinds([entry, entry])).toEqual(["pause"]);
   });
 
   test("makes a cell of the matrix unknown if nothing was tested, unless it is a saved case", () => {

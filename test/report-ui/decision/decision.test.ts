@@ -51,24 +51,17 @@ describe("the decision", () => {
     const [warning] = page.all(".decision-warning");
     expect(warning?.text).toContain(`${chosen.topology} broke a promise`);
     expect(warning?.all("a")[0]?.attributes.get("href")).toContain(`failover/${chosen.topology}/7`);
-    expect(page.text).not.toContain("kept in");
   });
 
-  test(
-    "counts the kinds of faults that struck, and claims nothing about a mode without runs",
-    { tags: ["slow"] },
-    () => {
-      const faults = [
-        { class: "kill", planned: 1, fired: 1 },
-        { class: "pause", planned: 1, fired: 1 },
-        { class: "wipe", planned: 1, fired: 0 },
-      ];
-      const page = screen(reportOf([[{ ...chosen, planned: 2 }, [holding(1), { ...holding(2), faults }]]]));
-      expect(page.all(".decision-warning")).toEqual([]);
-      expect(rowOf(page, chosen.topology)?.text).toContain("kept in 2 runs, 2 kinds of faults");
-      expect(rowOf(page, "single")?.text).toContain("not in the report");
-    },
-  );
+  test("does not warn of what another mode broke", () => {
+    const page = screen(
+      reportOf([
+        [chosen, [holding(1)]],
+        [single, [violating(1, { kind: "lost-write" })]],
+      ]),
+    );
+    expect(page.all(".decision-warning")).toEqual([]);
+  });
 
   test(
     "leads from a figure to the plans of its runs, or to a command if they are too long for a page",
