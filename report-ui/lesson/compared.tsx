@@ -1,4 +1,3 @@
-import { DataSentence } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
 import { figureText } from "./figures.ts";
 import type { Found } from "./hunt.ts";
@@ -15,16 +14,10 @@ export function Compared({ lesson, found }: { readonly lesson: Lesson; readonly 
     <div class="lesson-compared">
       <ul>
         {designs.map(({ topology, title, text }) => {
-          const run = found.compared.find((each) => each.topology === topology);
-          const counted = run?.story.figures;
+          const counted = found.compared.find((run) => run.topology === topology)?.story.figures;
           return (
             <li key={topology}>
               <b>{tellIn(language, title)}</b>
-              {run && (
-                <p>
-                  <DataSentence data={run.outcome.data} />
-                </p>
-              )}
               {text && <p>{tellIn(language, text, found.own.story)}</p>}
               {counted &&
                 figures.map((figure) => (

@@ -35,12 +35,22 @@ export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
       {tell(answer.reply)}
     </p>
   );
+  const outcome = (
+    <p>
+      <DataSentence data={slide.run.outcome.data} />
+    </p>
+  );
+  // The outcome of the lesson's own run would give the answer away, so it waits for the explanation.
+  const isLastOfDesign =
+    slide.design !== undefined &&
+    slide.moment === slide.run.story.stops.findLast(({ moment }) => moment.title !== undefined)?.moment;
   switch (slide.kind) {
     case "step":
       return (
         <>
           <h2>{tell(slide.moment?.title)}</h2>
           <p>{tell(slide.moment?.text)}</p>
+          {isLastOfDesign && outcome}
           {slide.id === lesson.decidedBy &&
             answered !== undefined &&
             reply(answered, page.say(answered.right ? "lesson-you-were-right" : "lesson-you-were-not"))}
@@ -67,9 +77,7 @@ export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
           <h2 class="lesson-question">
             {page.say("lesson-answer", { letter: letterOf(right), answer: tell(right.text) })}
           </h2>
-          <p class="lesson-data">
-            <DataSentence data={slide.run.outcome.data} />
-          </p>
+          {outcome}
           {paragraphs(lesson.explanation)}
           <p class="lesson-rule">
             <b>{page.say("lesson-rule")}</b> {tell(lesson.rule)}

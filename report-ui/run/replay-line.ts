@@ -1,5 +1,5 @@
 import type { Language } from "../../report/messages/render.ts";
-import { fileReplay, seedReplay } from "../../report/replay-command.ts";
+import { fileReplay, seedReplay, shellWord } from "../../report/replay-command.ts";
 import { scenarioWord, type SuiteReport } from "../../report/suite-report.ts";
 import { formatRoute } from "../shell/route.ts";
 import { nameOf, type OpenedRun } from "./run-session.ts";
@@ -11,19 +11,21 @@ interface Origin {
   readonly report: SuiteReport | undefined;
 }
 
-/** Returns the command that replays a run in a terminal, in the language of the page. */
+/** Returns the command that replays a run in a terminal, with the same story and in the language of the page. */
 export function replayLine(
-  { subject, file }: OpenedRun,
+  { subject, file, finding }: OpenedRun,
   { build, language: { value: language }, report }: Origin,
 ): string {
-  const lang = language === "en" ? "" : ` --lang ${language}`;
-  if (file !== undefined) return fileReplay(file) + lang;
+  const options =
+    (finding === undefined ? "" : ` --finding ${shellWord(finding)}`) +
+    (language === "en" ? "" : ` --lang ${language}`);
+  if (file !== undefined) return fileReplay(file) + options;
   // Without a file, the command contains the plan itself.
   if ("plan" in subject)
-    return fileReplay(formatRoute({ at: "open-run", screen: "timeline", run: subject }).slice(1)) + lang;
+    return fileReplay(formatRoute({ at: "open-run", screen: "timeline", run: subject }).slice(1)) + options;
   const { scenario, topology, seed } = nameOf(subject);
   // A user's own scenario is replayed by its file, since the command line does not know its name.
   const own =
     report?.entries.some((entry) => entry.scenario === scenario) === true ? scenarioWord(report, scenario) : null;
-  return seedReplay(own ?? scenario, topology, seed, build) + lang;
+  return seedReplay(own ?? scenario, topology, seed, build) + options;
 }
