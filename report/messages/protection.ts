@@ -24,7 +24,7 @@ export const protectionEnglish = {
   "story-title-deposed-held-back": "A replaced leader did not answer with its old value",
   "story-while-old": "{event:nested}, while it has {key} = {old:value}",
   "story-held-back-read":
-    "{writer} had acknowledged {key} = {value:value}, but {host} had not applied that when the read reached it. {result:nested}",
+    "{writer} had acknowledged {key} = {value:value}, but the data of {host} lacked it when the read reached it. {result:nested}",
   "story-held-back-waited": "It answered only once it had {got:value}, {wait:duration} later.",
   "story-held-back-elsewhere": "It returned no value, and the client got {got:value} from {node}.",
   "story-held-back-failed": "It returned no value, and the client got an error ({code}) instead of an old value.",
@@ -67,7 +67,8 @@ export const protectionChinese: Readonly<Record<keyof typeof protectionEnglish, 
   "story-title-read-held-back": "落后的节点没有返回旧值",
   "story-title-deposed-held-back": "已被取代的 Leader 没有返回旧值",
   "story-while-old": "{event:nested}，此时本地 {key} = {old:value}",
-  "story-held-back-read": "{writer} 已确认 {key} = {value:value}，但读请求到达时 {host} 还没有应用它。{result:nested}",
+  "story-held-back-read":
+    "{writer} 已确认 {key} = {value:value}，但读请求到达时 {host} 的数据里没有它。{result:nested}",
   "story-held-back-waited": "它等了 {wait:duration}，有了 {got:value} 才返回结果。",
   "story-held-back-elsewhere": "它没有返回任何值，客户端从 {node} 读到了 {got:value}。",
   "story-held-back-failed": "它没有返回任何值，客户端得到的是错误（{code}），而不是旧值。",

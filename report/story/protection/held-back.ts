@@ -11,6 +11,9 @@ import { isOutage, MAX_TRIED, type Protection, type SafeRun } from "./protection
 
 /** Finds a request that reached a node whose answer would have been wrong, and that the node did not give. */
 
+/** Judging a request looks back through the trace, and a load sends many thousands for the same few keys. */
+const MAX_REQUESTS = 500;
+
 /** A client's request, as one node received it. */
 interface Request {
   readonly operation: RecordedOperation;
@@ -70,11 +73,11 @@ function outdated(run: SafeRun, { operation: read, arrival, reply }: Request) {
   const own = lineage.holdings.filter((each) => each.host === host);
   const held = own.findLast(({ record }) => record.index < index);
   const old = held?.version ?? lineage.initial;
+  if (old.value === version.value || !ancestorsOf(version).includes(old)) return undefined;
   const leads = stillLeads(run, replica, time);
   // A node that never stores the key is no replica of it, and a replica of a shared disk reads what another has stored.
   const isReplica = own.length > 0 && own.every(({ group }) => group === replica.group);
   if (!isReplica || (run.machines.disks.length > 0 && !leads)) return undefined;
-  if (old.value === version.value || !ancestorsOf(version).includes(old)) return undefined;
   const [seen] = observationsOf(read);
   const answer = seen && lineage.versionSeen(read, seen);
   if (read.outcome === "ok" && (answer === undefined || !includes(answer, change))) return undefined;
@@ -127,6 +130,7 @@ function requestsOf(run: SafeRun, op: "read" | "write", outages?: readonly Trace
   const requests: Request[] = [];
   const keys = new Set<string | undefined>();
   for (const operation of run.operations) {
+    if (requests.length >= MAX_REQUESTS) break;
     const { invoked, returned, key } = operation;
     if (operation.op !== op || returned === undefined || (keys.size >= MAX_TRIED && !keys.has(key))) continue;
     const during = recordsIn(run, invoked, returned.time);

@@ -29,6 +29,11 @@ test.each([
   expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).toBe(kind);
 });
 
+test("a replica whose disk was wiped lacks a write although it had applied it", async () => {
+  const { text } = await told(planOf("raft-chaos", "raft:read-index", 1), null);
+  expect(text).toMatch(/node-2: disk wiped[^]*the data of node-2 lacked it/);
+});
+
 test("a run with allowed harm is told by that harm, and never as safe", async () => {
   const { story, text } = await told(planOf("hazard-crash", "wal-stream:async", 1), null);
   expect(story).toMatchObject({ safe: false, finding: undefined, harm: { harm: "lost-writes", allowed: true } });

@@ -146,18 +146,20 @@ const CHECKS: readonly (readonly [RegExp, Check])[] = [
   ],
   [
     new RegExp(
-      String.raw`^(?<writer>\S+) had acknowledged ${WRITE}, but (?<host>\S+) had not applied .*\. It (?<did>.*)\.$`,
+      String.raw`^(?<writer>\S+) had acknowledged ${WRITE}, but the data of (?<host>\S+) lacked .*\. It (?<did>.*)\.$`,
     ),
     ({ writer, key, value, host, did }, { acknowledged, all, requestAt, step }) => {
       const arrival = step(/message-delivered/);
       const { operation: read, reply } = requestAt(arrival);
       const stores = all(host, /key-stored/).filter(({ data }) => data["key"] === key && data["value"] === value);
+      // A node that has gone down may have lost what it had stored.
+      const restart = all(host, DOWN).findLast(({ index }) => index < arrival.index);
       const [, got, from] = /(?:once it had|client got) (\S+?)(?:,| from (\S+))/.exec(did) ?? [];
       const isAnswer = read.outcome === "ok" && (read.value ?? "nothing") === got && read.node === (from ?? host);
       return (
         arrival.host === host &&
         acknowledged(key, value, writer) <= read.invoked &&
-        !stores.some(({ index, incarnation }) => index < arrival.index && incarnation === arrival.incarnation) &&
+        !stores.some(({ index }) => index < arrival.index && index > (restart?.index ?? -1)) &&
         (did.startsWith("answered") || reply?.data["outcome"] !== "ok") &&
         (did.includes("an error") ? did.includes(`(${read.error})`) : isAnswer)
       );
