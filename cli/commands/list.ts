@@ -4,6 +4,7 @@ import type { Language } from "../../report/messages/render.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf } from "../../runs/suite.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
+import { WITHOUT_FAULTS } from "../../scenarios/hazards/all.ts";
 import { suites } from "../../scenarios/suites.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
@@ -109,7 +110,8 @@ function printOverview(out: Terminal, all: Listed): void {
   const everyChange = new Set(suites.get("ci")?.entries.map(({ scenario }) => scenario));
   const general = all.scenarios.filter(({ name, expectations }) => {
     const designs = new Set(expectations.map(({ topology }) => topology.split(":")[0]));
-    return everyChange.has(name) && designs.size >= MIN_DESIGNS;
+    // The hazards stand in for their variants without faults.
+    return everyChange.has(name) && !WITHOUT_FAULTS.has(name) && designs.size >= MIN_DESIGNS;
   });
   const special = all.topologies.filter(({ name }) => /^upgrade:|:as-written$/.test(name));
   printSections(out, [

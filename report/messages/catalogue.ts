@@ -164,7 +164,7 @@ const SCENARIOS: ReadonlyMap<string, string> = new Map([
   ["hard-failover", "一个从节点落后；随后主节点在客户端仍可访问时被取代，或永久宕机，或全部节点同时掉电"],
   ["hazard-compaction", "较慢的从节点还在读取 SSTable，Compaction 已将其替换"],
   ["hazard-manifest", "从节点所用的 Manifest 已被主节点替换"],
-  ["hazard-partition", "网络先隔离一个从节点，再隔离主节点；主节点被取代之后，客户端又能访问它"],
+  ["hazard-partition", "主节点被隔离并被取代，随后客户端又能访问它"],
   ["hazard-crash", "从节点相继宕机，随后主节点掉电；从节点先恢复"],
   ["restarted-primary", "主节点被隔离，独自重启，随后永久宕机"],
   ["late-renewals", "主节点续约过迟或无法续约，由各节点自行替换"],

@@ -1,4 +1,6 @@
 import type { Scenario } from "../../runs/scenario.ts";
+import { compactionRace } from "../compaction-race.ts";
+import { staleManifest } from "../stale-manifest.ts";
 import { compactionHazard } from "./compaction.ts";
 import { crashHazard, partitionHazard } from "./lost-primary.ts";
 import { manifestHazard } from "./manifest.ts";
@@ -18,3 +20,9 @@ export const HAZARDS: readonly Hazard[] = [
   { id: "partition", scenario: partitionHazard },
   { id: "crash", scenario: crashHazard },
 ];
+
+/** The scenarios that show a hazard on a shared disk without any fault, as claims and planted bugs need it. */
+export const WITHOUT_FAULTS: ReadonlyMap<string, HazardId> = new Map([
+  [compactionRace.name, "compaction"],
+  [staleManifest.name, "manifest"],
+]);

@@ -43,7 +43,7 @@ interface Course {
 
 export const partitionHazard: Scenario = {
   name: "hazard-partition",
-  summary: "the network cuts off a replica, then the primary; clients reach it again after it has been replaced",
+  summary: "the primary is cut off and replaced, and then clients reach it again",
   claims: [],
   // Replicas that cannot catch up diverge in only about a quarter of these seeds.
   expectations: expectationsOf(4 * WITHIN_SEEDS),
@@ -58,7 +58,7 @@ export const partitionHazard: Scenario = {
 
 export const crashHazard: Scenario = {
   name: "hazard-crash",
-  summary: "the replicas crash one after the other, then the primary loses power, and the replicas return first",
+  summary: "the replicas crash, then the primary loses power; the replicas return first",
   claims: [],
   expectations: expectationsOf(WITHIN_SEEDS),
   plan(random) {
