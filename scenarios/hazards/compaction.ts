@@ -29,12 +29,13 @@ export const compactionHazard: Scenario = {
       on: { role: "replica", choice: 0, count: 2 },
       fault: { kind: "slow-link", latency: draws.between(4, 8) * MILLISECOND },
     };
+    // Without a replica that applies writes late, whether reads are stale would be luck.
     const lagging: PlannedFault = {
       ...slowReplicas,
       on: { role: "replica", choice: draws.below(60) },
       fault: { kind: "disk-slow", factor: 3 },
     };
-    // These end before anybody would replace a primary, so that a failover is never blamed on this hazard.
+    // These are brief, so that they seldom cause a failover, whose harm would be blamed on this hazard.
     const others = drawFaults(draws, {
       classes: ["disk-slow", "pause", "slow-link"],
       roles: ANY_ROLE,
