@@ -71,7 +71,7 @@ export interface HazardTable {
   readonly recorded: boolean;
 }
 
-/** The entries of `faultline start`, as tooling/record-hazards.js has saved them. A test repeats their runs. */
+/** The entries of `faultline start`, as `npm run renew` has saved them. A test repeats their runs. */
 export const RECORDED_ENTRIES = recordedHazards as readonly HazardEntry[];
 
 /** Returns the letter of a column in the address of a cell. */

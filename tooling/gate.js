@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, "..");
 const PLATFORM_TESTS = ["test/host/", "test/library/", "test/crash/library/", "test/cli/", "test/tooling/"];
 
 /** Where `faultline start` writes the report that several checks read. */
-const START = "out/renew/start/out";
+const START = "out/renew/start";
 
 /**
  * @typedef {object} Job

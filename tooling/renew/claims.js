@@ -16,7 +16,7 @@ function readRecords() {
 }
 
 async function runFirstSeeds() {
-  if (faultline(["--version"]) !== 0) throw new RenewError("the command line could not be bundled");
+  if (faultline(["--version"]).status !== 0) throw new RenewError("the command line could not be bundled");
   const { build, digestClaims } = await loadProduct();
   return { build, digests: await digestClaims(pathToFileURL(join(ROOT, "dist/cli/worker.js"))) };
 }
@@ -46,7 +46,7 @@ export const claims = {
 
   async check() {
     const outdated = outdatedClaims(readState().claims, (await runFirstSeeds()).digests);
-    const status = faultline(["claims", ...SAMPLE, "--run", "--reporter", `json=${SAMPLE_REPORT}`]);
+    const { status } = faultline(["claims", ...SAMPLE, "--run", "--reporter", `json=${SAMPLE_REPORT}`]);
     if (status !== 0) return [...outdated, `faultline claims ${SAMPLE.join(" ")} --run ended with exit code ${status}`];
     return [...outdated, ...movedFigures(readRecords(), JSON.parse(readText(SAMPLE_REPORT)).claims)];
   },

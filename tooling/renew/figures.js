@@ -36,7 +36,7 @@ function shippedFile(system) {
  */
 function measure(system, file, words) {
   const command = ["compare", "--measure", "--system", system, "--from", file, ...words];
-  const status = faultline(command);
+  const { status } = faultline(command);
   if (status !== 0) throw new RenewError(`faultline ${command.join(" ")} ended with exit code ${status}`);
 }
 

@@ -1,5 +1,19 @@
 /** The parts of the product that `npm run renew` uses. They are TypeScript, so they are bundled first. */
+import { printOverview } from "../../cli/compare/print-overview.ts";
+import { REPORT_FOLDER } from "../../cli/files/saved-report.ts";
+import { textTerminal } from "../../cli/terminal/terminal.ts";
+import { comparedBy } from "../../evaluation/saved/shipped.ts";
+import type { Language } from "../../report/messages/render.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
+
 export { build } from "../../cli/build.ts";
 export { readMeasurements, saveMeasurements } from "../../cli/compare/saved-measurements.ts";
 export { GENERATED_PAGES } from "../../report/document/pages.ts";
 export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
+
+/** Returns what `faultline start` prints about a report on Linux, so that one report serves both languages. */
+export function overviewOf(report: SuiteReport, language: Language): string {
+  const out = textTerminal(language);
+  printOverview(out, report, comparedBy(report), REPORT_FOLDER);
+  return out.text.replace(/ (open|start) (?=out.report\.html)/, " xdg-open ").replace(/^\n+|\n+$/g, "");
+}

@@ -6,10 +6,12 @@ import { parseArgs } from "node:util";
 import { claims } from "./claims.js";
 import { docs } from "./docs.js";
 import { figures } from "./figures.js";
+import { pictures } from "./pictures.js";
+import { start } from "./start.js";
 import { digestOfFiles, readState, RenewError, updateState } from "./step.js";
 
 /** Later steps show what earlier ones have measured. */
-const STEPS = new Map(Object.entries({ figures, claims, docs }));
+const STEPS = new Map(Object.entries({ figures, claims, docs, start, pictures }));
 
 /**
  * @param {string} name

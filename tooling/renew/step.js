@@ -31,7 +31,7 @@ import { bundleForNode } from "../../test/support/bundle-for-node.js";
  * @typedef {object} State
  * @property {Readonly<Record<string, string>>} sources the files of each step
  * @property {Readonly<Record<string, import("./product.ts").ClaimDigests>>} claims
- * @property {Readonly<Record<string, string>>} pictures the text that each picture shows
+ * @property {Readonly<Record<string, Readonly<Record<"text" | "style" | "file", string>>>>} pictures what each one shows
  */
 
 export const ROOT = join(import.meta.dirname, "../..");
@@ -119,14 +119,17 @@ export function updateState(change) {
  * Runs the command line, which first bundles the sources if they have changed.
  *
  * @param {readonly string[]} words
- * @param {{ readonly cwd?: string, readonly prints?: boolean }} [options] errors and progress are always printed
- * @returns {number | null} the exit code
+ * @param {{ readonly prints?: boolean }} [options] whether to print its output instead of returning it; errors are always printed
  */
-export function faultline(words, { cwd = ROOT, prints = false } = {}) {
-  return spawnSync(process.execPath, [join(ROOT, "cli/faultline.js"), ...words], {
-    cwd,
-    stdio: ["ignore", prints ? "inherit" : "ignore", "inherit"],
-  }).status;
+export function faultline(words, { prints = false } = {}) {
+  const { status, stdout } = spawnSync(process.execPath, [join(ROOT, "cli/faultline.js"), ...words], {
+    cwd: ROOT,
+    encoding: "utf8",
+    env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined },
+    maxBuffer: Infinity,
+    stdio: ["ignore", prints ? "inherit" : "pipe", "inherit"],
+  });
+  return { status, stdout };
 }
 
 /**

@@ -1,0 +1,75 @@
+/** What `faultline start` finds: the table that a page without a report shows, and the output that both READMEs quote. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { BUNDLED_FOLDERS } from "../source-folders.js";
+import { faultline, generating, loadProduct, readText, RenewError, ROOT } from "./step.js";
+
+/** The gate's test of the page opens the report in this folder too. */
+const FOLDER = "out/renew/start";
+const REPORT = `${FOLDER}/report.json`;
+
+const READMES = /** @type {const} */ ([
+  ["README.md", "en"],
+  ["README.zh-CN.md", "zh-CN"],
+]);
+
+/**
+ * Returns a report of this build, from an earlier try if there is one.
+ *
+ * @param {string} build
+ * @returns {import("../../report/suite-report.ts").SuiteReport}
+ */
+function reportOf(build) {
+  const read = () => JSON.parse(readText(REPORT));
+  const earlier = existsSync(join(ROOT, REPORT)) ? read() : undefined;
+  if (earlier?.build === build && earlier.verdict === "as-expected") return earlier;
+  const { status, stdout } = faultline(["start", "--out", FOLDER]);
+  if (status !== 0) throw new RenewError(`faultline start ended with exit code ${status}:\n${stdout}`);
+  return read();
+}
+
+/** Keeps no fingerprints, so that the file changes only if the table does. @param {ReturnType<typeof reportOf>} report */
+function recordedHazards({ entries }) {
+  const lines = entries.map(({ scenario, topology, case: file, counts: { seeds }, data }) =>
+    JSON.stringify({
+      scenario,
+      topology,
+      case: file,
+      counts: { seeds },
+      data: data && { state: data.state, harm: data.harm, runs: data.runs, smallestSeed: data.smallestSeed },
+    }),
+  );
+  return `[\n${lines.join(",\n")}\n]\n`;
+}
+
+/**
+ * Returns the story that `faultline replay` prints, without the lines above and below it, which name the build and the fingerprint.
+ *
+ * @param {readonly string[]} words
+ */
+function storyOf(words) {
+  const { stdout } = faultline(words);
+  const story = stdout.split("\n\n").slice(1, -1).join("\n\n").replaceAll(/^ {2}/gm, "");
+  if (story === "") throw new RenewError(`faultline ${words.join(" ")} told no story`);
+  return story;
+}
+
+/** @type {import("./step.js").Step} */
+export const start = {
+  files: [...BUNDLED_FOLDERS, "package-lock.json", ...READMES.map(([path]) => path)],
+
+  ...generating(async () => {
+    const { build, overviewOf } = await loadProduct();
+    const report = reportOf(build);
+    const files = new Map([["report/recorded-hazards.json", recordedHazards(report)]]);
+    for (const [path, language] of READMES) {
+      const readme = readText(path).replaceAll(/<!-- generated: (.+?) -->.*?<!-- end -->/gs, (_, command) => {
+        const printed =
+          command === "start" ? overviewOf(report, language) : storyOf([...command.split(" "), "--lang", language]);
+        return `<!-- generated: ${command} -->\n\n\`\`\`\n${printed}\n\`\`\`\n\n<!-- end -->`;
+      });
+      files.set(path, readme);
+    }
+    return files;
+  }),
+};
