@@ -129,13 +129,13 @@ function review(
   return found.some((claim) => claimAgreement(claim) === "missed") ? ExitCode.VIOLATION : ExitCode.AS_EXPECTED;
 }
 
-/** Builds a suite of exactly the runs that the claims depend on. */
+/** Builds a suite of the runs that the claims depend on. */
 export function requestClaims(
   asked: readonly Claim[],
   seeds: number | null,
   workers: string | undefined,
 ): SuiteRequest {
-  const suite = { name: "claims", summary: "", entries: entriesFor(asked), cases: [] };
+  const suite = { name: "claims", summary: "", entries: entriesFor(asked, [...ledger.values()]), cases: [] };
   const options = { seeds, firstSeed: 1, time: null, bail: false, topology: null };
   const request = { ...requestSuite(suite, options, undefined), claims: asked };
   return { ...request, workers: Math.max(1, Math.min(numberOfWorkers(workers), seedsToRun(request))) };

@@ -10,9 +10,16 @@ interface NeededMode {
   readonly seeds: number;
 }
 
-/** Returns all runs that the claims depend on. Each mode appears once, with the highest number of seeds that a claim needs. */
-export function entriesFor(claims: readonly Claim[]): SuiteEntry[] {
-  return joined(needsOf(claims), new Map(), new Set());
+/**
+ * Returns all runs that the claims depend on. Each mode appears once, with the highest number of seeds that a claim needs.
+ *
+ * @param all the claims whose needs count for that number. A total grows with the seeds, so a claim that runs alone must have as
+ *   many as it has among the others, or it would not repeat its record.
+ */
+export function entriesFor(claims: readonly Claim[], all: readonly Claim[] = claims): SuiteEntry[] {
+  const needs = needsOf(claims);
+  const names = new Set(needs.map(nameOf));
+  return joined([...needs, ...needsOf(all).filter((mode) => names.has(nameOf(mode)))], new Map(), new Set());
 }
 
 /**

@@ -34,6 +34,13 @@ describe("the runs that claims need", () => {
     ]);
   });
 
+  test("have as many seeds for one claim as for all, so that it repeats its recorded totals", () => {
+    expect(entriesFor(claims.slice(0, 1), claims)).toEqual([
+      { scenario: "compaction-race", topologies: [SHARED], seeds: 80 },
+      { scenario: "compaction-race", topologies: ["single"], seeds: 50 },
+    ]);
+  });
+
   test("are merged with a suite's own entries, which keep their expectations and larger numbers of seeds", () => {
     const own = [
       { scenario: "compaction-race", seeds: 60 },
