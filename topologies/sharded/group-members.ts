@@ -25,17 +25,27 @@ export class GroupMembers {
     return (await this.leader())?.[0];
   }
 
-  /** Adds a node to the group. Repeat the call until it succeeds. @returns whether the node has its vote */
-  async add(node: string): Promise<boolean> {
+  /**
+   * Adds a node to the group. Repeat the call until it succeeds.
+   *
+   * @param mayChange asked at the last moment, because any time may pass while the leader is looked for
+   * @returns whether the node has its vote
+   */
+  async add(node: string, mayChange: () => boolean): Promise<boolean> {
     const [leader, status] = await Promise.all([this.leader(), this.caller.status(node)]);
-    if (leader === undefined || status === undefined || status.member === "") return false;
+    if (leader === undefined || status === undefined || status.member === "" || !mayChange()) return false;
     return (await this.caller.command(leader[0], { ask: "add", member: status.member }))?.done === true;
   }
 
-  /** Removes a node from the group. Repeat the call until it succeeds. @returns whether the node is gone */
-  async remove(node: string): Promise<boolean> {
+  /**
+   * Removes a node from the group. Repeat the call until it succeeds.
+   *
+   * @param mayChange see {@link add}
+   * @returns whether the node is gone
+   */
+  async remove(node: string, mayChange: () => boolean): Promise<boolean> {
     const leader = await this.leader();
-    if (leader === undefined) return false;
+    if (leader === undefined || !mayChange()) return false;
     return (await this.caller.command(leader[0], { ask: "remove", host: node }))?.code === "no-member";
   }
 

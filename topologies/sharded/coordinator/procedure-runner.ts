@@ -47,7 +47,7 @@ export type Progress = (map: ShardMap) => ShardMap;
  * Carries out the procedures in the shard map, on the node that leads the coordinator's group. The runner has no state
  * that must survive: a new leader finds every open procedure in the map and repeats its current step. Two runners
  * may be active for a moment, until the replaced leader notices. That is safe, because groups take each step only once,
- * and whether a move is committed is decided in the map.
+ * and whether a move is committed is decided in the map. Changes of members are the exception: see {@link relocate}.
  */
 export class ProcedureRunner {
   protected readonly host: Host;
@@ -122,8 +122,9 @@ export class ProcedureRunner {
     host.spawn(`procedure ${id}`, async () => {
       let advanced = true;
       while (advanced && this.leads()) {
+        const readAt = host.clock.monotonic();
         const procedure = (await mapStore.read())?.map.procedures.find((each) => each.id === id);
-        advanced = procedure !== undefined && (await this.advance(procedure));
+        advanced = procedure !== undefined && (await this.advance(procedure, readAt));
       }
       running.delete(id);
     });
@@ -162,9 +163,12 @@ export class ProcedureRunner {
     return this.balancer.advise(table, groups, loads);
   }
 
-  /** @returns whether the procedure advanced */
-  private async advance(procedure: Procedure): Promise<boolean> {
-    const progress = await this.step(procedure);
+  /**
+   * @param readAt when the runner began to read the procedure from the map
+   * @returns whether the procedure advanced
+   */
+  private async advance(procedure: Procedure, readAt: MonotonicTime): Promise<boolean> {
+    const progress = await this.step(procedure, readAt);
     if (progress === undefined) return false;
     for (let read = await this.mapStore.read(); read !== undefined && isAsBefore(read, procedure);) {
       const next = progress(read.map);
@@ -184,7 +188,7 @@ export class ProcedureRunner {
   }
 
   /** Carries out the procedure's next step. @returns undefined if it could not be done yet */
-  private async step(procedure: Procedure): Promise<Progress | undefined> {
+  private async step(procedure: Procedure, readAt: MonotonicTime): Promise<Progress | undefined> {
     switch (procedure.kind) {
       case "split": {
         const { id, route, at } = procedure;
@@ -204,17 +208,27 @@ export class ProcedureRunner {
       case "move":
         return this.move(procedure);
       case "relocate":
-        return this.relocate(procedure);
+        return this.relocate(procedure, readAt);
     }
   }
 
   /**
    * Adds the new member before it removes the old one, so that the group tolerates as many failures as before at any
    * time.
+   *
+   * A change of members names no procedure, so the group cannot refuse one whose procedure has ended, and nobody would
+   * undo it. The runner therefore sends it only while it leads. Just after a pause it may not know that it was
+   * replaced, so it also drops a step that is so old that another runner may have given the procedure up.
    */
-  private async relocate(procedure: Extract<Procedure, { kind: "relocate" }>): Promise<Progress | undefined> {
+  private async relocate(
+    procedure: Extract<Procedure, { kind: "relocate" }>,
+    readAt: MonotonicTime,
+  ): Promise<Progress | undefined> {
     const { id, group, from, to, phase } = procedure;
     const members = this.mapStore.membersOf(group);
+    const isInCharge = (): boolean => this.leads() && this.host.clock.monotonic() - readAt < JOIN_TIMEOUT;
+    const remove = async (node: string): Promise<Progress | undefined> =>
+      (await members.remove(node, isInCharge)) ? (map) => ended(map, procedure, []) : undefined;
     switch (phase) {
       case "planned": {
         const hosts = await members.hosts();
@@ -227,16 +241,15 @@ export class ProcedureRunner {
       case "joining":
         // The old member leaves only once the new one has its vote. From then on, the new one must stay, even if it is
         // down for long.
-        if ((await members.hosts())?.includes(from) === false) {
-          return (await members.remove(from)) ? (map) => ended(map, procedure, []) : undefined;
-        }
+        if ((await members.hosts())?.includes(from) === false) return remove(from);
         await this.mapStore.joinGroup(group, to);
-        if (!(await members.add(to))) {
-          return this.hasSeenFor(id, JOIN_TIMEOUT) ? (map) => relocating(map, procedure, "withdrawing") : undefined;
-        }
-        return (await members.remove(from)) ? (map) => ended(map, procedure, []) : undefined;
+        if (await members.add(to, isInCharge)) return remove(from);
+        // Another runner may have removed the old member by now, so only the one in charge may give up.
+        return this.hasSeenFor(id, JOIN_TIMEOUT) && isInCharge()
+          ? (map) => relocating(map, procedure, "withdrawing")
+          : undefined;
       case "withdrawing":
-        return (await members.remove(to)) ? (map) => ended(map, procedure, []) : undefined;
+        return remove(to);
     }
   }
 
