@@ -54,7 +54,7 @@ export type CoreOptions = Partial<Omit<CoreSettings, "id" | "incarnation">> & Pi
 
 /**
  * The state that a node finds on its disk when it starts. A node that starts for the first time has
- * {@link NO_HARD_STATE}.
+ * term 0, no vote and no commit.
  */
 export interface StoredState {
   readonly hardState: HardState;
@@ -80,8 +80,6 @@ export interface HardState {
   readonly vote: string | undefined;
   readonly commit: number;
 }
-
-export const NO_HARD_STATE: HardState = { term: 0, vote: undefined, commit: 0 };
 
 const DEFAULTS: Omit<CoreSettings, "id" | "incarnation"> = {
   electionTicks: 10,

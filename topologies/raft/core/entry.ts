@@ -24,9 +24,6 @@ export interface LogPosition {
   readonly term: number;
 }
 
-/** The position before the first entry. */
-export const LOG_ORIGIN: LogPosition = { index: 0, term: 0 };
-
 export const NO_PAYLOAD: Uint8Array = new Uint8Array(0);
 
 const KINDS: readonly EntryKind[] = ["normal", "noop", "configuration"];

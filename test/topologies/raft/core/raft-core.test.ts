@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { initialConfiguration } from "../../../../topologies/raft/core/configuration.ts";
-import { type CoreOptions, NO_HARD_STATE, type StoredState } from "../../../../topologies/raft/core/core-settings.ts";
-import { type Entry, entryFromStored, LOG_ORIGIN, storedPayload } from "../../../../topologies/raft/core/entry.ts";
+import { type CoreOptions, type StoredState } from "../../../../topologies/raft/core/core-settings.ts";
+import { type Entry, entryFromStored, storedPayload } from "../../../../topologies/raft/core/entry.ts";
 import { RaftSafetyError, RaftUsageError } from "../../../../topologies/raft/core/errors.ts";
 import type { AppendRequest } from "../../../../topologies/raft/core/messages.ts";
 import { RaftCore } from "../../../../topologies/raft/core/raft-core.ts";
 import type { Ready } from "../../../../topologies/raft/core/ready.ts";
 import { SeededStream } from "./support/stream.ts";
+import { LOG_ORIGIN, NO_HARD_STATE } from "./support/node.ts";
 
 const entry = (index: number, term: number, size = 1): Entry => ({
   index,

@@ -4,12 +4,17 @@ import {
   initialConfiguration,
   NO_CONFIGURATION,
 } from "../../../../../topologies/raft/core/configuration.ts";
-import { type CoreOptions, type HardState, NO_HARD_STATE } from "../../../../../topologies/raft/core/core-settings.ts";
-import { type Entry, LOG_ORIGIN, type LogPosition } from "../../../../../topologies/raft/core/entry.ts";
+import { type CoreOptions, type HardState } from "../../../../../topologies/raft/core/core-settings.ts";
+import { type Entry, type LogPosition } from "../../../../../topologies/raft/core/entry.ts";
 import type { Message, SnapshotMessage } from "../../../../../topologies/raft/core/messages.ts";
 import type { CoreParts } from "../../../../../topologies/raft/core/parts.ts";
 import { type RaftCore } from "../../../../../topologies/raft/core/raft-core.ts";
 import type { Ready, SnapshotNeed } from "../../../../../topologies/raft/core/ready.ts";
+
+export const NO_HARD_STATE: HardState = { term: 0, vote: undefined, commit: 0 };
+
+/** The position before the first entry. */
+export const LOG_ORIGIN: LogPosition = { index: 0, term: 0 };
 
 /** How a test builds its nodes. */
 export interface NodeBuild {
