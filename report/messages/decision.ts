@@ -37,7 +37,7 @@ export const decisionEnglish = {
 
   "decide-because": ": {because}",
   "decide-relax": "Each card says what stands in the way. Relax that need, or choose another system.",
-  headline: "Choose {design}: no lost writes, and back within about {time} of a failure.",
+  headline: "Choose {design}: no lost writes, and back within about {time} of the worst failure.",
   "headline-so-far": "So far: {headline}",
   "headline-plain": "Choose {design}.",
   "headline-price": "Choose {design}, if you accept {price}.",
@@ -185,7 +185,7 @@ export const decisionChinese: Readonly<Record<keyof typeof decisionEnglish, stri
 
   "decide-because": "：{because}",
   "decide-relax": "各方案的不足见下方卡片。可以放宽相应的需求，或换一种部署方式。",
-  headline: "推荐 {design}：不丢已确认的写入，故障后约 {time} 内恢复",
+  headline: "推荐 {design}：不丢已确认的写入，最严重的故障后也能在约 {time} 内恢复",
   "headline-so-far": "初步结论：{headline}",
   "headline-plain": "推荐 {design}",
   "headline-price": "推荐 {design}，代价是故障时{price}",
