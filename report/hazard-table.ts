@@ -8,7 +8,7 @@ import { COMPARED_MODES } from "../scenarios/comparison-suite.ts";
 import { HAZARDS, type Hazard, type HazardId } from "../scenarios/hazards/all.ts";
 import { hazardsOfCase } from "../scenarios/hazards/of-case.ts";
 import { keptCases } from "../scenarios/kept-cases.ts";
-import { designRows, type DesignRow } from "./designs/design-rows.ts";
+import { designRows, figureIn, type DesignRow } from "./designs/design-rows.ts";
 import { familyOf, type Family } from "./designs/family.ts";
 import recordedHazards from "./recorded-hazards.json" with { type: "json" };
 
@@ -62,6 +62,8 @@ export interface HazardRow {
   readonly cells: readonly HazardCell[];
   /** Undefined if the mode has not been measured. */
   readonly figures: DesignRow | undefined;
+  /** Whether the trial has measured that one failure loses all its data. No cell shows that, because no hazard destroys a disk. */
+  readonly hasOneCopy: boolean;
 }
 
 export interface HazardTable {
@@ -91,7 +93,7 @@ export function buildHazardTable(
     file === null
       ? scenario === hazard.scenario.name
       : data?.state === "broken" && hazardsOfCase(scenario, cases.get(file)?.plan.faults ?? []).includes(hazard.id);
-  const figures = designRows(measurements, HAZARD_FIGURES);
+  const figures = designRows(measurements, [...HAZARD_FIGURES, "lost-writes"]);
   const groups = Object.keys(COMPARED_MODES) as HazardRow["group"][];
   const modes = groups.flatMap((group) => COMPARED_MODES[group].map((topology) => ({ group, topology })));
   const rows = modes.map(({ group, topology }, at): HazardRow => {
@@ -100,7 +102,8 @@ export function buildHazardTable(
       return { hazard: hazard.id, address: `${columnLetter(column)}${at + 1}`, ...worstOf(counted, own) };
     });
     const measured = figures.find(({ design }) => design === topology);
-    return { topology, family: familyOf(topology), group, number: at + 1, cells, figures: measured };
+    const hasOneCopy = measured !== undefined && figureIn(measured, "lost-writes")?.value === Infinity;
+    return { topology, family: familyOf(topology), group, number: at + 1, cells, figures: measured, hasOneCopy };
   });
   const recorded = rows.some(({ cells }) => cells.some((cell) => cell.recorded));
   return { hazards: HAZARDS.map(({ id }) => id), rows, recorded };

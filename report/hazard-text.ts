@@ -26,6 +26,11 @@ export function groupName({ group }: HazardRow, language: Language): string {
   return say(`hazard-group-${group}`, language);
 }
 
+/** Whether the heading of a row must warn that all data is lost with one disk. Its other modes need not have been measured. */
+export function warnsOfOneCopy({ rows }: HazardTable, { group }: HazardRow): boolean {
+  return rows.some((row) => row.group === group && row.hasOneCopy);
+}
+
 /** Names a row below its heading: "as proposed". */
 export function rowName({ topology }: HazardRow, language: Language): string {
   return say(topology.endsWith(":as-written") ? "hazard-row-as-written" : `hazard-row-${topology}`, language);

@@ -1,5 +1,5 @@
 import { DATA_MARKS } from "../../report/describe-data.ts";
-import { columnLetter, HAZARD_FIGURES, type HazardTable } from "../../report/hazard-table.ts";
+import { columnLetter, HAZARD_FIGURES, type HazardRow, type HazardTable } from "../../report/hazard-table.ts";
 import {
   cellWords,
   figureHead,
@@ -8,6 +8,7 @@ import {
   legendOf,
   rowFigure,
   rowName,
+  warnsOfOneCopy,
 } from "../../report/hazard-text.ts";
 import type { DataState } from "../../runs/judge/data-outcome.ts";
 import { paintOf } from "../reporters/print-data.ts";
@@ -22,8 +23,12 @@ interface Column {
   readonly states?: readonly DataState[];
 }
 
-/** Prints the table of hazards with its legend. Figures that do not fit into the window are left out. */
-export function printHazards(out: Terminal, table: HazardTable): void {
+/**
+ * Prints the table of hazards with its legend. Figures that do not fit into the window are left out, and so is their note.
+ *
+ * @param rate the load under which the figures were measured, in operations per second
+ */
+export function printHazards(out: Terminal, table: HazardTable, rate: number): void {
   const { rows } = table;
   const labels = rows.map((row) => `${String(row.number).padStart(2)} ${rowName(row, out.language)}`);
   const labelWidth = Math.max(...labels.map(displayWidth));
@@ -41,13 +46,26 @@ export function printHazards(out: Terminal, table: HazardTable): void {
   out.write(`${out.bold(out.say("data-title"))}\n`);
   for (const line of [0, 1]) printLine("", (column) => aligned(column, column.head[line] ?? "", out.bold));
   for (const [at, row] of rows.entries()) {
-    if (row.group !== rows[at - 1]?.group) out.write(`${out.bold(groupName(row, out.language))}\n`);
+    if (row.group !== rows[at - 1]?.group) printHeading(out, table, row);
     printLine(labels[at] ?? "", (column) => {
       const state = column.states?.[at];
       return aligned(column, column.texts[at] ?? "", state && paintOf(out, state));
     });
   }
   printLegend(out, table);
+  const notes = [
+    out.say("hazard-as-proposed"),
+    ...(columns.length > table.hazards.length ? [out.say("hazard-figures", { rate })] : []),
+    ...(table.recorded ? [out.say("hazard-recorded")] : []),
+  ];
+  for (const line of notes.flatMap((note) => wrap(note, out.width, ""))) out.write(`${out.dim(line)}\n`);
+}
+
+function printHeading(out: Terminal, table: HazardTable, row: HazardRow): void {
+  const warning = out.say("hazard-one-copy") + out.colon + out.say("hazard-one-copy-means");
+  out.write(
+    `${out.bold(groupName(row, out.language))}${warnsOfOneCopy(table, row) ? `  ${out.yellow(warning)}` : ""}\n`,
+  );
 }
 
 function hazardColumns({ language }: Terminal, { hazards, rows }: HazardTable): Column[] {
@@ -89,5 +107,4 @@ function printLegend(out: Terminal, table: HazardTable): void {
     out.write(gap + paintOf(out, state)(part));
   }
   out.write("\n");
-  if (table.recorded) out.write(`${wrap(out.say("hazard-recorded"), out.width, "").map(out.dim).join("\n")}\n`);
 }

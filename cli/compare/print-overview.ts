@@ -22,8 +22,7 @@ import { printHazards } from "./print-hazards.ts";
 export function printOverview(out: Terminal, report: SuiteReport, measurements: Measurements, folder: string): void {
   const table = buildHazardTable(report, measurements);
   out.write("\n");
-  printHazards(out, table);
-  paragraph(out, out.say("hazard-figures", { rate: measurements.system.load.rate }), out.dim);
+  printHazards(out, table, measurements.system.load.rate);
   out.write("\n");
   const choice = chooseDesign(MAIN_DESIGNS, measurements);
   const design = choice.fitting[0]?.topology.id ?? "";

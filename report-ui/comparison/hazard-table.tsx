@@ -20,6 +20,7 @@ import {
   hazardSummary,
   legendOf,
   rowName,
+  warnsOfOneCopy,
 } from "../../report/hazard-text.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
@@ -79,7 +80,7 @@ export function HazardTable({
               <tr key={row.topology} data-topology={row.topology} class={row.topology === chosen ? "chosen" : ""}>
                 {place === 0 && (
                   <th scope="rowgroup" rowSpan={members.length} class="hazards-design design-label">
-                    {groupName(row, language)}
+                    {groupName(row, language)} {warnsOfOneCopy(table, row) && <OneCopy />}
                   </th>
                 )}
                 <th scope="row" class="hazards-mode" title={row.topology}>
@@ -114,6 +115,11 @@ export function HazardTable({
             {text}
           </li>
         ))}
+        {rows.some(({ hasOneCopy }) => hasOneCopy) && (
+          <li>
+            <OneCopy /> {page.say("hazard-one-copy-means")}
+          </li>
+        )}
       </ul>
       {recorded && <p class="hazards-recorded">{page.say("hazard-recorded")}</p>}
       <Fold name="hazards" title={page.say("table-explain")}>
@@ -124,12 +130,17 @@ export function HazardTable({
                 <b>{capitalise(hazardName(hazard, language))}</b> {hazardSummary(hazard, language)}
               </li>
             ))}
+            <li>{page.say("hazard-as-proposed")}</li>
             <li>{page.say("hazard-figures", { rate: measurements.system.load.rate })}</li>
           </ul>
         )}
       </Fold>
     </section>
   );
+}
+
+function OneCopy() {
+  return <b class="hazards-one-copy">{usePage().say("hazard-one-copy")}</b>;
 }
 
 function Cell({ row, cell }: { readonly row: HazardRow; readonly cell: HazardCell }) {

@@ -31,7 +31,10 @@ export const hazardsEnglish = {
   "hazard-figure-writes-back": "writes|resume",
   "hazard-figure-highest-rate": "peak|ops/s",
   "hazard-figures":
-    "As proposed: the evaluated design document, to the letter. Figures, where measured: median at {rate:count} ops/s; time without writes after losing the primary.",
+    "Figures, where measured: median at {rate:count} ops/s; time without writes after losing the primary.",
+  "hazard-as-proposed": "As proposed: the evaluated design document, to the letter.",
+  "hazard-one-copy": "one copy",
+  "hazard-one-copy-means": "all data is lost with its disk, which no hazard destroys",
 
   "hazard-in-runs": "in {showing:count} of {runs:count} runs",
   "hazard-in-one-run": "in the only run",
@@ -78,8 +81,10 @@ export const hazardsChinese: Readonly<Record<keyof typeof hazardsEnglish, string
   "hazard-figure-write-under-load": "写入|延迟",
   "hazard-figure-writes-back": "恢复|写入",
   "hazard-figure-highest-rate": "峰值|ops/s",
-  "hazard-figures":
-    "延迟是 {rate:count} ops/s 负载下的中位数；恢复写入的时间从主节点故障算起。“按原文实现”完全照被评估的设计文档实现。没有数字的行未测性能。",
+  "hazard-figures": "延迟是 {rate:count} ops/s 负载下的中位数；恢复写入的时间从主节点故障算起。没有数字的行未测性能。",
+  "hazard-as-proposed": "“按原文实现”完全照被评估的设计文档实现。",
+  "hazard-one-copy": "仅一份数据",
+  "hazard-one-copy-means": "磁盘损坏即全部丢失，而这四种险情都不毁坏磁盘",
 
   "hazard-in-runs": "{runs:count} 次运行中有 {showing:count} 次",
   "hazard-in-one-run": "仅运行了一次",

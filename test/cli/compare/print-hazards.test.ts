@@ -11,7 +11,7 @@ const table = buildHazardTable({ entries: RECORDED_ENTRIES }, comparedBy({}));
 
 function printed(language: Language, colours = false, width = 100): string {
   const out = textTerminal(language, colours, width);
-  printHazards(out, table);
+  printHazards(out, table, comparedBy({}).system.load.rate);
   return out.text;
 }
 
@@ -28,9 +28,20 @@ test.each(languages)(
     const narrow = printed(language, false, 80);
     expect(Math.max(...narrow.split("\n").map(displayWidth))).toBeLessThanOrEqual(80);
     expect(narrow).toMatch(/ A .* B .* C .* D /);
-    expect([narrow.includes("ops/s"), printed(language).includes("ops/s")]).toEqual([false, true]);
+    expect([narrow, printed(language)].map((text) => / {2}ops\/s$/m.test(text))).toEqual([false, true]);
   },
 );
+
+test("explains the figures only where it shows some", () => {
+  expect([80, 100].map((width) => printed("en", false, width).includes("Figures"))).toEqual([false, true]);
+});
+
+test("warns of the designs that lose everything with one disk, however green their cells are", () => {
+  expect(printed("en", false, 80).match(/^.*one copy.*$/gm)).toEqual([
+    "Single node  one copy: all data is lost with its disk, which no hazard destroys",
+    "Shared disk  one copy: all data is lost with its disk, which no hazard destroys",
+  ]);
+});
 
 test("only what is safe is green, and colours change no text", () => {
   const coloured = printed("en", true);
