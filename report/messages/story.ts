@@ -106,6 +106,7 @@ export const storyEnglish = {
   "story-why-refused-but-stored":
     "The client was told that its change of {key} had failed ({code}), but {host} stored it all the same.",
   "story-why-shown-early": "{host} showed a change of {key} that had not been acknowledged. {why:nested}",
+  "story-why-in-other-group": "{host} answered without {missed:nested}, although one of its groups had applied that.",
   "story-why-not-there":
     "{host} answered without {missed:nested}, which only {holders} had applied when the read began.",
   "story-unsure": "{event:nested} (outcome unknown: {code})",
@@ -297,6 +298,7 @@ export const storyChinese: Readonly<Record<keyof typeof storyEnglish, string>> =
   "story-why-twice": "对 {key} 的同一条变更执行了两次：{host} 再次应用，得到 {value:value}。",
   "story-why-refused-but-stored": "客户端得知对 {key} 的变更已失败（{code}），{host} 却照样写入了它。",
   "story-why-shown-early": "对 {key} 的变更尚未确认，{host} 就让它可见了。{why:nested}",
+  "story-why-in-other-group": "{host} 上有一个组已经应用了 {missed:nested}，但它返回的结果里没有。",
   "story-why-not-there": "读开始时只有 {holders} 应用了 {missed:nested}，{host} 返回的结果里没有它。",
   "story-unsure": "{event:nested}（结果未知：{code}）",
   "story-why-changed-meanwhile":

@@ -126,7 +126,7 @@ function takenOver(miss: StoredMiss): Trail | undefined {
   return {
     clues: [
       { record: takeover, weight: Weight.ESSENTIAL, message: told("without", params, { event: eventAt(takeover) }) },
-      ...holdingClue(lineage, lost, kind === "all-lost" ? Weight.ESSENTIAL : Weight.HELPFUL),
+      ...lossClue(miss, lost, kind === "all-lost" ? Weight.ESSENTIAL : Weight.HELPFUL),
       ...lostMessage(run, first, successor, takeover.time),
       ...dataEvents(run, successor, first.time, takeover.time),
       // What took the writer out, and what kept the change from its successor.
@@ -135,6 +135,16 @@ function takenOver(miss: StoredMiss): Trail | undefined {
     ],
     why: told(`why-${kind}`, { ...params, successor, holders: holders.join(", ") }),
   };
+}
+
+/** Returns the event in which a replica lost the change. One that was wiped had lost it before it got a copy without it. */
+function lossClue({ run, lineage }: StoredMiss, lost: Holding | undefined, weight: number): Clue[] {
+  if (lost?.how !== "copied") return holdingClue(lineage, lost, weight);
+  const had = lineage.heldAt(lost.record.index - 1).find((each) => isOn(each, lost));
+  const wipe = recordsIn(run, had?.record.time ?? 0, lost.record.time).find(
+    ({ host, data }) => host === lost.host && data.kind === "host-wiped",
+  );
+  return wipe === undefined ? holdingClue(lineage, lost, weight) : clueAt(wipe, weight);
 }
 
 /** The node had the change, and lost it again. */
@@ -206,7 +216,9 @@ function notArrived(miss: StoredMiss): Trail {
     const why = since === at.time ? "why-other-order" : "why-lagged";
     return { clues: [...late, ...obstacles], why: told(why, { ...params, lag: arrival.record.time - first.time }) };
   }
-  if (since < at.time) return { clues: obstacles, why: told("why-not-there", params) };
+  // A node is a replica of several groups, and may have the change in another one than the writer's.
+  const why = holders.includes(host) ? "why-in-other-group" : "why-not-there";
+  if (since < at.time) return { clues: obstacles, why: told(why, params) };
   return neverSent(miss, host, params) ?? { clues: obstacles, why: told("why-never-arrived", params) };
 }
 

@@ -27,6 +27,21 @@ describe("a value that is wrong", () => {
     expect(text).toContain(`write k00 = ${returned} ✔`);
   });
 
+  test(
+    "came from a node that had the change in another group, so it is not said to lack it",
+    { tags: ["slow"] },
+    async () => {
+      const { story } = await told(planOf("shard-chaos", "sharded:as-written", 1), "lost-writes");
+      expect(story.why).toMatchObject({ id: "story-why-in-other-group", params: { host: "node-2" } });
+    },
+  );
+
+  test("was lost when the writer's disk was wiped, and not again when it got a copy", async () => {
+    const { text } = await told(planOf("hard-failover", "wal-stream:async", 3), "lost-writes");
+    expect(text.match(/node-1: disk wiped/g)).toHaveLength(1);
+    expect(text).not.toContain("replaces its data with a copy");
+  });
+
   test("came from a replica of a shard that a partition had cut off, and every machine has a column", async () => {
     const { story, text } = await told(planOf("failover", "sharded:as-written", 1));
     expect(story.why.id).toBe("story-why-lagged");
