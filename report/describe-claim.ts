@@ -136,11 +136,14 @@ export function evidenceShows({ measure, figure, threshold }: JudgedObservation)
 export function evidenceTitle(observation: JudgedObservation, language: Language): string {
   const { topology, figure, measure } = observation;
   const shown = evidenceShows(observation);
-  const what =
-    shown === undefined
-      ? measureTitle(measure, language)
-      : say(language, measure.of === "finding" ? `title-${shown}` : `story-harm-${shown}`);
-  return say(language, "claim-proof-run", { what, topology, seed: figure?.seed ?? 1 });
+  const run = { topology, seed: figure?.seed ?? 1 };
+  // The story of this run may be about something else, or the run may be the one in which nothing happened.
+  if (shown === undefined)
+    return say(language, "claim-proof-measured", { what: measureTitle(measure, language), ...run });
+  // The figures count final reads too, and if only those missed a write, the story is about its loss.
+  const harm = shown === "stale-reads" ? "claim-proof-missed-write" : `story-harm-${shown}`;
+  const what = say(language, measure.of === "finding" ? `title-${shown}` : harm);
+  return say(language, "claim-proof-run", { what, ...run });
 }
 
 /** Says with what a figure was compared: "at least 22 ms", or "at least ..., and less than ...". */

@@ -130,6 +130,13 @@ export async function replayPlan(
   const timeline = isWhole
     ? printEvents(out, view, { story, trace, lanes: shown, disks: disksOf(topology, plan) })
     : undefined;
+  const isStaleAsked = (view.finding ?? subject.named) === "stale-reads";
+  if (
+    isStaleAsked &&
+    !shownIn.data.harms.some(({ harm }) => harm === "stale-reads") &&
+    story?.harm?.harm === "lost-writes"
+  )
+    for (const line of wrap(out.say("replay-only-lost"), out.width, "")) out.write(`${line}\n`);
   if (story !== undefined) onStory?.(story);
   if (story !== undefined) printStory(out, story);
   else if (!isWhole) out.write(out.dim(`${out.say("replay-nothing")}\n`));

@@ -24,6 +24,8 @@ export const documentEnglish = {
   "claim-original": "The document says: {statement}",
   "claim-same-as": "The same as {claim}, where the evidence is",
   "claim-proof-run": "Watch the evidence: {what} (seed {seed} of {topology})",
+  "claim-proof-missed-write": "a read that misses an acknowledged write",
+  "claim-proof-measured": "Open one of the runs behind the figure “{what}” (seed {seed} of {topology})",
   "claim-proof-figure": "See the evidence: {topology}, {figure}",
   "claim-proof-none": "Evidence: {condition}. {what}: 0 in {seeds:count} runs.",
 
@@ -54,6 +56,8 @@ export const documentChinese: Readonly<Record<keyof typeof documentEnglish, stri
   "claim-original": "原文论断：{statement}",
   "claim-same-as": "与 {claim} 相同，证据见该条",
   "claim-proof-run": "重放证据：{what}（{topology}，种子 {seed}）",
+  "claim-proof-missed-write": "一次读取没有读到已确认的写入",
+  "claim-proof-measured": "打开测量“{what}”所用的一次运行（{topology}，种子 {seed}）",
   "claim-proof-figure": "查看证据：{topology}，{figure}",
   "claim-proof-none": "证据：{condition}。{what}：{seeds:count} 次运行均为 0。",
 

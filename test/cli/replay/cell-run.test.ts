@@ -26,3 +26,16 @@ test("a report that was asked for and is missing is an error, not a reason to us
 test("no scenario has a name that looks like a cell", () => {
   expect([...scenarios.keys()].filter(isCellAddress)).toEqual([]);
 });
+
+test(
+  "a run that is asked for its stale reads says so if it can only show a lost write",
+  { tags: ["slow"] },
+  async () => {
+    const note = "The only stale reads of this run are final reads";
+    const lost = await answer("replay hard-failover --topology wal-stream:async --seed 3 --finding stale-reads");
+    expect(lost.out).toContain(note);
+    const stale = await answer("replay D4 --finding stale-reads");
+    expect(stale.out).toContain("A read returned an outdated value");
+    expect(stale.out).not.toContain(note);
+  },
+);
