@@ -22,7 +22,7 @@ export const dataEnglish = {
 
   "data-is-safe": "safe: no write was lost, and every answer was current and right",
   "data-is-unknown": "not recorded: an older version of Faultline wrote this report",
-  "data-is-broken": "a promise was broken, though not by harm to the data",
+  "data-is-broken": "a promise was broken; no harm to the data showed, but none is ruled out",
   "data-is-undecided": "untested: no harm showed, but not everything could be judged",
   "data-is-no-reads": "untested: clients did not both write a key and read it afterwards",
   "data-is-no-final-reads": "untested: the data could not be read at the end",
@@ -76,7 +76,7 @@ export const dataChinese: Readonly<Record<keyof typeof dataEnglish, string>> = {
 
   "data-is-safe": "安全：没有丢失写入，每次响应都是最新且正确的",
   "data-is-unknown": "未记录：这份报告由旧版本的 Faultline 生成",
-  "data-is-broken": "违反了一项与数据损害无关的保证",
+  "data-is-broken": "违反了一项保证；没有发现数据损害，但也不能排除",
   "data-is-undecided": "未测到：没有发现损害，但有些内容无法判定",
   "data-is-no-reads": "未测到：客户端没有先写入再读取同一个键",
   "data-is-no-final-reads": "未测到：运行结束时读不到数据",
