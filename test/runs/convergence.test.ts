@@ -4,6 +4,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { earlyAnswers } from "../../scenarios/raft/early-answers.ts";
+import { topologies } from "../../scenarios/catalogue.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import type { ReplicaReport, Topology } from "../../topologies/topology.ts";
@@ -154,4 +155,11 @@ describe("the person on call", () => {
     expect((await runOn(scripted(registers), { ...plan, onCall: { reaction: 0 } })).verdict).toBe("holds");
     expect(called).toBe(0);
   });
+});
+
+test("every built-in design whose nodes hold copies promises that they converge, or nothing would compare them", () => {
+  const withCopies = [...topologies.values()].filter((topology) => topology.survey !== undefined);
+  const compared = withCopies.filter(({ promises }) => promises.some(({ property }) => property === "converges"));
+  expect(compared.map(({ id }) => id)).toEqual(withCopies.map(({ id }) => id));
+  expect(compared.length).toBeGreaterThan(0);
 });
