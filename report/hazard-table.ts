@@ -62,7 +62,7 @@ export interface HazardRow {
   readonly cells: readonly HazardCell[];
   /** Undefined if the mode has not been measured. */
   readonly figures: DesignRow | undefined;
-  /** Whether the trial has measured that one failure loses all its data. No cell shows that, because no hazard destroys a disk. */
+  /** Whether one failure of the trial lost all its data. No cell shows that: no hazard destroys the only copy. */
   readonly hasOneCopy: boolean;
 }
 

@@ -26,7 +26,7 @@ export function groupName({ group }: HazardRow, language: Language): string {
   return say(`hazard-group-${group}`, language);
 }
 
-/** Whether the heading of a row must warn that all data is lost with one disk. Its other modes need not have been measured. */
+/** Whether the heading above a row warns that all data is lost with one disk. One measured mode below it is enough. */
 export function warnsOfOneCopy({ rows }: HazardTable, { group }: HazardRow): boolean {
   return rows.some((row) => row.group === group && row.hasOneCopy);
 }

@@ -24,7 +24,7 @@ interface Column {
 }
 
 /**
- * Prints the table of hazards with its legend. Figures that do not fit into the window are left out, and so is their note.
+ * Prints the table of hazards with its legend. Figures that do not fit into the window are left out.
  *
  * @param rate the load under which the figures were measured, in operations per second
  */

@@ -84,7 +84,7 @@ export const hazardsChinese: Readonly<Record<keyof typeof hazardsEnglish, string
   "hazard-figures": "延迟是 {rate:count} ops/s 负载下的中位数；恢复写入的时间从主节点故障算起。没有数字的行未测性能。",
   "hazard-as-proposed": "“按原文实现”完全照被评估的设计文档实现。",
   "hazard-one-copy": "仅一份数据",
-  "hazard-one-copy-means": "磁盘损坏即全部丢失，而这四种险情都不毁坏磁盘",
+  "hazard-one-copy-means": "这块磁盘损坏即全部丢失，而四种险情都不毁坏它",
 
   "hazard-in-runs": "{runs:count} 次运行中有 {showing:count} 次",
   "hazard-in-one-run": "仅运行了一次",

@@ -137,7 +137,7 @@ function takenOver(miss: StoredMiss): Trail | undefined {
   };
 }
 
-/** Returns the event in which a replica lost the change. One that was wiped had lost it before it got a copy without it. */
+/** Returns the event in which a replica lost the change. If it was wiped, a later copy took nothing from it. */
 function lossClue({ run, lineage }: StoredMiss, lost: Holding | undefined, weight: number): Clue[] {
   if (lost?.how !== "copied") return holdingClue(lineage, lost, weight);
   const had = lineage.heldAt(lost.record.index - 1).find((each) => isOn(each, lost));
