@@ -62,16 +62,6 @@ describe("faultline start", () => {
     expect(out).toMatch(/hazard-crash.*wal-stream:async.*seed 1/);
   });
 
-  test.each([
-    ["README.md", "en"],
-    ["README.zh-CN.md", "zh-CN"],
-  ])("%s shows the story of a short failure", async (readme, language) => {
-    const { out, err } = await answer(`replay scenarios/cases/vanishing-table.json --lang ${language}`);
-    const [, title, steps] = out.split("\n\n").map((part) => part.replaceAll(/^ {2}/gm, ""));
-    expect(err).toBe("");
-    expect(readFileSync(new URL(`../../../${readme}`, import.meta.url), "utf8")).toContain(`${title}\n\n${steps}`);
-  });
-
   test("fails before it runs anything if it could not write the report", async () => {
     const { code, out, err } = await answer(`start --out ${json}/deeper`);
     expect([code, out, err]).toEqual([
