@@ -43,7 +43,7 @@ export const manifestHazard: Scenario = {
       longest: SPAN / 4,
     });
     // A longer time would keep the first manifest for the whole run, and that one names no table.
-    const cached = draws.between(60, 120) * MILLISECOND;
+    const cached = random("mount").between(60, 120) * MILLISECOND;
     return {
       ...busyCluster(
         random,
