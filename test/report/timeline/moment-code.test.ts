@@ -112,8 +112,8 @@ describe("the page's address", () => {
   test("leads to a screen, to a run by its code, or to the run of an opened file", () => {
     expect(parseRoute("")).toEqual({ at: "comparison", settings: {} });
     expect(parseRoute("#verdicts")).toEqual({ at: "verdicts", settings: {} });
-    // Older addresses sorted the figures of a scenario on the first screen.
-    expect(parseRoute("#comparison?sort=recovery")).toEqual({ at: "scenario", settings: { sort: "recovery" } });
+    // Older addresses sorted the figures of a scenario on the first screen. The verdicts list the same runs.
+    expect(parseRoute("#comparison?sort=recovery")).toEqual({ at: "verdicts", settings: {} });
     expect(parseRoute("#run/events")).toEqual({ at: "open-run", screen: "events" });
     expect(parseRoute(`#${formatMomentCode(CODE)}`)).toEqual({ at: "moment-code", code: CODE });
   });
