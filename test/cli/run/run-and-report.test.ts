@@ -121,7 +121,10 @@ describe("a suite", () => {
     expect(await merge("1.blob", "2.blob", "2.blob", "3.blob")).toContain("shard 2/3 was given twice");
     await answer(`run --suite ci --seeds 1 --workers 1 --topology single --shard 2/3 --blob ${at("other.blob")}`);
     expect(await merge("1.blob", "other.blob", "3.blob")).toContain("options (topology) differ");
-    expect(await merge("1.blob", "alone.blob")).toContain("suites differ");
+    await answer(
+      `run compaction-race --topology single --seeds 1 --workers 1 --shard 1/4 --blob ${at("no-suite.blob")}`,
+    );
+    expect(await merge("1.blob", "no-suite.blob")).toContain("suites differ");
     const blob = readFileSync(at("1.blob"), "utf8");
     writeFileSync(at("cut.blob"), blob.slice(0, 500));
     expect(await merge("cut.blob", "2.blob", "3.blob")).toContain("cut.blob: it is cut short or damaged");
