@@ -109,7 +109,7 @@ describe("long-fork checker", () => {
     expect(() => checkLongFork([write("x"), read({ x: "1" })])).toThrow(/values of one type/);
   });
 
-  test("decides for 5,000 histories whether the reads fit one order of writes", () => {
+  test("decides for 5,000 histories whether the reads fit one order of writes", { tags: ["slow"] }, () => {
     const tally = { valid: 0, invalid: 0, unknown: 0 };
     for (let seed = 1; seed <= 5_000; seed++) {
       const draw = drawing(seed);

@@ -68,7 +68,7 @@ describe("unordered-queue", () => {
     expect(kindsOf("unordered-queue", "enqueue 7", "dequeue null info", "dequeue null")).toEqual([]);
   });
 
-  test("is decided at once for many elements, if no dequeue found it empty", () => {
+  test("is decided at once for many elements, if no dequeue found it empty", { tags: ["slow"] }, () => {
     const draw = drawing(7);
     const elements = Array.from({ length: 5_000 }, (_, at) => at);
     const shuffled = [...elements].sort(() => draw(3) - 1);

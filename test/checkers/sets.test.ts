@@ -75,7 +75,7 @@ describe("set-full checker", () => {
     ).toBe("valid");
   });
 
-  test("counts 200,000 lost elements, and lists a few of them", () => {
+  test("counts 200,000 lost elements, and lists a few of them", { tags: ["slow"] }, () => {
     const adds = Array.from({ length: 200_000 }, (_, value) =>
       operation(value, 0, "add", value, [value * 2, value * 2 + 1]),
     );
@@ -84,44 +84,48 @@ describe("set-full checker", () => {
     expect(result.violations).toHaveLength(100);
   });
 
-  test("agrees with a scan of all reads on lost, stale and never-read elements in 5,000 histories", () => {
-    const tally = { stable: 0, lost: 0, stale: 0, neverRead: 0 };
-    for (let seed = 1; seed <= 5_000; seed++) {
-      const draw = drawing(seed);
-      const operations: Operation[] = [];
-      for (let at = 0, count = 3 + draw(8); at < count; at++) {
-        const start = at * 10 + draw(3);
-        const end = draw(6) === 0 ? Infinity : start + 2 + draw(4) * 9;
-        const values = [1, 2, 3].filter(() => draw(3) > 0);
-        operations.push(
-          draw(2) === 0 || end === Infinity ? add(1 + draw(3), [start, end]) : read(values, [start, end]),
-        );
+  test(
+    "agrees with a scan of all reads on lost, stale and never-read elements in 5,000 histories",
+    { tags: ["slow"] },
+    () => {
+      const tally = { stable: 0, lost: 0, stale: 0, neverRead: 0 };
+      for (let seed = 1; seed <= 5_000; seed++) {
+        const draw = drawing(seed);
+        const operations: Operation[] = [];
+        for (let at = 0, count = 3 + draw(8); at < count; at++) {
+          const start = at * 10 + draw(3);
+          const end = draw(6) === 0 ? Infinity : start + 2 + draw(4) * 9;
+          const values = [1, 2, 3].filter(() => draw(3) > 0);
+          operations.push(
+            draw(2) === 0 || end === Infinity ? add(1 + draw(3), [start, end]) : read(values, [start, end]),
+          );
+        }
+        const given = history(...operations);
+        const expected: Record<keyof typeof tally, number[]> = { stable: [], lost: [], stale: [], neverRead: [] };
+        for (const value of [1, 2, 3]) {
+          if (!given.some((one) => one.f === "add" && one.value === value)) continue;
+          const reads = given.filter(({ f }) => f === "read");
+          const sees = (one: Operation) => (one.value as number[]).includes(value);
+          const known = Math.min(
+            ...given.filter((one) => (one.f === "add" ? one.value === value : sees(one))).map(({ end }) => end),
+          );
+          const last = reads[reads.length - 1];
+          if (last !== undefined && sees(last)) {
+            expected.stable.push(value);
+            if (reads.some((one) => !sees(one) && one.start > known)) expected.stale.push(value);
+          } else if (last !== undefined && last.start > known) expected.lost.push(value);
+          else expected.neverRead.push(value);
+        }
+        const result = checkSetFull(given);
+        const sorted = (values: readonly unknown[]) => [...values].map(Number).sort((a, b) => a - b);
+        const { stable, lost, stale, neverRead } = result;
+        const found = { stable, lost: sorted(lost), stale: sorted(stale), neverRead: sorted(neverRead) };
+        expect(found, `seed ${seed}`).toEqual({ ...expected, stable: expected.stable.length });
+        for (const name of ["stable", "lost", "stale", "neverRead"] as const) tally[name] += expected[name].length;
       }
-      const given = history(...operations);
-      const expected: Record<keyof typeof tally, number[]> = { stable: [], lost: [], stale: [], neverRead: [] };
-      for (const value of [1, 2, 3]) {
-        if (!given.some((one) => one.f === "add" && one.value === value)) continue;
-        const reads = given.filter(({ f }) => f === "read");
-        const sees = (one: Operation) => (one.value as number[]).includes(value);
-        const known = Math.min(
-          ...given.filter((one) => (one.f === "add" ? one.value === value : sees(one))).map(({ end }) => end),
-        );
-        const last = reads[reads.length - 1];
-        if (last !== undefined && sees(last)) {
-          expected.stable.push(value);
-          if (reads.some((one) => !sees(one) && one.start > known)) expected.stale.push(value);
-        } else if (last !== undefined && last.start > known) expected.lost.push(value);
-        else expected.neverRead.push(value);
-      }
-      const result = checkSetFull(given);
-      const sorted = (values: readonly unknown[]) => [...values].map(Number).sort((a, b) => a - b);
-      const { stable, lost, stale, neverRead } = result;
-      const found = { stable, lost: sorted(lost), stale: sorted(stale), neverRead: sorted(neverRead) };
-      expect(found, `seed ${seed}`).toEqual({ ...expected, stable: expected.stable.length });
-      for (const name of ["stable", "lost", "stale", "neverRead"] as const) tally[name] += expected[name].length;
-    }
-    expect(Math.min(...Object.values(tally))).toBeGreaterThan(500);
-  });
+      expect(Math.min(...Object.values(tally))).toBeGreaterThan(500);
+    },
+  );
 });
 
 describe("set checker", () => {

@@ -185,19 +185,23 @@ describe("a command", () => {
     expect(out).toMatch(/write latency under load: 0\.\d+ ms \(median\), \d\.\d+ ms \(p99\)/);
   });
 
-  test("a replay answers programs with its verdict, its findings and what led to them", async () => {
-    const { code, out } = await answer("replay compaction-race --topology shared-disk:as-written --seed 3 --json");
-    expect(code).toBe(1);
-    const replayed = JSON.parse(out) as Readonly<Record<string, unknown>>;
-    expect(replayed).toMatchObject({ scenario: "compaction-race", seed: 3, verdict: "violated" });
-    const harms = [
-      { harm: "failed-reads", allowed: false },
-      { harm: "stale-reads", allowed: true },
-    ];
-    expect(replayed).toMatchObject({ data: { state: "broken", harms } });
-    expect(replayed["findings"]).toContainEqual(expect.objectContaining({ kind: "table-vanished", claim: "SD-2" }));
-    expect(replayed["events"]).toContainEqual(expect.objectContaining({ violation: true }));
-  });
+  test(
+    "a replay answers programs with its verdict, its findings and what led to them",
+    { tags: ["slow"] },
+    async () => {
+      const { code, out } = await answer("replay compaction-race --topology shared-disk:as-written --seed 3 --json");
+      expect(code).toBe(1);
+      const replayed = JSON.parse(out) as Readonly<Record<string, unknown>>;
+      expect(replayed).toMatchObject({ scenario: "compaction-race", seed: 3, verdict: "violated" });
+      const harms = [
+        { harm: "failed-reads", allowed: false },
+        { harm: "stale-reads", allowed: true },
+      ];
+      expect(replayed).toMatchObject({ data: { state: "broken", harms } });
+      expect(replayed["findings"]).toContainEqual(expect.objectContaining({ kind: "table-vanished", claim: "SD-2" }));
+      expect(replayed["events"]).toContainEqual(expect.objectContaining({ violation: true }));
+    },
+  );
 
   test("replay exits with 0 if the run holds, and warns if another build found the seed", async () => {
     const replay = await answer("replay compaction-race --topology single --seed 1 --build 0000000");
@@ -206,7 +210,7 @@ describe("a command", () => {
     expect(replay.err).toMatch(/this is build [0-9a-f]{7}, the seed was found by 0000000/);
   });
 
-  test("replay shows what --all, --host, --from and --to select", async () => {
+  test("replay shows what --all, --host, --from and --to select", { tags: ["slow"] }, async () => {
     const all = await answer("replay compaction-race --topology single --seed 1 --all");
     const some = await answer("replay compaction-race --topology single --seed 1 --from 0ms --to 20ms");
     const other = await answer("replay compaction-race --topology single --seed 1 --host primary --lang zh-CN");
@@ -215,7 +219,7 @@ describe("a command", () => {
     expect(other.out).toContain("打开数据库");
   });
 
-  test("run stops at Ctrl-C with a summary and exit code 130", async () => {
+  test("run stops at Ctrl-C with a summary and exit code 130", { tags: ["slow"] }, async () => {
     const { code, out } = await faultline("run compaction-race --topology single --seeds 1000000", "build");
     expect(code).toBe(130);
     expect(out).toMatch(/interrupted after \d+ of 1000000 seeds/);

@@ -282,7 +282,7 @@ describe.each(DISKS)("database on a disk: $name", (provider) => {
     await machine.fs.readdir(DIRECTORY);
   });
 
-  it("agrees with a map through random operations, restarts and compactions", async () => {
+  it("agrees with a map through random operations, restarts and compactions", { tags: ["slow"] }, async () => {
     const key = fc.nat(40).map((n) => `key${n}`);
     const operation = fc.oneof(
       { weight: 30, arbitrary: fc.record({ type: fc.constant("put"), key, value: fc.string({ maxLength: 60 }) }) },

@@ -90,6 +90,7 @@ describe("durability", () => {
 
   it.each(["kill", "power loss"] as const)(
     "recovers even if recovery itself is interrupted at any point by %s",
+    { tags: ["slow"] },
     async (death) => {
       for (let k = 40; k < 320; k += 93) {
         for (let j = 1, finished = false; !finished; j++) {
@@ -274,46 +275,50 @@ describe("durability", () => {
     if (call === "settled") await database.close();
   });
 
-  it("a flipped bit anywhere is reported as corruption, or reads still return the right data", async () => {
-    const disk = new MemoryDisk();
-    const database = await open(disk);
-    const expected = new Map<string, string>();
-    for (let i = 0; i < 60; i++) {
-      await database.put(bytes(`k${i}`), bytes(`${i}`.repeat(10)), { sync: true });
-      expected.set(`k${i}`, `${i}`.repeat(10));
-    }
-    await database.settled();
-    disk.kill();
-    let noticed = 0;
-    for (const name of disk.namesIn(DIRECTORY)) {
-      const path = `${DIRECTORY}/${name}`;
-      const size = disk.contentOf(path).length;
-      for (let position = 0; position < size; position += 11) {
-        const copy = new MemoryDisk();
-        await copy.mount().mkdir(DIRECTORY);
-        for (const other of disk.namesIn(DIRECTORY)) {
-          await (await copy.mount().open(`${DIRECTORY}/${other}`, OpenFlag.WRITE | OpenFlag.CREATE)).close();
-          copy.damage(`${DIRECTORY}/${other}`, () => disk.contentOf(`${DIRECTORY}/${other}`));
-        }
-        copy.damage(path, (content) => {
-          content[position] = (content[position] as number) ^ 0x10;
-          return content;
-        });
-        try {
-          const reopened = await open(copy);
-          const content = await contentOf(reopened);
-          await reopened.close();
-          expect(content).toEqual(expected);
-        } catch (error) {
-          expect(error, `${name} at ${position}: ${String(error)}`).toSatisfy(
-            (e) => e instanceof CorruptionError || e instanceof UnsupportedFormatError,
-          );
-          noticed++;
+  it(
+    "a flipped bit anywhere is reported as corruption, or reads still return the right data",
+    { tags: ["slow"] },
+    async () => {
+      const disk = new MemoryDisk();
+      const database = await open(disk);
+      const expected = new Map<string, string>();
+      for (let i = 0; i < 60; i++) {
+        await database.put(bytes(`k${i}`), bytes(`${i}`.repeat(10)), { sync: true });
+        expected.set(`k${i}`, `${i}`.repeat(10));
+      }
+      await database.settled();
+      disk.kill();
+      let noticed = 0;
+      for (const name of disk.namesIn(DIRECTORY)) {
+        const path = `${DIRECTORY}/${name}`;
+        const size = disk.contentOf(path).length;
+        for (let position = 0; position < size; position += 11) {
+          const copy = new MemoryDisk();
+          await copy.mount().mkdir(DIRECTORY);
+          for (const other of disk.namesIn(DIRECTORY)) {
+            await (await copy.mount().open(`${DIRECTORY}/${other}`, OpenFlag.WRITE | OpenFlag.CREATE)).close();
+            copy.damage(`${DIRECTORY}/${other}`, () => disk.contentOf(`${DIRECTORY}/${other}`));
+          }
+          copy.damage(path, (content) => {
+            content[position] = (content[position] as number) ^ 0x10;
+            return content;
+          });
+          try {
+            const reopened = await open(copy);
+            const content = await contentOf(reopened);
+            await reopened.close();
+            expect(content).toEqual(expected);
+          } catch (error) {
+            expect(error, `${name} at ${position}: ${String(error)}`).toSatisfy(
+              (e) => e instanceof CorruptionError || e instanceof UnsupportedFormatError,
+            );
+            noticed++;
+          }
         }
       }
-    }
-    expect(noticed).toBeGreaterThan(100);
-  });
+      expect(noticed).toBeGreaterThan(100);
+    },
+  );
 
   it("names the file and offset of damage in a table", async () => {
     const disk = new MemoryDisk();

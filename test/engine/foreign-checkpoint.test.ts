@@ -43,34 +43,38 @@ describe.each(DISKS)("checkpoint of another's database on a disk: $name", (provi
     await copy.close();
   });
 
-  it("contains every write acknowledged before it began, while the writer keeps writing, flushing and compacting", async () => {
-    // The limits must not be so small that logs are always deleted before they can be copied.
-    await database.close();
-    const options = { ...TINY, writeBufferBytes: 16_384 };
-    database = await openDatabase({ ...settingsOf(writer, "/db"), options });
-    let written = 0;
-    let stopped = false;
-    const writing = (async () => {
-      while (!stopped) {
-        await database.put(bytes(`k${String(written).padStart(5, "0")}`), bytes("v".repeat(60)), { sync: true });
-        written++;
+  it(
+    "contains every write acknowledged before it began, while the writer keeps writing, flushing and compacting",
+    { tags: ["slow"] },
+    async () => {
+      // The limits must not be so small that logs are always deleted before they can be copied.
+      await database.close();
+      const options = { ...TINY, writeBufferBytes: 16_384 };
+      database = await openDatabase({ ...settingsOf(writer, "/db"), options });
+      let written = 0;
+      let stopped = false;
+      const writing = (async () => {
+        while (!stopped) {
+          await database.put(bytes(`k${String(written).padStart(5, "0")}`), bytes("v".repeat(60)), { sync: true });
+          written++;
+        }
+      })();
+      for (let round = 0; round < 6; round++) {
+        const before = written;
+        await checkpointForeignDatabase(settingsOf(other, "/db"), `/copy${round}`);
+        const copy = await openDatabase(settingsOf(other, `/copy${round}`));
+        const iterator = copy.iterator();
+        const keys = (await iterator.take(100_000)).map(([key]) => text(key));
+        iterator.close();
+        // The copy has a prefix of the writes, and at least those made before it began.
+        expect(keys).toEqual(keys.map((_, index) => `k${String(index).padStart(5, "0")}`));
+        expect(keys.length).toBeGreaterThanOrEqual(before);
+        await copy.close();
       }
-    })();
-    for (let round = 0; round < 6; round++) {
-      const before = written;
-      await checkpointForeignDatabase(settingsOf(other, "/db"), `/copy${round}`);
-      const copy = await openDatabase(settingsOf(other, `/copy${round}`));
-      const iterator = copy.iterator();
-      const keys = (await iterator.take(100_000)).map(([key]) => text(key));
-      iterator.close();
-      // The copy has a prefix of the writes, and at least those made before it began.
-      expect(keys).toEqual(keys.map((_, index) => `k${String(index).padStart(5, "0")}`));
-      expect(keys.length).toBeGreaterThanOrEqual(before);
-      await copy.close();
-    }
-    stopped = true;
-    await writing;
-  });
+      stopped = true;
+      await writing;
+    },
+  );
 
   it("is refused if the target exists, or if there is no complete database", async () => {
     await expect(checkpointForeignDatabase(settingsOf(other, "/db"), "/db")).rejects.toThrow(CheckpointTargetError);

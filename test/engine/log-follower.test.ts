@@ -112,78 +112,82 @@ describe("a read-only instance that follows the log", () => {
     await primary.close();
   });
 
-  it("always serves a prefix of the writes, through rotations, flushes, compactions and restarts", async () => {
-    const action = fc.constantFrom(
-      "write",
-      "write",
-      "write",
-      "write",
-      "write",
-      "sync",
-      "refresh",
-      "race",
-      "flush",
-      "compact",
-      "reopen",
-    );
-    await fc.assert(
-      fc.asyncProperty(
-        fc.array(action, { maxLength: 120, size: "max" }),
-        fc.boolean(),
-        async (actions, overwriting) => {
-          disk = new MemoryDisk();
-          disk.syncsSlowly = overwriting;
-          await open({ ...TINY, writeBufferBytes: 300 });
-          const all = await follow("all");
-          const synced = await follow("synced");
-          const check = async (): Promise<void> => {
-            expect(await contentOf(all)).toEqual(after(all.lastSequence));
-            expect(await contentOf(synced)).toEqual(after(synced.lastSequence));
-          };
-          for (const each of actions) {
-            if (each === "write" || each === "sync") await writeNext(each === "sync");
-            else if (each === "refresh") {
-              // Without this, tables could be deleted while the readers read them.
-              await primary.settled();
-              await all.refresh();
-              await synced.refresh();
-              expect(all.lastSequence).toBe(primary.lastSequence);
-              expect(synced.lastSequence).toBeLessThanOrEqual(all.lastSequence);
-            } else if (each === "race") {
-              const writes = (async () => {
-                for (let i = 0; i < 30; i++) await writeNext(i % 4 === 0);
-              })();
-              // Tables may be deleted while they are read, and logs while they are looked up. Another refresh succeeds.
-              for (const reader of [all, synced]) {
-                for (let i = 0; i < 3; i++) await reader.refresh().catch(() => false);
+  it(
+    "always serves a prefix of the writes, through rotations, flushes, compactions and restarts",
+    { tags: ["slow"] },
+    async () => {
+      const action = fc.constantFrom(
+        "write",
+        "write",
+        "write",
+        "write",
+        "write",
+        "sync",
+        "refresh",
+        "race",
+        "flush",
+        "compact",
+        "reopen",
+      );
+      await fc.assert(
+        fc.asyncProperty(
+          fc.array(action, { maxLength: 120, size: "max" }),
+          fc.boolean(),
+          async (actions, overwriting) => {
+            disk = new MemoryDisk();
+            disk.syncsSlowly = overwriting;
+            await open({ ...TINY, writeBufferBytes: 300 });
+            const all = await follow("all");
+            const synced = await follow("synced");
+            const check = async (): Promise<void> => {
+              expect(await contentOf(all)).toEqual(after(all.lastSequence));
+              expect(await contentOf(synced)).toEqual(after(synced.lastSequence));
+            };
+            for (const each of actions) {
+              if (each === "write" || each === "sync") await writeNext(each === "sync");
+              else if (each === "refresh") {
+                // Without this, tables could be deleted while the readers read them.
+                await primary.settled();
+                await all.refresh();
+                await synced.refresh();
+                expect(all.lastSequence).toBe(primary.lastSequence);
+                expect(synced.lastSequence).toBeLessThanOrEqual(all.lastSequence);
+              } else if (each === "race") {
+                const writes = (async () => {
+                  for (let i = 0; i < 30; i++) await writeNext(i % 4 === 0);
+                })();
+                // Tables may be deleted while they are read, and logs while they are looked up. Another refresh succeeds.
+                for (const reader of [all, synced]) {
+                  for (let i = 0; i < 3; i++) await reader.refresh().catch(() => false);
+                }
+                await writes;
+                await primary.settled();
+                await all.refresh();
+                await synced.refresh();
+              } else if (each === "flush") await primary.flush();
+              else if (each === "compact") await primary.compactRange();
+              else {
+                await primary.close();
+                await open({ ...TINY, writeBufferBytes: 300 });
               }
-              await writes;
-              await primary.settled();
-              await all.refresh();
-              await synced.refresh();
-            } else if (each === "flush") await primary.flush();
-            else if (each === "compact") await primary.compactRange();
-            else {
-              await primary.close();
-              await open({ ...TINY, writeBufferBytes: 300 });
+              if (each === "compact" || each === "flush" || each === "race") await primary.settled();
+              if (each !== "refresh" && each !== "race") continue;
+              await check();
             }
-            if (each === "compact" || each === "flush" || each === "race") await primary.settled();
-            if (each !== "refresh" && each !== "race") continue;
+            await primary.settled();
+            await all.refresh();
+            await synced.refresh();
             await check();
-          }
-          await primary.settled();
-          await all.refresh();
-          await synced.refresh();
-          await check();
-          await all.verify();
-          await all.close();
-          await synced.close();
-          await primary.close();
-        },
-      ),
-      { numRuns: Number(process.env["METAMORPHIC_RUNS"] ?? 20) },
-    );
-  });
+            await all.verify();
+            await all.close();
+            await synced.close();
+            await primary.close();
+          },
+        ),
+        { numRuns: Number(process.env["METAMORPHIC_RUNS"] ?? 20) },
+      );
+    },
+  );
 
   it('with followLog "synced", serves nothing that a power loss can undo', async () => {
     let served = 0;

@@ -121,11 +121,15 @@ describe("a failure", () => {
     expect(lostTime).toBeGreaterThan(10 * MILLISECOND);
   });
 
-  test("of Raft's leader is an outage even if the lag before it took up much of the election (seed 3)", async () => {
-    expect((await measure("machine", "raft:lease", DEFAULT_SYSTEM, { seed: 3 }))["down"]).toBeGreaterThan(
-      300 * MILLISECOND,
-    );
-  });
+  test(
+    "of Raft's leader is an outage even if the lag before it took up much of the election (seed 3)",
+    { tags: ["slow"] },
+    async () => {
+      expect((await measure("machine", "raft:lease", DEFAULT_SYSTEM, { seed: 3 }))["down"]).toBeGreaterThan(
+        300 * MILLISECOND,
+      );
+    },
+  );
 
   test("of a full disk counts although the first writes still fit into the last page", async () => {
     expect(await measure("diskFull", "single")).toMatchObject({ down: SMALL.repair.diskFull, assumed: 1 });
@@ -136,7 +140,7 @@ describe("a failure", () => {
     expect((await measure("zone", "raft:read-index", ZONES))["down"]).toBeLessThan(3 * SECOND);
   });
 
-  test("between distant machines is not taken for an outage without end", async () => {
+  test("between distant machines is not taken for an outage without end", { tags: ["slow"] }, async () => {
     const roundTrip = { ...SMALL.roundTrip, "node-node": 150 * MILLISECOND };
     const { down, assumed } = await measure("machine", "raft:read-index", { ...ZONES, roundTrip });
     expect(assumed).toBe(0);

@@ -32,7 +32,7 @@ describe("the codec", () => {
     );
   });
 
-  it("writes the same bytes as the reference library, and reads them in the same way", () => {
+  it("writes the same bytes as the reference library, and reads them in the same way", { tags: ["slow"] }, () => {
     const codec = new Codec();
     const encoder = new Encoder({ ignoreUndefined: true });
     const decoder = new Decoder();

@@ -71,7 +71,7 @@ describe("a plan that the reader changes", () => {
     expect([rows, outside]).toEqual([2, 1]);
   });
 
-  test("has an address, also for the run before", () => {
+  test("has an address, also for the run before", { tags: ["slow"] }, () => {
     const before = { scenario: "failover", topology: "wal-stream:semi", seed: 3 };
     const route = { at: "open-run", screen: "story", run: { plan, before, time: 5, file: "a b.json" } } as const;
     expect(parseRoute(formatRoute(route))).toMatchObject(route);

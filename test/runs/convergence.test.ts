@@ -105,7 +105,7 @@ describe("a design that promises to clean up", () => {
 });
 
 // Found by seed 1 of early-answers on raft:read-index: the leader was outside the core, and reached only a part of it.
-test("a core can converge through a leader outside the core", async () => {
+test("a core can converge through a leader outside the core", { tags: ["slow"] }, async () => {
   const plan = drawPlan(earlyAnswers, "raft:read-index", 1);
   const cut = plan.faults.map((fault) => ({ ...fault, lasts: 200 * SECOND }));
   const trace = new RetainedTrace();

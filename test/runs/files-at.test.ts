@@ -6,7 +6,7 @@ import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
 
-it("files can be restored exactly as they were after any event of a run", async () => {
+it("files can be restored exactly as they were after any event of a run", { tags: ["slow"] }, async () => {
   const scenario = scenarios.get("register");
   if (scenario === undefined) throw new Error("no scenario 'register'");
   const plan = drawPlan(scenario, "raft:read-index", 4);

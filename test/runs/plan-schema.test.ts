@@ -203,7 +203,7 @@ describe("a plan from a file", () => {
     expect(engine({ writeBuferBytes: 4096 })).toMatch(/^cluster\.engine.*writeBuferBytes/);
   });
 
-  test("is either read or refused, whatever is changed in it", () => {
+  test("is either read or refused, whatever is changed in it", { tags: ["slow"] }, () => {
     const places = placesOf(throughJson(struck)).filter((_, index) => index % 7 === 0 || index < 100);
     fc.assert(
       fc.property(
@@ -225,7 +225,7 @@ describe("a plan from a file", () => {
     );
   });
 
-  test("reaches a verdict if it was accepted, however large its numbers are", async () => {
+  test("reaches a verdict if it was accepted, however large its numbers are", { tags: ["slow"] }, async () => {
     const small = drawPlan(register, "single", 3);
     const numbers = [0, 1, 1_000, 1_000_000, Number.MAX_SAFE_INTEGER];
     for (const [index, planned] of struck.faults.entries()) {

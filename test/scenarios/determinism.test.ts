@@ -22,7 +22,7 @@ test("the sample that platforms compare has every scenario and every topology", 
 });
 
 // `npm run test:determinism` compares the whole sample.
-test("seeds give the same runs in reversed order and in another thread", async () => {
+test("seeds give the same runs in reversed order and in another thread", { tags: ["slow"] }, async () => {
   const plans = sample.slice(0, 6);
   const first = await runHere(plans, new NodeDrain());
   expect(await runBackwardsOnWorker(plans, workerProgram)).toEqual(first);
@@ -30,7 +30,7 @@ test("seeds give the same runs in reversed order and in another thread", async (
   expect(new Set(first.map((line) => line.split(": ")[1])).size).toBe(plans.length);
 });
 
-test("keeping the trace and a log of steps does not change a run", async () => {
+test("keeping the trace and a log of steps does not change a run", { tags: ["slow"] }, async () => {
   // The test is about the recording and not about the scenario, so one mode of each design and a few steps are enough.
   const designs = new Map([...topologies.keys()].map((id) => [id.split(":")[0], id]));
   for (const topology of designs.values()) {
@@ -47,7 +47,7 @@ test("keeping the trace and a log of steps does not change a run", async () => {
   }
 });
 
-test("a seed creates the same situation for every topology", () => {
+test("a seed creates the same situation for every topology", { tags: ["slow"] }, () => {
   for (const scenario of scenarios.values()) {
     const plans = [...scenario.expectations.keys()].map((topology) => drawPlan(scenario, topology, 5));
     const situations = new Set(plans.map((plan) => JSON.stringify({ ...plan, topology: "" })));

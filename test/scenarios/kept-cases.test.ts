@@ -10,16 +10,20 @@ describe("saved cases", () => {
     expect([...keptCases().keys()].sort()).toEqual(files.sort());
   });
 
-  test.each([...keptCases()])("%s still shows its finding, also with most other random choices", async (_, kept) => {
-    const shows = async (salt: number | undefined): Promise<boolean> => {
-      const plan = salt === undefined ? kept.plan : { ...kept.plan, salt };
-      const { findings } = await runPlan(plan, { drain: new NodeDrain() });
-      return findings.some(({ kind, claim }) => kind === kept.shows.finding && claim === kept.shows.claim);
-    };
-    expect(await shows(undefined)).toBe(true);
-    let often = 0;
-    for (let salt = 100; salt < 105; salt++) if (await shows(salt)) often++;
-    // A case that depends on a rare random choice would stop working with the next change of the code.
-    expect(often).toBeGreaterThanOrEqual(3);
-  });
+  test.each([...keptCases()])(
+    "%s still shows its finding, also with most other random choices",
+    { tags: ["slow"] },
+    async (_, kept) => {
+      const shows = async (salt: number | undefined): Promise<boolean> => {
+        const plan = salt === undefined ? kept.plan : { ...kept.plan, salt };
+        const { findings } = await runPlan(plan, { drain: new NodeDrain() });
+        return findings.some(({ kind, claim }) => kind === kept.shows.finding && claim === kept.shows.claim);
+      };
+      expect(await shows(undefined)).toBe(true);
+      let often = 0;
+      for (let salt = 100; salt < 105; salt++) if (await shows(salt)) often++;
+      // A case that depends on a rare random choice would stop working with the next change of the code.
+      expect(often).toBeGreaterThanOrEqual(3);
+    },
+  );
 });

@@ -36,25 +36,29 @@ test.each([
   expect(marks).toContain(mark);
 });
 
-test("a replica whose disk takes seconds to store a promise does not count as one that no longer looks for a primary", async () => {
-  const plan = drawPlan(restartedPrimary, "wal-stream:async", 1);
-  const common = { at: 5e8, duringWrite: false, on: { role: "replica", choice: 0 } };
-  const faults = [
-    { ...common, lasts: 15e9, fault: { kind: "disk-stall" } },
-    { ...common, lasts: 0, fault: { kind: "operator", action: "promote" } },
-  ];
-  // Invariants are checked when something changes, so a client must go on writing.
-  const steps = Array.from({ length: 150 }, () => ({
-    wait: 1e8,
-    operation: { op: "increment", key: "k00", delta: 1 },
-  }));
-  const clients = [{ name: "writer", workload: "counter", steps }];
-  const report = await runPlan(
-    { ...plan, clients, faults, healing: { after: 20e9, core: 0 } },
-    { drain: new NodeDrain() },
-  );
-  expect(report).toMatchObject({ findings: [], faults: [{ fate: "fired" }, {}] });
-});
+test(
+  "a replica whose disk takes seconds to store a promise does not count as one that no longer looks for a primary",
+  { tags: ["slow"] },
+  async () => {
+    const plan = drawPlan(restartedPrimary, "wal-stream:async", 1);
+    const common = { at: 5e8, duringWrite: false, on: { role: "replica", choice: 0 } };
+    const faults = [
+      { ...common, lasts: 15e9, fault: { kind: "disk-stall" } },
+      { ...common, lasts: 0, fault: { kind: "operator", action: "promote" } },
+    ];
+    // Invariants are checked when something changes, so a client must go on writing.
+    const steps = Array.from({ length: 150 }, () => ({
+      wait: 1e8,
+      operation: { op: "increment", key: "k00", delta: 1 },
+    }));
+    const clients = [{ name: "writer", workload: "counter", steps }];
+    const report = await runPlan(
+      { ...plan, clients, faults, healing: { after: 20e9, core: 0 } },
+      { drain: new NodeDrain() },
+    );
+    expect(report).toMatchObject({ findings: [], faults: [{ fate: "fired" }, {}] });
+  },
+);
 
 test("a primary that is cut off does not count as restarted", async () => {
   const plan = drawPlan(restartedPrimary, "wal-stream:async", 1);
@@ -80,7 +84,7 @@ test(
   },
 );
 
-test("a short lease outlasts a split vote in the group that stores it", async () => {
+test("a short lease outlasts a split vote in the group that stores it", { tags: ["slow"] }, async () => {
   const plan = drawPlan(lateRenewals, "wal-stream:semi:supervised", 20_261_225_124);
   expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
 });
@@ -94,14 +98,22 @@ test(
   },
 );
 
-test("nor does one whose disk takes long for a deletion, while it completes later writes", async () => {
-  expect((await run("failover", "wal-stream:semi:supervised", 20_261_226_276)).findings).toEqual([]);
-});
+test(
+  "nor does one whose disk takes long for a deletion, while it completes later writes",
+  { tags: ["slow"] },
+  async () => {
+    expect((await run("failover", "wal-stream:semi:supervised", 20_261_226_276)).findings).toEqual([]);
+  },
+);
 
-test("a follower that late entries have brought as far as its snapshot continues from the log", async () => {
-  const trace = new RetainedTrace();
-  const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", 30_000_225);
-  const { findings } = await runPlan(plan, { drain: new NodeDrain(), trace });
-  expect(trace.records.some(({ data }) => data.kind === "full-sync-sent" && data["taken"] === false)).toBe(true);
-  expect(findings).toEqual([]);
-});
+test(
+  "a follower that late entries have brought as far as its snapshot continues from the log",
+  { tags: ["slow"] },
+  async () => {
+    const trace = new RetainedTrace();
+    const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", 30_000_225);
+    const { findings } = await runPlan(plan, { drain: new NodeDrain(), trace });
+    expect(trace.records.some(({ data }) => data.kind === "full-sync-sent" && data["taken"] === false)).toBe(true);
+    expect(findings).toEqual([]);
+  },
+);

@@ -61,7 +61,7 @@ describe.each(Object.entries(unsound))("a design with a bug: %s", (name, topolog
   });
 });
 
-test("the design without the bugs holds on the first of these seeds", async () => {
+test("the design without the bugs holds on the first of these seeds", { tags: ["slow"] }, async () => {
   for (const scenario of ORDINARY) {
     for (let seed = 1; seed <= 4; seed++) {
       expect(await run(valid, scenario, seed)).toEqual({ seed, verdict: "holds", kinds: [] });

@@ -8,7 +8,7 @@ import * as topologies from "../../topologies/index.ts";
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, "../..", path), "utf8");
 
-test("the API reference is current; if not, run `npm run renew`", async () => {
+test("the API reference is current; if not, run `npm run renew`", { tags: ["slow"] }, async () => {
   for (const [path, text] of await apiReference()) expect(read(path), path).toBe(text);
 });
 

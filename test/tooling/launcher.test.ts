@@ -134,7 +134,7 @@ describe("the launcher", () => {
     });
   });
 
-  it("refuses to bundle packages that differ from the lock file", () => {
+  it("refuses to bundle packages that differ from the lock file", { tags: ["slow"] }, () => {
     write("engine/part.ts", 'export { Volume } from "memfs";\n');
     const path = join(root, "package-lock.json");
     const lock = readFileSync(path, "utf8");
@@ -153,7 +153,7 @@ describe("the launcher", () => {
     expect(launch()).toMatchObject({ status: 3 });
   });
 
-  it("bundles again after packages were installed", () => {
+  it("bundles again after packages were installed", { tags: ["slow"] }, () => {
     expect(launch()).toMatchObject({ stderr: "" });
     rmSync(join(root, "node_modules"));
     mkdirSync(join(root, "node_modules"));

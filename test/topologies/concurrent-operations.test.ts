@@ -171,27 +171,36 @@ describe("concurrent operations", () => {
   test.each([
     ["on a local disk", single],
     ["on a network disk", sharedDiskAsWritten],
-  ])("take effect one after the other, in the order of their positions and of time: %s", async (_where, topology) => {
-    let answered = 0;
-    const clients = fc.array(fc.array(operation, { maxLength: 15, size: "max" }), {
-      minLength: 1,
-      maxLength: 8,
-      size: "max",
-    });
-    await fc.assert(
-      fc.asyncProperty(fc.nat(), fc.constantFrom(60, 200, 1 << 20), clients, async (seed, writeBufferBytes, plans) => {
-        const engine = { writeBufferBytes, level0CompactionTrigger: 2, maxOpenTables: 1, blockCacheBytes: 0 };
-        const world = new TestCluster(topology, { replicas: 0, engine }, `${seed}`);
-        await world.run(async (client, host) => {
-          const done = await together(plans, client, () => host.clock.monotonic());
-          answered += done.length;
-          expectInOrder(done);
-        });
-      }),
-      { numRuns: 40 },
-    );
-    expect(answered).toBeGreaterThan(600);
-  });
+  ])(
+    "take effect one after the other, in the order of their positions and of time: %s",
+    { tags: ["slow"] },
+    async (_where, topology) => {
+      let answered = 0;
+      const clients = fc.array(fc.array(operation, { maxLength: 15, size: "max" }), {
+        minLength: 1,
+        maxLength: 8,
+        size: "max",
+      });
+      await fc.assert(
+        fc.asyncProperty(
+          fc.nat(),
+          fc.constantFrom(60, 200, 1 << 20),
+          clients,
+          async (seed, writeBufferBytes, plans) => {
+            const engine = { writeBufferBytes, level0CompactionTrigger: 2, maxOpenTables: 1, blockCacheBytes: 0 };
+            const world = new TestCluster(topology, { replicas: 0, engine }, `${seed}`);
+            await world.run(async (client, host) => {
+              const done = await together(plans, client, () => host.clock.monotonic());
+              answered += done.length;
+              expectInOrder(done);
+            });
+          },
+        ),
+        { numRuns: 40 },
+      );
+      expect(answered).toBeGreaterThan(600);
+    },
+  );
 
   test("increments and compare-and-sets are never lost: the counter is the sum of the acknowledged increments", async () => {
     const world = new TestCluster(single, { replicas: 0, engine: { writeBufferBytes: 300 } });
@@ -260,80 +269,84 @@ describe("concurrent operations", () => {
 });
 
 describe("a primary that crashes repeatedly", () => {
-  test.each(["kill", "powerLoss"] as const)("leaves every operation complete or undone: %s", async (blow) => {
-    let unknown = 0;
-    for (let seed = 1; seed <= 12; seed++) {
-      const engine = { writeBufferBytes: 400, level0CompactionTrigger: 2, level1Bytes: 1000, tableBytes: 500 };
-      const world = new TestCluster(single, { replicas: 0, engine }, `${seed}`);
-      const [machine] = world.cluster.machines.values();
-      await world.run(async (client, host) => {
-        const random = host.random("test");
-        await client.execute({ op: "deposit", keys: ACCOUNTS, amount: 20 });
-        let acknowledged = 0;
-        let doubtful = 0;
-        let over = false;
-        const read = async () => (await client.execute({ op: "read-accounts", keys: ACCOUNTS })).value;
-        const total = (accounts: DataValue) =>
-          Object.values(accounts as Record<string, number>).reduce((sum, balance) => sum + balance, 0);
-        const worker = async (): Promise<void> => {
-          for (let element = 1; !over; element++) {
-            try {
-              const from = random.pick(ACCOUNTS);
-              await client.execute({ op: "transfer", from, to: random.pick(ACCOUNTS), amount: random.between(1, 9) });
-            } catch (error) {
-              expect(error).toBeInstanceOf(OperationError);
+  test.each(["kill", "powerLoss"] as const)(
+    "leaves every operation complete or undone: %s",
+    { tags: ["slow"] },
+    async (blow) => {
+      let unknown = 0;
+      for (let seed = 1; seed <= 12; seed++) {
+        const engine = { writeBufferBytes: 400, level0CompactionTrigger: 2, level1Bytes: 1000, tableBytes: 500 };
+        const world = new TestCluster(single, { replicas: 0, engine }, `${seed}`);
+        const [machine] = world.cluster.machines.values();
+        await world.run(async (client, host) => {
+          const random = host.random("test");
+          await client.execute({ op: "deposit", keys: ACCOUNTS, amount: 20 });
+          let acknowledged = 0;
+          let doubtful = 0;
+          let over = false;
+          const read = async () => (await client.execute({ op: "read-accounts", keys: ACCOUNTS })).value;
+          const total = (accounts: DataValue) =>
+            Object.values(accounts as Record<string, number>).reduce((sum, balance) => sum + balance, 0);
+          const worker = async (): Promise<void> => {
+            for (let element = 1; !over; element++) {
+              try {
+                const from = random.pick(ACCOUNTS);
+                await client.execute({ op: "transfer", from, to: random.pick(ACCOUNTS), amount: random.between(1, 9) });
+              } catch (error) {
+                expect(error).toBeInstanceOf(OperationError);
+              }
+              try {
+                await client.execute({ op: "increment", key: "k", delta: 1 });
+                acknowledged++;
+              } catch (error) {
+                expect(error).toBeInstanceOf(OperationError);
+                if ((error as OperationError).outcome === "unknown") doubtful++;
+              }
+              try {
+                const steps = [
+                  ["append", "x", element],
+                  ["append", "y", element],
+                ] as const;
+                await client.execute({ op: "txn", steps });
+              } catch (error) {
+                expect(error).toBeInstanceOf(OperationError);
+              }
+              try {
+                expect(total(await read())).toBe(60);
+              } catch (error) {
+                expect(error).toBeInstanceOf(OperationError);
+              }
+              await host.clock.sleep(random.below(3 * MILLISECOND));
             }
-            try {
-              await client.execute({ op: "increment", key: "k", delta: 1 });
-              acknowledged++;
-            } catch (error) {
-              expect(error).toBeInstanceOf(OperationError);
-              if ((error as OperationError).outcome === "unknown") doubtful++;
-            }
-            try {
-              const steps = [
-                ["append", "x", element],
-                ["append", "y", element],
-              ] as const;
-              await client.execute({ op: "txn", steps });
-            } catch (error) {
-              expect(error).toBeInstanceOf(OperationError);
-            }
-            try {
-              expect(total(await read())).toBe(60);
-            } catch (error) {
-              expect(error).toBeInstanceOf(OperationError);
-            }
-            await host.clock.sleep(random.below(3 * MILLISECOND));
+          };
+          const workers = [worker(), worker(), worker()];
+          for (let strike = 0; strike < 6; strike++) {
+            await host.clock.sleep(random.between(1, 40) * MILLISECOND + random.below(MILLISECOND));
+            machine?.[blow]();
+            machine?.restart();
+            while (!world.cluster.ready) await host.clock.sleep(MILLISECOND);
           }
-        };
-        const workers = [worker(), worker(), worker()];
-        for (let strike = 0; strike < 6; strike++) {
-          await host.clock.sleep(random.between(1, 40) * MILLISECOND + random.below(MILLISECOND));
-          machine?.[blow]();
-          machine?.restart();
-          while (!world.cluster.ready) await host.clock.sleep(MILLISECOND);
-        }
-        over = true;
-        await Promise.all(workers);
-        const counted = async () => (await client.execute({ op: "read-counter", key: "k" })).value as number;
-        const count = await counted().catch(counted);
-        expect(count).toBeGreaterThanOrEqual(acknowledged);
-        expect(count).toBeLessThanOrEqual(acknowledged + doubtful);
-        expect(total(await read())).toBe(60);
-        const [x, y] = (
-          await client.execute({
-            op: "txn",
-            steps: [
-              ["r", "x"],
-              ["r", "y"],
-            ],
-          })
-        ).value as DataValue[][];
-        expect(x?.[2]).toEqual(y?.[2]);
-        unknown += doubtful;
-      });
-    }
-    expect(unknown).toBeGreaterThan(10);
-  });
+          over = true;
+          await Promise.all(workers);
+          const counted = async () => (await client.execute({ op: "read-counter", key: "k" })).value as number;
+          const count = await counted().catch(counted);
+          expect(count).toBeGreaterThanOrEqual(acknowledged);
+          expect(count).toBeLessThanOrEqual(acknowledged + doubtful);
+          expect(total(await read())).toBe(60);
+          const [x, y] = (
+            await client.execute({
+              op: "txn",
+              steps: [
+                ["r", "x"],
+                ["r", "y"],
+              ],
+            })
+          ).value as DataValue[][];
+          expect(x?.[2]).toEqual(y?.[2]);
+          unknown += doubtful;
+        });
+      }
+      expect(unknown).toBeGreaterThan(10);
+    },
+  );
 });

@@ -122,22 +122,26 @@ describe.each(withoutCare)("%s", (id, seeded) => {
   );
 });
 
-test.each(numbered)("%s never returns a value that nobody wrote, whatever fails", async (id, seeded) => {
-  // Raft tolerates nearly all of these faults, with one group or many.
-  const tolerant = id.startsWith("raft:") || id.startsWith("sharded:");
-  const plans = fc.sample(planArbitrary(BEYOND, id), { numRuns: tolerant ? 1 : RUNS_WITH_FAULTS, ...seeded });
-  let beyond = false;
-  for (const plan of plans) {
-    const { findings, failure, faults } = await runInFull(plan, { drain: new NodeDrain() });
-    // If no fault exceeded the model, the run is judged by all promises, so the expected findings are allowed.
-    const unforeseen = findings.filter(({ kind }) => !isForeseen(expectationOf(race, id), kind));
-    expect({ seed: plan.seed, unforeseen, failure }).toEqual({ seed: plan.seed, unforeseen: [], failure: undefined });
-    beyond = faults.some((fault) => fault.beyond && fault.fate === "fired");
-    // The next plan is only for modes that tolerate all faults of the earlier ones.
-    if (beyond) break;
-  }
-  if (!tolerant) expect(beyond).toBe(true);
-});
+test.each(numbered)(
+  "%s never returns a value that nobody wrote, whatever fails",
+  { tags: ["slow"] },
+  async (id, seeded) => {
+    // Raft tolerates nearly all of these faults, with one group or many.
+    const tolerant = id.startsWith("raft:") || id.startsWith("sharded:");
+    const plans = fc.sample(planArbitrary(BEYOND, id), { numRuns: tolerant ? 1 : RUNS_WITH_FAULTS, ...seeded });
+    let beyond = false;
+    for (const plan of plans) {
+      const { findings, failure, faults } = await runInFull(plan, { drain: new NodeDrain() });
+      // If no fault exceeded the model, the run is judged by all promises, so the expected findings are allowed.
+      const unforeseen = findings.filter(({ kind }) => !isForeseen(expectationOf(race, id), kind));
+      expect({ seed: plan.seed, unforeseen, failure }).toEqual({ seed: plan.seed, unforeseen: [], failure: undefined });
+      beyond = faults.some((fault) => fault.beyond && fault.fate === "fired");
+      // The next plan is only for modes that tolerate all faults of the earlier ones.
+      if (beyond) break;
+    }
+    if (!tolerant) expect(beyond).toBe(true);
+  },
+);
 
 describe("the baseline has neither of the shared disk's problems", () => {
   /** Runs the first seeds of a scenario on the baseline and passes on their traces. */

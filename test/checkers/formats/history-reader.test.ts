@@ -263,7 +263,7 @@ describe("invalid histories are rejected with the line number", () => {
     }).toThrow(/line 2: the value that begins here is not closed within/);
   });
 
-  test("returns a history or a format error for any text", () => {
+  test("returns a history or a format error for any text", { tags: ["slow"] }, () => {
     const words = `{ } [ ] ( ) " : , ; # \\ \n 0 1 :type :invoke :f :read :process "type" "invoke" nil null jepsen.util -`;
     const text = fc.oneof(
       fc.string({ unit: "binary" }),

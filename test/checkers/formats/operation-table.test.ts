@@ -42,7 +42,7 @@ function randomEntries(seed: number): string {
 const asked = (value: HistoryValue | undefined): unknown =>
   JSON.stringify(value ?? null).startsWith('[["') ? "a transaction" : value;
 
-test("operations in columns are the same as plain objects", () => {
+test("operations in columns are the same as plain objects", { tags: ["slow"] }, () => {
   for (let seed = 1; seed <= 300; seed++) {
     const text = randomEntries(seed);
     const reader = new HistoryReader({}, () => new OperationTable());

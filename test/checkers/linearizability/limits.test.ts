@@ -92,7 +92,7 @@ describe("large histories", () => {
     expect([result.verdict, result.partitions]).toEqual(["valid", 3_000]);
   });
 
-  test("checks 100,000 operations on one key", () => {
+  test("checks 100,000 operations on one key", { tags: ["slow"] }, () => {
     const writes = Array.from({ length: 50_000 }, (_, at) => [
       ...done(0, "write", at % 10),
       ...done(1, "read", at % 10),

@@ -40,7 +40,7 @@ describe("list-append compared with brute force", () => {
     });
   }
 
-  test("decides for 2,000 histories whether they satisfy snapshot isolation", () => {
+  test("decides for 2,000 histories whether they satisfy snapshot isolation", { tags: ["slow"] }, () => {
     const tally = { valid: 0, invalid: 0, unknown: 0 };
     for (let seed = 1; seed <= 2_000; seed++) {
       const history = randomHistory(lists, seed);

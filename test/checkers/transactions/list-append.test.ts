@@ -246,7 +246,7 @@ describe("list-append checker", () => {
     expect(kindsOf(concurrent(["ry= ay1"], ...Array.from({ length: 39 }, (): Given => ["ry="])))).toEqual([]);
   });
 
-  test("checks 20,000 transactions that all missed one another", () => {
+  test("checks 20,000 transactions that all missed one another", { tags: ["slow"] }, () => {
     const updates = Array.from({ length: 20_000 }, (_, at) =>
       operation(
         at,

@@ -52,7 +52,7 @@ describe("invalid arguments are answered in one line, with valid ones, and exit 
 });
 
 describe("a history", () => {
-  test("is valid, with exit code 0", async () => {
+  test("is valid, with exit code 0", { tags: ["slow"] }, async () => {
     const { code, out, err } = await faultline(`check ${AT}/register.jsonl --model register`);
     expect(err).toBe("");
     expect(steady(out)).toBe(`${AT}/register.jsonl   valid      2 operations, 2 clients, TIME\n`);
@@ -106,7 +106,7 @@ describe("a history", () => {
     }
   });
 
-  test("can be compressed, and read from standard input", async () => {
+  test("can be compressed, and read from standard input", { tags: ["slow"] }, async () => {
     const queue = gzipSync(readFileSync(join(AT, "queue.json")));
     expect((await faultline("check - --model queue", undefined, queue)).code).toBe(0);
     expect((await answer(`check ${AT}/write-skew.edn --model list-append`)).code).toBe(1);
@@ -210,12 +210,16 @@ describe("a history", () => {
     });
   });
 
-  test("may be a table without names of columns, and the output says what they were taken for", async () => {
-    const rows = ["0,invoke,write,5", "0,ok,write,5", "1,invoke,read,", "1,ok,read,5"].join("\n");
-    const { out, code } = await faultline("check - --model register", undefined, rows);
-    expect(out).toContain("no line names the columns, which were taken for: process, type, f, value\n");
-    expect(code).toBe(0);
-  });
+  test(
+    "may be a table without names of columns, and the output says what they were taken for",
+    { tags: ["slow"] },
+    async () => {
+      const rows = ["0,invoke,write,5", "0,ok,write,5", "1,invoke,read,", "1,ok,read,5"].join("\n");
+      const { out, code } = await faultline("check - --model register", undefined, rows);
+      expect(out).toContain("no line names the columns, which were taken for: process, type, f, value\n");
+      expect(code).toBe(0);
+    },
+  );
 
   test("the files of several clients, each judged alone, call for a hint", async () => {
     const files = [0, 1].map((process) => {
@@ -321,7 +325,7 @@ describe("an unusable file is reported with the place of the error", () => {
     expect(code).toBe(254);
   });
 
-  test("a value that the model does not allow", async () => {
+  test("a value that the model does not allow", { tags: ["slow"] }, async () => {
     const input = `{"process":0,"type":"invoke","f":"read"}\n{"process":1,"type":"invoke","f":"cas","value":3}`;
     const { code, err } = await faultline("check - --model cas-register", undefined, input);
     expect(err).toContain("-:2: cas-register: operation 1 (cas): needs a pair [from, to]");
@@ -335,7 +339,7 @@ describe("an unusable file is reported with the place of the error", () => {
     expect(code).toBe(254);
   });
 
-  test("any content is either judged or reported as unusable", async () => {
+  test("any content is either judged or reported as unusable", { tags: ["slow"] }, async () => {
     const entry = fc.record({
       process: fc.oneof(fc.nat(3), fc.constant("nemesis")),
       type: fc.constantFrom("invoke", "ok", "fail", "info"),
@@ -377,7 +381,7 @@ test("a history that needs too much memory stays unknown, and the next one is ju
   expect(code).toBe(2);
 });
 
-test("Ctrl-C stops a check with exit code 130 and says what was done", async () => {
+test("Ctrl-C stops a check with exit code 130 and says what was done", { tags: ["slow"] }, async () => {
   const path = join(folder, "endless.jsonl");
   writeFileSync(path, hard(400));
   const words = `check ${AT}/queue.json ${path} --model queue --steps 1000000000000`;

@@ -55,7 +55,7 @@ describe("faultline start", () => {
     expect(`the title\n${out.text}`.trimEnd().split("\n").length).toBeLessThanOrEqual(36);
   });
 
-  test("offers a command that opens the worst run of a cell", async () => {
+  test("offers a command that opens the worst run of a cell", { tags: ["slow"] }, async () => {
     const [, words = ""] = /npx faultline (replay D4 .*)\n/.exec(started.out) ?? [];
     const { out, err } = await answer(words);
     expect(err).toBe("");
@@ -104,7 +104,7 @@ describe("faultline start", () => {
 });
 
 describe("faultline report", () => {
-  test("writes a page from a saved report, and the same page each time", async () => {
+  test("writes a page from a saved report, and the same page each time", { tags: ["slow"] }, async () => {
     const pages = [join(folder, "one.html"), join(folder, "other.html")];
     for (const page of pages) {
       const { code, out } = await faultline(`report ${json} --out ${page}`);
@@ -131,7 +131,7 @@ describe("faultline report", () => {
 });
 
 describe("faultline why", () => {
-  test("explains every cell, and prints the command to replay it", async () => {
+  test("explains every cell, and prints the command to replay it", { tags: ["slow"] }, async () => {
     for (const metric of ["consistency", ...COLUMN_IDS]) {
       const { code, out } = await answer(`why raft:as-written ${metric} --report ${json}`);
       expect(code, metric).toBe(0);
@@ -172,7 +172,7 @@ function statusFor(address: string, host: string): Promise<number | undefined> {
   });
 }
 
-test("faultline ui serves the page on this machine only, until it is stopped", async () => {
+test("faultline ui serves the page on this machine only, until it is stopped", { tags: ["slow"] }, async () => {
   const launcher = join(import.meta.dirname, "../../../cli/faultline.js");
   const child = spawn(process.execPath, [launcher, "ui", json, "--port", "0"], {
     stdio: ["ignore", "pipe", "inherit"],

@@ -61,7 +61,7 @@ async function compare(
 const flowing = (text: string): string => text.replaceAll(/\s+/g, " ");
 
 describe("faultline compare --system", () => {
-  test("names the design to choose, what the others miss, and the defaults", async () => {
+  test("names the design to choose, what the others miss, and the defaults", { tags: ["slow"] }, async () => {
     const file = systemFile("far.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { writeP99: "60ms" }, } // far`);
     const text = await compare(file);
     expect(text).toContain("Choose raft:read-index: no other design meets all needs.");
@@ -76,7 +76,7 @@ describe("faultline compare --system", () => {
     expect(await compare(file, undefined, "zh-CN")).toContain("选择 raft:read-index：");
   });
 
-  test("says what to choose if only a need that the file leaves open rules it out", async () => {
+  test("says what to choose if only a need that the file leaves open rules it out", { tags: ["slow"] }, async () => {
     const open = await compare(systemFile("open.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`));
     expect(open).toContain("Choose raft:read-index");
     expect(flowing(open)).toContain("sets no limit for write latency, and its default was ignored");
@@ -102,7 +102,7 @@ describe("faultline compare --system", () => {
     }
   });
 
-  test("shows between which values of a field the choice changes", async () => {
+  test("shows between which values of a field the choice changes", { tags: ["slow"] }, async () => {
     const text = await compare(
       systemFile("near.json5", `{ needs: { lost: 0, writeP99: "10ms" } }`),
       "node-node=0.1ms..100ms",
@@ -125,18 +125,22 @@ describe("faultline compare --system", () => {
     expect(text).not.toContain("no design");
   });
 
-  test("takes the load from a trace or from YCSB, apart from what the file says itself", async () => {
-    systemFile("trace.csv", "time,op,key,size\n0,get,a,\n1,set,b,300\n2,get,a,\n4,get,c,\n");
-    const traced = await compare(systemFile("traced.json5", `{ load: { trace: "trace.csv", rate: 70 } }`));
-    expect(traced).toContain("70 operations per second, 75 % of them reads");
-    expect(await compare(systemFile("ycsb.json5", `{ load: { ycsb: "b" } }`))).toContain("95 % of them reads");
-    const { err } = await answer(
-      `compare --system ${systemFile("no.json5", `{ load: { trace: "no.csv", ycsb: "Z" } }`)}`,
-    );
-    expect(err).toContain("2 mistakes");
-    expect(err).toContain('load.ycsb: "Z" is not a workload of YCSB; write one of A, B, C, D, E, F');
-    expect(err).toContain("there is no such file");
-  });
+  test(
+    "takes the load from a trace or from YCSB, apart from what the file says itself",
+    { tags: ["slow"] },
+    async () => {
+      systemFile("trace.csv", "time,op,key,size\n0,get,a,\n1,set,b,300\n2,get,a,\n4,get,c,\n");
+      const traced = await compare(systemFile("traced.json5", `{ load: { trace: "trace.csv", rate: 70 } }`));
+      expect(traced).toContain("70 operations per second, 75 % of them reads");
+      expect(await compare(systemFile("ycsb.json5", `{ load: { ycsb: "b" } }`))).toContain("95 % of them reads");
+      const { err } = await answer(
+        `compare --system ${systemFile("no.json5", `{ load: { trace: "no.csv", ycsb: "Z" } }`)}`,
+      );
+      expect(err).toContain("2 mistakes");
+      expect(err).toContain('load.ycsb: "Z" is not a workload of YCSB; write one of A, B, C, D, E, F');
+      expect(err).toContain("there is no such file");
+    },
+  );
 
   test("takes disks from fio and round trips from ping", () => {
     const percentile = (p50: number, p99: number) => ({ percentile: { "50.000000": p50, "99.000000": p99 } });

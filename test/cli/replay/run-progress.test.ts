@@ -38,14 +38,14 @@ describe("the progress of a replay", () => {
     return err.text.split(CLEAR_LINE);
   }
 
-  test("is shown in a terminal for both of its runs", async () => {
+  test("is shown in a terminal for both of its runs", { tags: ["slow"] }, async () => {
     const lines = await progressOf(true);
     expect(lines).toContainEqual(expect.stringMatching(/^ {2}[\d,]+ events$/));
     expect(lines).toContainEqual(expect.stringMatching(/^ {2}[\d,]+ events of a second run/));
     expect(lines.at(-1)).toBe("");
   });
 
-  test("is not written to a file or pipe", async () => {
+  test("is not written to a file or pipe", { tags: ["slow"] }, async () => {
     expect(await progressOf(false)).toEqual([""]);
   });
 });

@@ -25,7 +25,7 @@ function xmlOf(content: SuiteReport): string {
   return buffer.text;
 }
 
-test("the document is well-formed and matches the schema of Jenkins and Surefire", async () => {
+test("the document is well-formed and matches the schema of Jenkins and Surefire", { tags: ["slow"] }, async () => {
   const schema = readFileSync(join(import.meta.dirname, "junit.xsd"), "utf8");
   const problems = async (contents: string) =>
     (await validateXML({ xml: [{ fileName: "junit.xml", contents }], schema: [schema] })).errors;

@@ -49,11 +49,15 @@ describe("runs that tested nothing", () => {
     expect(JSON.parse(replayed.out)).toMatchObject({ verdict: "unknown", undecided: [reason.replace("of 2", "of 1")] });
   });
 
-  test("do not include those of a scenario made from a saved plan, which runs on the design that was asked for", async () => {
-    const broken = design(`invariants: [{ name: "never", watch: () => ({ check: () => ({ kind: "broken" }) }) }]`);
-    const pasted = scenario(`{ plan: { topology: "single", seed: 7 } }`);
-    expect((await answer(`run ${pasted} --topology ${broken} --seeds 1 --workers 1`)).code).toBe(1);
-  });
+  test(
+    "do not include those of a scenario made from a saved plan, which runs on the design that was asked for",
+    { tags: ["slow"] },
+    async () => {
+      const broken = design(`invariants: [{ name: "never", watch: () => ({ check: () => ({ kind: "broken" }) }) }]`);
+      const pasted = scenario(`{ plan: { topology: "single", seed: 7 } }`);
+      expect((await answer(`run ${pasted} --topology ${broken} --seeds 1 --workers 1`)).code).toBe(1);
+    },
+  );
 });
 
 describe("what cannot run as it reads is refused:", () => {
@@ -127,7 +131,7 @@ describe("what cannot run as it reads is refused:", () => {
   });
 });
 
-test("a module that ends the process does not pass", async () => {
+test("a module that ends the process does not pass", { tags: ["slow"] }, async () => {
   const { code, err } = await faultline(`run register --topology ${written("process.exit(0);")}`);
   expect(err).toContain("process.exit()");
   expect(code).toBe(255);

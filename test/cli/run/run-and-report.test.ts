@@ -86,16 +86,20 @@ describe("a suite", () => {
     expect(timings.entrySeconds).toHaveLength(cases + modes);
   });
 
-  test("leaves an expectation undecided in one shard, which fails the run unless a blob is written", async () => {
-    const alone = await answer("run compaction-race --topology shared-disk:as-written --seeds 4 --shard 1/4");
-    expect(alone.code).toBe(2);
-    expect(alone.out).toContain("undecided · expected: violates SD-2 within 50 seeds");
-    expect(alone.out).toContain(english["problem-one-shard-only"]);
-    const kept = await answer(
-      `run compaction-race --topology shared-disk:as-written --seeds 4 --shard 1/4 --blob ${at("alone.blob")}`,
-    );
-    expect(kept.code).toBe(0);
-  });
+  test(
+    "leaves an expectation undecided in one shard, which fails the run unless a blob is written",
+    { tags: ["slow"] },
+    async () => {
+      const alone = await answer("run compaction-race --topology shared-disk:as-written --seeds 4 --shard 1/4");
+      expect(alone.code).toBe(2);
+      expect(alone.out).toContain("undecided · expected: violates SD-2 within 50 seeds");
+      expect(alone.out).toContain(english["problem-one-shard-only"]);
+      const kept = await answer(
+        `run compaction-race --topology shared-disk:as-written --seeds 4 --shard 1/4 --blob ${at("alone.blob")}`,
+      );
+      expect(kept.code).toBe(0);
+    },
+  );
 
   test(
     "of one scenario is merged under the same title, with the spread of its figures",
@@ -110,7 +114,7 @@ describe("a suite", () => {
     },
   );
 
-  test("is not merged if a shard is missing, duplicate, damaged or from another run", async () => {
+  test("is not merged if a shard is missing, duplicate, damaged or from another run", { tags: ["slow"] }, async () => {
     const merge = async (...names: string[]) => {
       const { code, out, err } = await answer(`merge ${names.map(at).join(" ")} --reporter json=${at("never.json")}`);
       expect([code, out]).toEqual([254, ""]);
@@ -151,7 +155,7 @@ describe("reports", () => {
     expect(readdirSync(at(".")).filter((name) => name.endsWith(".tmp"))).toEqual([]);
   });
 
-  test("are written into new folders", async () => {
+  test("are written into new folders", { tags: ["slow"] }, async () => {
     const { code, out } = await answer(
       `run compaction-race --topology single --seed 1 --reporter json=${at("deep/er/report.json")} ` +
         `--reporter list=${at("list.txt")} --reporter dot`,
@@ -163,7 +167,7 @@ describe("reports", () => {
     expect(readdirSync(at("deep/er"))).toEqual(["report.json"]);
   });
 
-  test.skipIf(!existsSync("/dev/full"))("fail with one line if the disk is full", async () => {
+  test.skipIf(!existsSync("/dev/full"))("fail with one line if the disk is full", { tags: ["slow"] }, async () => {
     const { code, err } = await answer(
       `run compaction-race --topology single --seed 1 --reporter json=/dev/full --reporter json=${at("kept.json")}`,
     );
@@ -173,20 +177,20 @@ describe("reports", () => {
     expect(statSync("/dev/full").isFile()).toBe(false);
   });
 
-  test("of a saved run whose time is up say how to continue it", async () => {
+  test("of a saved run whose time is up say how to continue it", { tags: ["slow"] }, async () => {
     const file = at("timed.run");
     const { err } = await answer(`run compaction-race --topology single --time 1s --workers 1 --resume ${file}`);
     expect(withoutProgress(err)).toBe(`the same command continues it from ${file}\n`);
   });
 
-  test("as JSON are the only output", async () => {
+  test("as JSON are the only output", { tags: ["slow"] }, async () => {
     const { out } = await answer("run compaction-race --topology single --seed 1 --reporter json");
     expect(readSuiteReport(JSON.parse(out)).entries[0]?.counts.verdicts.holds).toBe(1);
   });
 });
 
 describe("a run ends", () => {
-  test("when the time is up", async () => {
+  test("when the time is up", { tags: ["slow"] }, async () => {
     useSteppingClock(5);
     const words = `run compaction-race --topology single --time 0.2s --workers 2 --reporter json=${at("time.json")}`;
     const { code } = await answer(words);
@@ -197,7 +201,7 @@ describe("a run ends", () => {
     expect(timings.seconds).toBeGreaterThanOrEqual(0.2);
   });
 
-  test("at the first unexpected seed with --bail, and names it", async () => {
+  test("at the first unexpected seed with --bail, and names it", { tags: ["slow"] }, async () => {
     const words = `run ${join(FIXTURES, "careless.mjs")} --topology shared-disk:as-written --seeds 1000 --bail --workers 1`;
     const { code, out } = await answer(`${words} --reporter list --reporter json=${at("bail.json")}`);
     expect(code).toBe(1);
@@ -208,7 +212,7 @@ describe("a run ends", () => {
     expect(entries[0]?.unexpected[0]?.fingerprint).toMatch(/^[0-9a-f]{4}( [0-9a-f]{4}){3}$/);
   });
 
-  test("at Ctrl-C, with all reports written and exit code 130", async () => {
+  test("at Ctrl-C, with all reports written and exit code 130", { tags: ["slow"] }, async () => {
     const words = `run --suite ci --seeds 100000 --reporter list --reporter json=${at("interrupted.json")}`;
     const { code, out } = await faultline(words, "build");
     expect(code).toBe(130);
@@ -217,7 +221,7 @@ describe("a run ends", () => {
     expect(read("interrupted.json")).toMatchObject({ ended: "interrupted", verdict: "undecided" });
   });
 
-  test("with exit code 2 after too few seeds", async () => {
+  test("with exit code 2 after too few seeds", { tags: ["slow"] }, async () => {
     const { code, out } = await answer("run compaction-race --topology shared-disk:as-written --seeds 1");
     expect(code).toBe(2);
     expect(out).toContain("too few seeds to decide: 1 of 50");
@@ -225,13 +229,13 @@ describe("a run ends", () => {
 });
 
 describe("a scenario file", () => {
-  test("runs on the given topology", async () => {
+  test("runs on the given topology", { tags: ["slow"] }, async () => {
     const { code, out } = await answer(`run ${join(FIXTURES, "careless.mjs")} --topology single --seeds 3 --workers 1`);
     expect(out).toMatch(/^careless · single · 3 seeds/);
     expect(code).toBe(0);
   });
 
-  test("is part of the replay command if its expectation is missed", async () => {
+  test("is part of the replay command if its expectation is missed", { tags: ["slow"] }, async () => {
     const file = join(FIXTURES, "careless.mjs");
     const { code, out } = await answer(`run ${file} --seeds 2 --workers 1`);
     expect(code).toBe(1);
@@ -260,14 +264,18 @@ describe("a scenario file", () => {
     expect(err).toMatch(/^error: scenario file .*: plan\(\) gave two different plans for seed \d \(limit\): .*\n$/);
   });
 
-  test("whose plans differ in some seeds only is nondeterministic, with exit code 255", async () => {
-    const { code, out } = await answer(
-      `run ${join(FIXTURES, "rarely-drifting.mjs")} --seed-base 5 --seeds 2 --workers 1`,
-    );
-    expect(code).toBe(255);
-    expect(out).toMatch(/nondeterministic: seed \d+ of rarely-drifting/);
-    expect(out).toContain("the scenario draws another plan each time");
-  });
+  test(
+    "whose plans differ in some seeds only is nondeterministic, with exit code 255",
+    { tags: ["slow"] },
+    async () => {
+      const { code, out } = await answer(
+        `run ${join(FIXTURES, "rarely-drifting.mjs")} --seed-base 5 --seeds 2 --workers 1`,
+      );
+      expect(code).toBe(255);
+      expect(out).toMatch(/nondeterministic: seed \d+ of rarely-drifting/);
+      expect(out).toContain("the scenario draws another plan each time");
+    },
+  );
 
   test.each([
     ["missing.mjs", undefined, "there is no such file"],

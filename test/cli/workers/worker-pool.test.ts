@@ -89,13 +89,13 @@ describe("a run that hangs is repeated", () => {
     expect(result).toEqual({ seed: 1, verdict: "holds", attempt: 2 });
   });
 
-  test("and is nondeterministic if it hangs in another event the second time", async () => {
+  test("and is nondeterministic if it hangs in another event the second time", { tags: ["slow"] }, async () => {
     const result = await resultOf(hanging("straying", "attempt === 1 ? 7 : 9"));
     expect(result?.verdict).toBe("failed");
     expect(result?.failure?.message).toBe("hung after 7 events, and after 9 the second time: nondeterministic");
   });
 
-  test("and if it hangs before its first event, drawing the plan is to blame", async () => {
+  test("and if it hangs before its first event, drawing the plan is to blame", { tags: ["slow"] }, async () => {
     const result = await resultOf(hanging("drawing", "0"));
     expect(result?.failure?.message).toBe("endless loop while the plan is drawn or its database is prepared");
   });
@@ -118,7 +118,7 @@ describe("a run that hangs is repeated", () => {
     expect(await outcome).toEqual({ kind: "stopped" });
   });
 
-  test("and no node is blamed if it does not reach that event the third time", async () => {
+  test("and no node is blamed if it does not reach that event the third time", { tags: ["slow"] }, async () => {
     const result = await resultOf(hanging("fleeting", "attempt <= 2 ? 7 : undefined"));
     expect(result?.failure?.message).toMatch(/hung twice after 7 events, and never came so far the third time/);
   });
@@ -155,7 +155,7 @@ test("a worker that started early is the first to work, and gets the trace that 
   expect(other).toBe(thread);
 });
 
-test("if a worker dies or reports an error, only its current seed fails", async () => {
+test("if a worker dies or reports an error, only its current seed fails", { tags: ["slow"] }, async () => {
   const done = `parentPort.postMessage({ type: "result", result: { seed: job.seed } });`;
   const dying = program("dying", `if (job.seed === 2) process.exit(3); ${done}`);
   const failing = program(

@@ -79,10 +79,14 @@ describe("published bugs of storage engines", () => {
   // `faultline crash` explores all workloads to their end.
   const enough = (tried: number): boolean => tried >= 120;
 
-  it.each([...hunts.values()])("finds nothing in the engine without the bug: $kind of $workload", async (each) => {
-    const healthy = { plant: { parts: defaultEngineParts }, hunts: [each] };
-    const { failure, tried } = await hunt(healthy, new NodeDrain(), enough);
-    expect(failure).toBeUndefined();
-    expect(tried).toBeGreaterThan(50);
-  });
+  it.each([...hunts.values()])(
+    "finds nothing in the engine without the bug: $kind of $workload",
+    { tags: ["slow"] },
+    async (each) => {
+      const healthy = { plant: { parts: defaultEngineParts }, hunts: [each] };
+      const { failure, tried } = await hunt(healthy, new NodeDrain(), enough);
+      expect(failure).toBeUndefined();
+      expect(tried).toBeGreaterThan(50);
+    },
+  );
 });

@@ -143,7 +143,7 @@ test("a write that is not slowed down although level 0 is full is caught", () =>
   expect(complaint()).toBeUndefined();
 });
 
-test("a cache without effect is caught", async () => {
+test("a cache without effect is caught", { tags: ["slow"] }, async () => {
   const forgetful = {
     ...defaultEngineParts,
     Table: class extends Table {

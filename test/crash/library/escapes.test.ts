@@ -170,7 +170,7 @@ test("a library that never answers after a crash has failed", { tags: ["slow"] }
   expect(message).toContain("the library failed: it never ends");
 });
 
-test("every run has the same result, though file names are random", async () => {
+test("every run has the same result, though file names are random", { tags: ["slow"] }, async () => {
   const names = new Set<string>();
   const store = storeThat(async (path, text) => {
     const name = `${path}.${Math.random()}`;

@@ -234,7 +234,7 @@ describe("tasks and the end", () => {
     expect(started.incarnation).toBe(2);
   });
 
-  it("by default, prints the error and exits with code 1", async () => {
+  it("by default, prints the error and exits with code 1", { tags: ["slow"] }, async () => {
     const outDir = join(directory, "program");
     await build({
       configFile: false,

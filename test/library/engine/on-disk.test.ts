@@ -125,17 +125,24 @@ describe("onDisk", () => {
   );
 });
 
-it("a large value passes through log, table and compaction in pieces, between small ones", async () => {
-  const folder = temporaryFolder();
-  const large = new Uint8Array(9_000_001).map((_, at) => at % 251);
-  const before = await openDatabase({ ...onDisk(folder), options: { writeBufferBytes: 1 << 25, reserveSpace: false } });
-  await before.write(new WriteBatch().put(bytes("a"), bytes("1")).put(bytes("b"), large).put(bytes("c"), bytes("3")));
-  await before.close();
-  const database = await openDatabase(onDisk(folder));
-  await database.put(bytes("bb"), bytes("2"));
-  await database.compactRange();
-  await database.verify();
-  const values = (await database.iterator().take(5)).map(([, value]) => value);
-  expect(sameBytes(values, [bytes("1"), large, bytes("2"), bytes("3")])).toBe(true);
-  await database.close();
-});
+it(
+  "a large value passes through log, table and compaction in pieces, between small ones",
+  { tags: ["slow"] },
+  async () => {
+    const folder = temporaryFolder();
+    const large = new Uint8Array(9_000_001).map((_, at) => at % 251);
+    const before = await openDatabase({
+      ...onDisk(folder),
+      options: { writeBufferBytes: 1 << 25, reserveSpace: false },
+    });
+    await before.write(new WriteBatch().put(bytes("a"), bytes("1")).put(bytes("b"), large).put(bytes("c"), bytes("3")));
+    await before.close();
+    const database = await openDatabase(onDisk(folder));
+    await database.put(bytes("bb"), bytes("2"));
+    await database.compactRange();
+    await database.verify();
+    const values = (await database.iterator().take(5)).map(([, value]) => value);
+    expect(sameBytes(values, [bytes("1"), large, bytes("2"), bytes("3")])).toBe(true);
+    await database.close();
+  },
+);

@@ -8,8 +8,11 @@ import { failureOf, folderWith, outputOf, script, valueIn } from "./support/prog
 const realOutput = ({ file }: { file: string }): string[] =>
   execFileSync(process.execPath, [file], { encoding: "utf8" }).trimEnd().split("\n");
 
-test("ticks, microtasks, immediates, timers, contexts and the end of a process come in Node's order", async () => {
-  const node = script(`
+test(
+  "ticks, microtasks, immediates, timers, contexts and the end of a process come in Node's order",
+  { tags: ["slow"] },
+  async () => {
+    const node = script(`
     const { log } = console, storage = new (require("node:async_hooks").AsyncLocalStorage)();
     const chain = (n) => (n > 0 ? process.nextTick(() => Promise.resolve().then(() => chain(n - 1))) : log("chain"));
     process.on("uncaughtException", (error, origin) => log(error.message, origin));
@@ -28,14 +31,15 @@ test("ticks, microtasks, immediates, timers, contexts and the end of a process c
       process.nextTick(log, "tick");
       chain(1000);
     }, 1);`);
-  const real = realOutput(node);
-  await simulate({ seeds: 10, nodes: { a: node } }, async (sim) => {
-    await sim.exited("a");
-    expect(sim.output("a")).toEqual(real);
-  });
-});
+    const real = realOutput(node);
+    await simulate({ seeds: 10, nodes: { a: node } }, async (sim) => {
+      await sim.exited("a");
+      expect(sim.output("a")).toEqual(real);
+    });
+  },
+);
 
-test("compression, hashing, blobs and real files give Node's results", async () => {
+test("compression, hashing, blobs and real files give Node's results", { tags: ["slow"] }, async () => {
   const node = script(
     `import { createReadStream, promises as fs, writeSync } from "node:fs";
     import { scrypt } from "node:crypto"; import { promisify } from "node:util"; import zlib from "node:zlib";

@@ -20,22 +20,28 @@ async function survivesFaults(sim: Sim): Promise<void> {
   expect(await get()).toBe(7);
 }
 
-test("a failure names the seed, the one fault that matters, and what happened, and repeats alone", async () => {
-  const options = { nodes: careless() };
-  const { message, seed, cause } = await failureOf(simulate(options, survivesFaults));
-  expect(message).toMatch(/^Seed \d+ fails: expected null to be 7.*\n +at test\/library\/node\/simulate.test.ts:\d+\n/);
-  expect(message).toMatch(/Faults that matter \(1 of 4\):\n +[\d.]+ ms {2}power loss of db\n\n/);
-  expect(message).toMatch(
-    /test → db +PUT \/7\n.*db → test +200 OK 7\n[^]*fault +power loss of db\n[^]*db → test +200 OK null/,
-  );
-  expect(message).toContain(`FAULTLINE_SEED=${seed}`);
-  expect(cause).toHaveProperty("name", "AssertionError");
-  vi.stubEnv("FAULTLINE_SEED", String(seed));
-  const again = await failureOf(simulate({ ...options, seed: seed + 1 }, survivesFaults)).finally(() =>
-    vi.unstubAllEnvs(),
-  );
-  expect(again.message).toBe(message);
-});
+test(
+  "a failure names the seed, the one fault that matters, and what happened, and repeats alone",
+  { tags: ["slow"] },
+  async () => {
+    const options = { nodes: careless() };
+    const { message, seed, cause } = await failureOf(simulate(options, survivesFaults));
+    expect(message).toMatch(
+      /^Seed \d+ fails: expected null to be 7.*\n +at test\/library\/node\/simulate.test.ts:\d+\n/,
+    );
+    expect(message).toMatch(/Faults that matter \(1 of 4\):\n +[\d.]+ ms {2}power loss of db\n\n/);
+    expect(message).toMatch(
+      /test → db +PUT \/7\n.*db → test +200 OK 7\n[^]*fault +power loss of db\n[^]*db → test +200 OK null/,
+    );
+    expect(message).toContain(`FAULTLINE_SEED=${seed}`);
+    expect(cause).toHaveProperty("name", "AssertionError");
+    vi.stubEnv("FAULTLINE_SEED", String(seed));
+    const again = await failureOf(simulate({ ...options, seed: seed + 1 }, survivesFaults)).finally(() =>
+      vi.unstubAllEnvs(),
+    );
+    expect(again.message).toBe(message);
+  },
+);
 
 test("a failure says when it needs no fault, and when the tries were too few to know", async () => {
   const fails = (sim: Sim) => {
@@ -59,13 +65,17 @@ async function staysLinearizable(sim: Sim): Promise<void> {
   sim.check("register");
 }
 
-test("under drawn faults, a model accepts a store that syncs and rejects one that does not", async () => {
-  const { fingerprints, faults } = await simulate({ seeds: 8, nodes: { db: script(REGISTER) } }, staysLinearizable);
-  expect([new Set(fingerprints).size, faults > 16]).toEqual([8, true]);
-  const { message } = await failureOf(simulate({ nodes: careless() }, staysLinearizable));
-  expect(message).toMatch(/breaks the model register\n.*has no valid linearization point/);
-  expect(message).toMatch(/Faults that matter \(1 of \d\):\n.*power loss of db/);
-});
+test(
+  "under drawn faults, a model accepts a store that syncs and rejects one that does not",
+  { tags: ["slow"] },
+  async () => {
+    const { fingerprints, faults } = await simulate({ seeds: 8, nodes: { db: script(REGISTER) } }, staysLinearizable);
+    expect([new Set(fingerprints).size, faults > 16]).toEqual([8, true]);
+    const { message } = await failureOf(simulate({ nodes: careless() }, staysLinearizable));
+    expect(message).toMatch(/breaks the model register\n.*has no valid linearization point/);
+    expect(message).toMatch(/Faults that matter \(1 of \d\):\n.*power loss of db/);
+  },
+);
 
 test("operations get the values and outcomes that the models expect", async () => {
   const refused = () => Promise.reject(new Error("refused"));
@@ -151,7 +161,7 @@ test("under vitest, the signal is that of the test", ({ signal }) => {
   expect(settingsOf({ nodes: {} }, import.meta.filename).signal).toBe(signal);
 });
 
-test("a test that cannot end, or takes too long, fails", async () => {
+test("a test that cannot end, or takes too long, fails", { tags: ["slow"] }, async () => {
   expect((await failureOf(valueIn(() => new Promise(() => undefined)))).message).toContain("will never happen");
   expect((await failureOf(valueIn((sim) => sim.sleep(2000), { timeLimit: 1000 }))).message).toContain(
     "has not ended after 1000",

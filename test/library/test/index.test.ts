@@ -27,7 +27,7 @@ describe("assertHolds", () => {
     await expect(assertHolds(scenario, { topology: { ...single }, seeds: 3 })).resolves.toBeUndefined();
   });
 
-  test("shrinks a failure, tells its story, and names a command that replays it", async () => {
+  test("shrinks a failure, tells its story, and names a command that replays it", { tags: ["slow"] }, async () => {
     const cases = join(folder, "named");
     const message = await messageOf(assertHolds("register", { topology: "raft:as-written", cases, tries: 60 }));
     const [, from, to] = /shrunk from (\d+) operations and faults to (\d+)/.exec(message);
@@ -38,19 +38,23 @@ describe("assertHolds", () => {
     expect(replayed.out).toContain(why);
   });
 
-  test("finds the file of a design that the test has imported, and asks for that of any other", async () => {
-    const cases = join(folder, "own");
-    const message = await messageOf(assertHolds({}, { topology: forgetful, cases }));
-    expect(message).toContain("but no node ever stored it");
-    expect(message).toMatch(/✘ .*, which (this mode promised|breaks a promise)/);
-    expect(message).not.toContain("--topology");
-    const saved = parseCase(JSON.parse(readFileSync(join(cases, readdirSync(cases)[0]), "utf8")));
-    expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");
-    const copy = { ...forgetful };
-    expect(await messageOf(assertHolds({}, { topology: copy, cases, tries: 0 }))).toMatch(
-      /--topology FILE-OF-YOUR-DESIGN$/,
-    );
-  });
+  test(
+    "finds the file of a design that the test has imported, and asks for that of any other",
+    { tags: ["slow"] },
+    async () => {
+      const cases = join(folder, "own");
+      const message = await messageOf(assertHolds({}, { topology: forgetful, cases }));
+      expect(message).toContain("but no node ever stored it");
+      expect(message).toMatch(/✘ .*, which (this mode promised|breaks a promise)/);
+      expect(message).not.toContain("--topology");
+      const saved = parseCase(JSON.parse(readFileSync(join(cases, readdirSync(cases)[0]), "utf8")));
+      expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");
+      const copy = { ...forgetful };
+      expect(await messageOf(assertHolds({}, { topology: copy, cases, tries: 0 }))).toMatch(
+        /--topology FILE-OF-YOUR-DESIGN$/,
+      );
+    },
+  );
 
   test("still tells the story if the plan cannot be saved", async () => {
     const cases = join(folder, "file");
@@ -80,7 +84,7 @@ describe("runPlan", () => {
   const holds = async (plan: Parameters<typeof runPlan>[0]): Promise<boolean> =>
     (await runPlan(plan)).verdict === "holds";
 
-  test("gives the verdict and the fingerprint that the command line gives", async () => {
+  test("gives the verdict and the fingerprint that the command line gives", { tags: ["slow"] }, async () => {
     const [plan] = fc.sample(planArbitrary({}, "single"), 1);
     const { verdict, fingerprint } = await runPlan(JSON.parse(JSON.stringify(plan)) as typeof plan);
     const file = join(folder, "plan.json");
@@ -95,7 +99,7 @@ describe("runPlan", () => {
     ).resolves.toBeUndefined();
   });
 
-  test("makes fast-check shrink to a plan that still fails, and print its story", async () => {
+  test("makes fast-check shrink to a plan that still fails, and print its story", { tags: ["slow"] }, async () => {
     const cases = join(folder, "property");
     const message = await messageOf(fc.assert(fc.asyncProperty(planArbitrary({}, forgetful, { cases }), holds)));
     expect(message).toMatch(/Why: [^]*Replay it: npx faultline replay /);
@@ -127,19 +131,23 @@ describe("runPlan", () => {
     },
   );
 
-  test("tells the story when fast-check repeats a counterexample, and the finding if it is interrupted", async () => {
-    const plans = planArbitrary({}, forgetful, { cases: join(folder, "limited") });
-    const interrupted = await fc.check(fc.asyncProperty(fc.limitShrink(plans, 8), holds), { seed: 1 });
-    expect(interrupted.numShrinks).toBeGreaterThan(0);
-    const brief = fc.defaultReportMessage(interrupted);
-    expect(brief).not.toContain("Why: ");
-    const { findings, fingerprint } = await runPlan({ ...interrupted.counterexample[0] });
-    expect(brief).toContain(findings[0].text);
-    const [, file] = /Replay it: npx faultline replay (\S+)/.exec(brief);
-    expect(JSON.parse(readFileSync(String(file), "utf8"))).toMatchObject({ fingerprint });
-    const again = { seed: 1, path: interrupted.counterexamplePath, endOnFailure: true };
-    expect(await messageOf(fc.assert(fc.asyncProperty(plans, holds), again))).toContain("Why: ");
-  });
+  test(
+    "tells the story when fast-check repeats a counterexample, and the finding if it is interrupted",
+    { tags: ["slow"] },
+    async () => {
+      const plans = planArbitrary({}, forgetful, { cases: join(folder, "limited") });
+      const interrupted = await fc.check(fc.asyncProperty(fc.limitShrink(plans, 8), holds), { seed: 1 });
+      expect(interrupted.numShrinks).toBeGreaterThan(0);
+      const brief = fc.defaultReportMessage(interrupted);
+      expect(brief).not.toContain("Why: ");
+      const { findings, fingerprint } = await runPlan({ ...interrupted.counterexample[0] });
+      expect(brief).toContain(findings[0].text);
+      const [, file] = /Replay it: npx faultline replay (\S+)/.exec(brief);
+      expect(JSON.parse(readFileSync(String(file), "utf8"))).toMatchObject({ fingerprint });
+      const again = { seed: 1, path: interrupted.counterexamplePath, endOnFailure: true };
+      expect(await messageOf(fc.assert(fc.asyncProperty(plans, holds), again))).toContain("Why: ");
+    },
+  );
 
   test("does not say that a plan holds in which nothing succeeded", async () => {
     const [plan] = fc.sample(planArbitrary({}, "single"), 1);

@@ -31,7 +31,7 @@ test("a write that a failover loses is reported at once, although the mode allow
   expect(verdict?.all("a")[0]?.attributes.get("href")).toContain("finding=lost-writes");
 });
 
-test("the same failover is safe if the primary waits for a replica", async () => {
+test("the same failover is safe if the primary waits for a replica", { tags: ["slow"] }, async () => {
   const verdict = await verdictAfter("wal-stream:semi", FAILOVER);
   expect(verdict?.all("h2")[0]?.text).toBe("✔ Safe so far");
 });

@@ -32,7 +32,7 @@ describe.each(RUNS)("the film of %s on %s, seed %i", (scenario, topology, seed) 
     }
   });
 
-  test("is recorded without changing the run", async () => {
+  test("is recorded without changing the run", { tags: ["slow"] }, async () => {
     const plain = await outcomeOf(scenario, topology, seed, "verdict");
     const watched = await outcomeOf(scenario, topology, seed, "recording");
     expect([watched.fingerprint, watched.verdict]).toEqual([plain.fingerprint, plain.verdict]);
@@ -60,7 +60,7 @@ test("a link is drawn as cut exactly while a partition drops what is sent over i
   expect(film.at(dropped[0]?.index ?? 0).sides.map(({ length }) => length)).toEqual([2, 3]);
 });
 
-test("a node without power has nothing in memory, and keeps its log", async () => {
+test("a node without power has nothing in memory, and keeps its log", { tags: ["slow"] }, async () => {
   const recording = await recorded("failover", "wal-stream:async", 1);
   const film = new Film(recording);
   const { host = "", index = 0 } = recording.records.find(({ data }) => data.kind === "host-lost-power") ?? {};
@@ -72,23 +72,27 @@ test("a node without power has nothing in memory, and keeps its log", async () =
   expect(film.at(index).nodes.find((node) => node.host === host)?.power).toBe("off");
 });
 
-test("entries that only the old primary has are stranded once another has taken over, and only then", async () => {
-  const recording = await recorded("returning-primary", "wal-stream:async", 1);
-  const film = new Film(recording);
-  const takeover = recording.records.findLast(({ data }) => data.kind === "became-primary");
-  const gone = (moment: number): number[] =>
-    film
-      .at(moment)
-      .nodes.flatMap(({ stores }) => stores[0]?.log ?? [])
-      .filter(({ state }) => state === "stranded")
-      .map(({ index }) => index);
-  const { index = 0, data } = takeover ?? {};
-  expect(gone(film.index.startOfStep(index) - 1)).toEqual([]);
-  expect(gone(index).length).toBeGreaterThan(0);
-  expect(Math.min(...gone(index))).toBeGreaterThan(Number(data?.["after"]));
-});
+test(
+  "entries that only the old primary has are stranded once another has taken over, and only then",
+  { tags: ["slow"] },
+  async () => {
+    const recording = await recorded("returning-primary", "wal-stream:async", 1);
+    const film = new Film(recording);
+    const takeover = recording.records.findLast(({ data }) => data.kind === "became-primary");
+    const gone = (moment: number): number[] =>
+      film
+        .at(moment)
+        .nodes.flatMap(({ stores }) => stores[0]?.log ?? [])
+        .filter(({ state }) => state === "stranded")
+        .map(({ index }) => index);
+    const { index = 0, data } = takeover ?? {};
+    expect(gone(film.index.startOfStep(index) - 1)).toEqual([]);
+    expect(gone(index).length).toBeGreaterThan(0);
+    expect(Math.min(...gone(index))).toBeGreaterThan(Number(data?.["after"]));
+  },
+);
 
-test("the cells of Raft's log are committed as far as the node says", async () => {
+test("the cells of Raft's log are committed as far as the node says", { tags: ["slow"] }, async () => {
   const recording = await recorded("register", "raft:read-index", 1);
   const film = new Film(recording);
   const states = recording.states.filter(
@@ -154,12 +158,16 @@ test("no entry that Raft has committed is ever drawn as stranded", { tags: ["slo
   expect(gone).toBeGreaterThan(0);
 });
 
-test("a value is old from the acknowledgement of a later write on, whatever is written afterwards", async () => {
-  const recording = await recorded("failover", "wal-stream:full:as-written", 3);
-  const { keys = [], steps = [] } = recording.story ?? {};
-  const read = recording.records[steps.find(({ wrong }) => wrong)?.record ?? 0];
-  const film = new Film(recording, { keys });
-  const valueAt = (moment = 0): unknown => storesOf(film.at(moment), String(read?.data["node"]))[0]?.values[0];
-  expect(valueAt(steps[0]?.record)).toMatchObject({ value: null, outdated: false });
-  expect(valueAt(read?.index)).toMatchObject({ value: null, outdated: true });
-});
+test(
+  "a value is old from the acknowledgement of a later write on, whatever is written afterwards",
+  { tags: ["slow"] },
+  async () => {
+    const recording = await recorded("failover", "wal-stream:full:as-written", 3);
+    const { keys = [], steps = [] } = recording.story ?? {};
+    const read = recording.records[steps.find(({ wrong }) => wrong)?.record ?? 0];
+    const film = new Film(recording, { keys });
+    const valueAt = (moment = 0): unknown => storesOf(film.at(moment), String(read?.data["node"]))[0]?.values[0];
+    expect(valueAt(steps[0]?.record)).toMatchObject({ value: null, outdated: false });
+    expect(valueAt(read?.index)).toMatchObject({ value: null, outdated: true });
+  },
+);

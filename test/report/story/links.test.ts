@@ -53,15 +53,23 @@ describe("the evidence of a claim", () => {
   const claims = documentClaims({ claims: [] }).flatMap(({ items }) => items.map(({ claim }) => claim));
   const named = claims.flatMap(({ observations }) => observations.filter((each) => evidenceShows(each) !== undefined));
 
-  test("for stale reads names what both a stale read and a lost write show, because it may open either", async () => {
-    const observation = claims.find(({ id }) => id === "Q3-2")?.observations[1] as JudgedObservation;
-    const { scenario, topology, figure } = observation;
-    expect(evidenceCommand(observation)).toMatch(/ --finding stale-reads$/);
-    expect(evidenceTitle(observation, "en")).toContain("a read that misses an acknowledged write");
-    const { story, report } = await told(planOf(scenario, topology, figure.seed), evidenceShows(observation));
-    expect(story).toMatchObject({ finding: undefined, harm: { harm: "lost-writes", allowed: true }, explained: true });
-    expect(report.metrics.find(({ name }) => name === "stale-reads").values.max).toBeGreaterThan(0);
-  });
+  test(
+    "for stale reads names what both a stale read and a lost write show, because it may open either",
+    { tags: ["slow"] },
+    async () => {
+      const observation = claims.find(({ id }) => id === "Q3-2")?.observations[1] as JudgedObservation;
+      const { scenario, topology, figure } = observation;
+      expect(evidenceCommand(observation)).toMatch(/ --finding stale-reads$/);
+      expect(evidenceTitle(observation, "en")).toContain("a read that misses an acknowledged write");
+      const { story, report } = await told(planOf(scenario, topology, figure.seed), evidenceShows(observation));
+      expect(story).toMatchObject({
+        finding: undefined,
+        harm: { harm: "lost-writes", allowed: true },
+        explained: true,
+      });
+      expect(report.metrics.find(({ name }) => name === "stale-reads").values.max).toBeGreaterThan(0);
+    },
+  );
 
   test("for a low share of stale reads is its best run, so the link promises no harm", () => {
     const observation = claims

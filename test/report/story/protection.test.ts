@@ -34,7 +34,7 @@ test("a replica whose disk was wiped lacks a write although it had applied it", 
   expect(text).toMatch(/node-2: disk wiped[^]*the data of node-2 lacked it/);
 });
 
-test("a run with allowed harm is told by that harm, and never as safe", async () => {
+test("a run with allowed harm is told by that harm, and never as safe", { tags: ["slow"] }, async () => {
   const { story, text } = await told(planOf("hazard-crash", "wal-stream:async", 1), null);
   expect(story).toMatchObject({ safe: false, finding: undefined, harm: { harm: "lost-writes", allowed: true } });
   expect(text).toMatch(/write (k\d+) = (\S+) ✔ by node-\d[^]*loses power[^]*, without \1 = \2[^]*read \1 → nothing/);

@@ -13,19 +13,23 @@ const kindsOf = ({ story, trace }: Awaited<ReturnType<typeof told>>): string[] =
   story.steps.map(({ record }) => trace.records[record].data.kind);
 
 describe("a value that is wrong", () => {
-  test("was acknowledged before it was committed, so no lagging node is to blame", async () => {
+  test("was acknowledged before it was committed, so no lagging node is to blame", { tags: ["slow"] }, async () => {
     const { story, text } = await told(planOf("failover", "raft:as-written", 1));
     expect(story.why).toMatchObject({ id: "story-why-not-committed", params: { writer: "node-1", entry: 12 } });
     expect(text).toContain("reading from the leader would not have helped");
     expect(story.remedy).toMatchObject({ topology: "raft:read-index", holds: true });
   });
 
-  test("came from a replica that had not applied the write yet; the write that it returned is shown too", async () => {
-    const { story, text } = await told(planOf("failover", "wal-stream:full:as-written", 2));
-    expect(story.why.id).toBe("story-why-lagged");
-    const [, returned] = /read k00 → (\S+) from/.exec(text);
-    expect(text).toContain(`write k00 = ${returned} ✔`);
-  });
+  test(
+    "came from a replica that had not applied the write yet; the write that it returned is shown too",
+    { tags: ["slow"] },
+    async () => {
+      const { story, text } = await told(planOf("failover", "wal-stream:full:as-written", 2));
+      expect(story.why.id).toBe("story-why-lagged");
+      const [, returned] = /read k00 → (\S+) from/.exec(text);
+      expect(text).toContain(`write k00 = ${returned} ✔`);
+    },
+  );
 
   test(
     "came from a node that had the change in another group, so it is not said to lack it",
@@ -36,43 +40,51 @@ describe("a value that is wrong", () => {
     },
   );
 
-  test("was lost when the writer's disk was wiped, and not again when it got a copy", async () => {
+  test("was lost when the writer's disk was wiped, and not again when it got a copy", { tags: ["slow"] }, async () => {
     const { text } = await told(planOf("hard-failover", "wal-stream:async", 3), "lost-writes");
     expect(text.match(/node-1: disk wiped/g)).toHaveLength(1);
     expect(text).not.toContain("replaces its data with a copy");
   });
 
-  test("came from a replica of a shard that a partition had cut off, and every machine has a column", async () => {
-    const { story, text } = await told(planOf("failover", "sharded:as-written", 1));
-    expect(story.why.id).toBe("story-why-lagged");
-    expect(text).toMatch(/AppendEntries .* is lost/);
-    expect(story.machines).toEqual(expect.arrayContaining(["node-3", "node-5"]));
-  });
+  test(
+    "came from a replica of a shard that a partition had cut off, and every machine has a column",
+    { tags: ["slow"] },
+    async () => {
+      const { story, text } = await told(planOf("failover", "sharded:as-written", 1));
+      expect(story.why.id).toBe("story-why-lagged");
+      expect(text).toMatch(/AppendEntries .* is lost/);
+      expect(story.machines).toEqual(expect.arrayContaining(["node-3", "node-5"]));
+    },
+  );
 
-  test("came from a replica that had opened a copy of the data, but still answered from its own", async () => {
-    const { story, trace } = await told(planOf("hazard-manifest", "wal-stream:async", 1), "stale-reads");
-    expect(story.why.id).toBe("story-why-lagged");
-    const [read, copied] = story.steps.slice(-2);
-    expect(copied.message.id).toBe("story-copied");
-    const opened = trace.records.findLast(
-      ({ host, index, data }) => host === copied.hosts[0] && index < read.record && data.kind === "database-opened",
-    );
-    expect(opened.data["database"]).toBe(trace.records[copied.record].data["database"]);
-  });
+  test(
+    "came from a replica that had opened a copy of the data, but still answered from its own",
+    { tags: ["slow"] },
+    async () => {
+      const { story, trace } = await told(planOf("hazard-manifest", "wal-stream:async", 1), "stale-reads");
+      expect(story.why.id).toBe("story-why-lagged");
+      const [read, copied] = story.steps.slice(-2);
+      expect(copied.message.id).toBe("story-copied");
+      const opened = trace.records.findLast(
+        ({ host, index, data }) => host === copied.hosts[0] && index < read.record && data.kind === "database-opened",
+      );
+      expect(opened.data["database"]).toBe(trace.records[copied.record].data["database"]);
+    },
+  );
 
-  test("was left behind when a replica without it was promoted", async () => {
+  test("was left behind when a replica without it was promoted", { tags: ["slow"] }, async () => {
     const found = await firstTold("stale-promotion", "wal-stream:semi:as-written", "lost-write");
     expect(found.story.why).toMatchObject({ id: "story-why-left-behind", params: { successor: "node-2" } });
     expect(found.story.remedy).toMatchObject({ message: { id: "story-remedy-promote-most-advanced" }, holds: true });
     expect(kindsOf(found)).toEqual(expect.arrayContaining(["key-stored", "client-answered", "epoch-began"]));
   });
 
-  test("was never applied, because the next leader did not have the entry", async () => {
+  test("was never applied, because the next leader did not have the entry", { tags: ["slow"] }, async () => {
     const { story } = await firstTold("early-answers", "raft:as-written", "lost-write");
     expect(story.why.id).toBe("story-why-never-applied");
   });
 
-  test("came from a leader that had been replaced", async () => {
+  test("came from a leader that had been replaced", { tags: ["slow"] }, async () => {
     const { story } = await firstTold("returning-leader", "raft:read-index+RF-11", "nonlinearizable");
     expect(story.why.id).toBe("story-why-former-leader");
   });
@@ -117,7 +129,7 @@ describe("replicas that differ", () => {
 });
 
 describe("a broken invariant", () => {
-  test("is told by the field that changed and the message that changed it", async () => {
+  test("is told by the field that changed and the message that changed it", { tags: ["slow"] }, async () => {
     const { text } = await firstTold("raft-chaos", "raft:read-index+RF-2", "invariant-broken");
     expect(text).toMatch(/on RequestVote term \d+ from \S+: .*vote/);
     expect(text).toMatch(/It broke in this step of node-\d, on AppendEntries .*vote node-\d → –/);
@@ -157,7 +169,7 @@ test(
   },
 );
 
-test("a vanished table is that of the client's own read, and was deleted before it", async () => {
+test("a vanished table is that of the client's own read, and was deleted before it", { tags: ["slow"] }, async () => {
   const { story, trace, report } = await firstTold("compaction-race", "shared-disk:as-written", "table-vanished");
   const records: TraceRecord[] = story.steps.map(({ record }) => trace.records[record]);
   const failed = records[story.steps.findIndex(({ wrong }) => wrong)];
@@ -165,18 +177,22 @@ test("a vanished table is that of the client's own read, and was deleted before 
   expect(trace.causalPast(failed.event)).toContain(records.find(({ data }) => data.kind === "file-unlinked").event);
 });
 
-test("the check of stories notices a wrong value, a wrong position and a missing column", async () => {
-  const plan = planOf("failover", "raft:as-written", 1);
-  const { story, report, trace } = await told(plan);
-  const run = { topology: topologyOf(plan), plan, report, trace };
-  const changed = (message: Message, params: Message["params"]) => ({
-    ...message,
-    params: { ...message.params, ...params },
-  });
-  const steps = story.steps.map((step) => ({ ...step, message: changed(step.message, { value: "other-1" }) }));
-  expect(await untruths({ ...story, steps }, run)).toEqual([expect.stringContaining("stores k00 = other-1")]);
-  expect(await untruths({ ...story, why: changed(story.why, { commit: 3 }) }, run)).toHaveLength(1);
-  expect(await untruths({ ...story, machines: story.machines.slice(1) }, run)).toContainEqual(
-    expect.stringContaining("has no column"),
-  );
-});
+test(
+  "the check of stories notices a wrong value, a wrong position and a missing column",
+  { tags: ["slow"] },
+  async () => {
+    const plan = planOf("failover", "raft:as-written", 1);
+    const { story, report, trace } = await told(plan);
+    const run = { topology: topologyOf(plan), plan, report, trace };
+    const changed = (message: Message, params: Message["params"]) => ({
+      ...message,
+      params: { ...message.params, ...params },
+    });
+    const steps = story.steps.map((step) => ({ ...step, message: changed(step.message, { value: "other-1" }) }));
+    expect(await untruths({ ...story, steps }, run)).toEqual([expect.stringContaining("stores k00 = other-1")]);
+    expect(await untruths({ ...story, why: changed(story.why, { commit: 3 }) }, run)).toHaveLength(1);
+    expect(await untruths({ ...story, machines: story.machines.slice(1) }, run)).toContainEqual(
+      expect.stringContaining("has no column"),
+    );
+  },
+);

@@ -45,6 +45,7 @@ describe("a node that is restored from a snapshot loses an acknowledged write, w
 
 test.each(["single", "wal-stream:semi", "raft:read-index", "sharded:read-index"])(
   "%s meets it only in an unbounded plan, and then invents no value",
+  { tags: ["slow"] },
   async (id) => {
     const steps = Array.from({ length: 30 }, (_, round) => [write("k", `v${round}`), read("k")]).flat();
     const plan = planOf([clientDoing("client", steps)], {

@@ -369,40 +369,44 @@ describe("a run", () => {
     expect(report.failure?.message).toMatch(/^client writer crashed \(main\): RangeError: a timer takes whole/);
   });
 
-  test("of the baseline keeps its promises although its node is killed and loses power again and again", async () => {
-    let struck = 0;
-    for (let seed = 1; seed <= 25; seed++) {
-      const plan = drawPlan(scenario, "single", seed);
-      const observed = new ObservedTrace(["version-installed", "get-failed"]);
-      const {
-        simulation,
-        cluster,
-        operations,
-        finished: done,
-      } = buildWorld(topologyOf(plan), plan, { trace: observed });
-      const random = new NamedStream(`${seed}/strikes`);
-      const [machine] = cluster.machines.values();
-      for (let strike = 0; strike < 6; strike++) {
-        simulation.at(random.between(50, 1500) * MILLISECOND, () => {
-          struck++;
-          if (random.chance(1, 2)) machine?.kill();
-          else machine?.powerLoss();
-          machine?.restart();
+  test(
+    "of the baseline keeps its promises although its node is killed and loses power again and again",
+    { tags: ["slow"] },
+    async () => {
+      let struck = 0;
+      for (let seed = 1; seed <= 25; seed++) {
+        const plan = drawPlan(scenario, "single", seed);
+        const observed = new ObservedTrace(["version-installed", "get-failed"]);
+        const {
+          simulation,
+          cluster,
+          operations,
+          finished: done,
+        } = buildWorld(topologyOf(plan), plan, { trace: observed });
+        const random = new NamedStream(`${seed}/strikes`);
+        const [machine] = cluster.machines.values();
+        for (let strike = 0; strike < 6; strike++) {
+          simulation.at(random.between(50, 1500) * MILLISECOND, () => {
+            struck++;
+            if (random.chance(1, 2)) machine?.kill();
+            else machine?.powerLoss();
+            machine?.restart();
+          });
+        }
+        const result = await simulation.run({ drain: new NodeDrain(), until: done, deadline: 300 * SECOND });
+        expect(result.failure).toBeUndefined();
+        const { crashes, time } = result;
+        const { topology } = cluster;
+        const finished = result.end === "done";
+        const evidence = { operations, crashes, time, limit: plan.limit, clientsFinished: finished, finished };
+        expect({ seed, findings: judged([], observed.records, topology, evidence) }).toEqual({
+          seed,
+          findings: [],
         });
       }
-      const result = await simulation.run({ drain: new NodeDrain(), until: done, deadline: 300 * SECOND });
-      expect(result.failure).toBeUndefined();
-      const { crashes, time } = result;
-      const { topology } = cluster;
-      const finished = result.end === "done";
-      const evidence = { operations, crashes, time, limit: plan.limit, clientsFinished: finished, finished };
-      expect({ seed, findings: judged([], observed.records, topology, evidence) }).toEqual({
-        seed,
-        findings: [],
-      });
-    }
-    expect(struck).toBeGreaterThan(50);
-  });
+      expect(struck).toBeGreaterThan(50);
+    },
+  );
 });
 
 test("a read that is older than its position misleads sessions, whoever reads", () => {

@@ -104,15 +104,19 @@ describe("a load on a node", () => {
 });
 
 describe("a load on a replicated design", () => {
-  test.each(["wal-stream:semi", "raft:read-index", "shared-disk:careful", "sharded:read-index"])("%s", async (id) => {
-    const cluster = { replicas: 2, engine: {} };
-    const { verdict, failure, findings, metrics } = await runOn(
-      topologyNamed(id) as Topology,
-      loaded({}, { cluster, network: "rack", disks: { local: "nvme", shared: "network" } }),
-    );
-    expect({ verdict, failure, findings }).toEqual({ verdict: "holds", failure: undefined, findings: [] });
-    expect(metrics.map(({ name }) => name)).toContain("load-answered");
-  });
+  test.each(["wal-stream:semi", "raft:read-index", "shared-disk:careful", "sharded:read-index"])(
+    "%s",
+    { tags: ["slow"] },
+    async (id) => {
+      const cluster = { replicas: 2, engine: {} };
+      const { verdict, failure, findings, metrics } = await runOn(
+        topologyNamed(id) as Topology,
+        loaded({}, { cluster, network: "rack", disks: { local: "nvme", shared: "network" } }),
+      );
+      expect({ verdict, failure, findings }).toEqual({ verdict: "holds", failure: undefined, findings: [] });
+      expect(metrics.map(({ name }) => name)).toContain("load-answered");
+    },
+  );
 
   test("keeps all writes if the leader loses power", async () => {
     const report = await runOn(

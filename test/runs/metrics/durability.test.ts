@@ -4,7 +4,7 @@ import type { MeasuredRun } from "../../../runs/metrics/metric.ts";
 import { OperationLog } from "../../../runs/operation-log.ts";
 import type { PlannedOperation } from "../../../runs/plan.ts";
 
-test("a run can lose more writes than a call can have arguments", () => {
+test("a run can lose more writes than a call can have arguments", { tags: ["slow"] }, () => {
   const COUNT = 150_000;
   let now = 0;
   const log = new OperationLog(() => now);

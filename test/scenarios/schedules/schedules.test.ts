@@ -79,7 +79,7 @@ test(
   },
 );
 
-test("after a long outage, a node fails again before it is repaired", async () => {
+test("after a long outage, a node fails again before it is repaired", { tags: ["slow"] }, async () => {
   const shows: Shows = ({ faults }) =>
     faults.some(({ planned, fate }) => planned.moment !== undefined && fate === "fired");
   expect(await soonShows(partialOutage, "wal-stream:semi", "resync", shows)).toBe(true);
@@ -98,7 +98,7 @@ test("an idle client asks a replaced primary about a value that only its success
   expect(await soonShows(idleClients, "wal-stream:semi", "promote", shows)).toBe(true);
 });
 
-test("an idle client uses a range that has moved", async () => {
+test("an idle client uses a range that has moved", { tags: ["slow"] }, async () => {
   const shows: Shows = ({ events }) =>
     events("client-answered").some(
       ({ host, time }) =>
@@ -108,7 +108,7 @@ test("an idle client uses a range that has moved", async () => {
   expect(await soonShows(idleClients, "sharded:lease", "move-shard", shows)).toBe(true);
 });
 
-test("a coordinator resumes a move that its successor has taken up and not finished", async () => {
+test("a coordinator resumes a move that its successor has taken up and not finished", { tags: ["slow"] }, async () => {
   const shows: Shows = ({ events, struck }) =>
     struck("pause").some((pause) =>
       events("shard-change-began")
@@ -137,7 +137,7 @@ test("two slow operators take turns at the steps of one upgrade", async () => {
   expect(await soonShows(stretchedProcedure, "upgrade:semi", "upgrade-to-raft", shows)).toBe(true);
 });
 
-test("a replica is promoted between two steps of an upgrade", async () => {
+test("a replica is promoted between two steps of an upgrade", { tags: ["slow"] }, async () => {
   const shows: Shows = ({ events }) => {
     const [[frozen], [converted]] = [events("node-frozen"), events("protocol-changed")];
     return events("became-primary").some(during({ from: frozen?.time, to: converted?.time }));
@@ -174,7 +174,7 @@ test.each([
   ["raft:read-index", "disk-stall", "became-leader"],
   ["wal-stream:semi", "disk-stall", "became-primary"],
   ["shared-disk:careful", "late-packets", "epoch-claimed"],
-])("on %s, a call that %s holds back outlasts a takeover", async (topology, kind, takeover) => {
+])("on %s, a call that %s holds back outlasts a takeover", { tags: ["slow"] }, async (topology, kind, takeover) => {
   const shows: Shows = ({ faults, events }) =>
     faults.some(({ planned: { fault, lasts }, fate, strike }) => {
       if (fault.kind !== kind || fate !== "fired" || !strike.primary) return false;

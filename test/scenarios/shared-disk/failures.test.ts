@@ -40,7 +40,7 @@ describe("availability after failures", () => {
     },
   );
 
-  test("without the disk, the primary answers reads only from memory", async () => {
+  test("without the disk, the primary answers reads only from memory", { tags: ["slow"] }, async () => {
     const recent = await outcomeOf("disk-lost-primary-read", AS_WRITTEN, [1, 2]);
     expect(recent.of("read-availability-in-faults")).toBeGreaterThan(0);
     expect(recent.of("write-availability-in-faults")).toBe(0);

@@ -74,7 +74,7 @@ test("a table can be opened until it is deleted", { tags: ["slow"] }, async () =
   }
 });
 
-test("a replica waits for the rest of an incomplete edit, and then reads it (SD-4)", async () => {
+test("a replica waits for the rest of an incomplete edit, and then reads it (SD-4)", { tags: ["slow"] }, async () => {
   const shown = await shownBy("torn-manifest", AS_WRITTEN);
   expectTold(shown, "explain-torn-edit");
   expect(linesOf(shown)).toEqual([
@@ -90,7 +90,7 @@ test.each([
   ["invisible-memtable", `${AS_WRITTEN}+wal-tailing`, "SD-7", /^explain-unproven-log$/],
   ["reader-cache", `${AS_WRITTEN}+unsynced-tailing`, "SD-9", /^explain-cached-log$/],
   ["writer-cache", `${AS_WRITTEN}+unsynced-tailing+unsynced-writes`, "SD-9", /^explain-unwritten-log$/],
-])("%s on %s explains why the write was invisible", async (name, topology, claim, id) => {
+])("%s on %s explains why the write was invisible", { tags: ["slow"] }, async (name, topology, claim, id) => {
   const shown = await shownBy(name, topology, "unflushed-read");
   expect(shown.why.id).toMatch(id);
   expect(shown.claim).toBe(claim);

@@ -19,7 +19,7 @@ test.each([
 test.each([
   ["a node whose disk is full answers the request for a promise", blackouts, 20_261_225_154],
   ["resync does not take an earlier copy for its own", renewedReplicas, 20_261_225_139],
-])("%s", async (_what, scenario, seed) => {
+])("%s", { tags: ["slow"] }, async (_what, scenario, seed) => {
   const plan = drawPlan(scenario, "wal-stream:semi", seed);
   expect(await runPlan(plan, { drain: new NodeDrain() })).toMatchObject({ verdict: "holds", findings: [] });
 });

@@ -55,7 +55,7 @@ describe("Zipfian table", () => {
     },
   );
 
-  test("draws the same ranks in every JavaScript engine", () => {
+  test("draws the same ranks in every JavaScript engine", { tags: ["slow"] }, () => {
     const random = new NamedStream("golden");
     const drawn = (table: ZipfianTable) => Array.from({ length: 24 }, () => table.draw(random)).join(" ");
     expect(drawn(new ZipfianTable(1000))).toBe("5 562 17 0 3 3 148 84 127 145 4 58 221 3 65 133 10 0 6 108 9 212 1 0");

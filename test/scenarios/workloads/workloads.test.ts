@@ -183,7 +183,7 @@ describe.each([
     }
   });
 
-  test("a set returns all acknowledged elements, and never loses one between reads", async () => {
+  test("a set returns all acknowledged elements, and never loses one between reads", { tags: ["slow"] }, async () => {
     for (const seed of SEEDS) {
       const all = await done("set", seed, faults);
       for (const read of all.filter(isRead)) {
@@ -246,28 +246,32 @@ describe.each([
     }
   });
 
-  test("compare-and-set often succeeds and often fails, and replaces each value at most once", async () => {
-    let succeeded = 0;
-    let refused = 0;
-    for (const seed of Array.from({ length: 25 }, (_, index) => index + 1)) {
-      const replaced = new Set<string>();
-      for (const { f, outcome, key, value } of await done("register", seed, faults)) {
-        if (f !== "cas") continue;
-        const [from] = value as [string | null, string];
-        if (outcome === "fail") refused++;
-        if (outcome !== "ok") continue;
-        succeeded++;
-        if (from === null) continue;
-        expect(replaced.has(`${key} ${from}`)).toBe(false);
-        replaced.add(`${key} ${from}`);
+  test(
+    "compare-and-set often succeeds and often fails, and replaces each value at most once",
+    { tags: ["slow"] },
+    async () => {
+      let succeeded = 0;
+      let refused = 0;
+      for (const seed of Array.from({ length: 25 }, (_, index) => index + 1)) {
+        const replaced = new Set<string>();
+        for (const { f, outcome, key, value } of await done("register", seed, faults)) {
+          if (f !== "cas") continue;
+          const [from] = value as [string | null, string];
+          if (outcome === "fail") refused++;
+          if (outcome !== "ok") continue;
+          succeeded++;
+          if (from === null) continue;
+          expect(replaced.has(`${key} ${from}`)).toBe(false);
+          replaced.add(`${key} ${from}`);
+        }
       }
-    }
-    expect(succeeded).toBeGreaterThan(50);
-    expect(refused).toBeGreaterThan(50);
-  });
+      expect(succeeded).toBeGreaterThan(50);
+      expect(refused).toBeGreaterThan(50);
+    },
+  );
 });
 
-test("most read-modify-writes of YCSB succeed", async () => {
+test("most read-modify-writes of YCSB succeed", { tags: ["slow"] }, async () => {
   let succeeded = 0;
   let refused = 0;
   for (const seed of Array.from({ length: 8 }, (_, index) => index + 1)) {

@@ -123,7 +123,7 @@ describe("under the strict crash model", () => {
     expect((await overOutcomes({ sectorBytes: 4096 }, prepare, poll)).sort()).toEqual(expected);
   });
 
-  it("pages can be torn with sectors of 512 bytes, but not with 4 KiB", async () => {
+  it("pages can be torn with sectors of 512 bytes, but not with 4 KiB", { tags: ["slow"] }, async () => {
     const prepare = async (fs: FileSystem): Promise<void> => {
       await writeFile(fs, "/f", text("a".repeat(PAGE)), true);
       await fs.syncDirectory("/");

@@ -233,7 +233,7 @@ describe("replicated log on a simulated disk", () => {
     ],
   ];
 
-  it.each(careless)("detects %s", async (_, parts) => {
+  it.each(careless)("detects %s", { tags: ["slow"] }, async (_, parts) => {
     let caught: unknown;
     for (let seed = 0; seed < 1_500 && caught === undefined; seed++) {
       await ordeal(`careless-${seed}`, "strict", 30, { ...defaultLogParts, ...parts }, MILLISECOND).catch(

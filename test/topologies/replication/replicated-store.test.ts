@@ -369,9 +369,13 @@ async function ordeal(seed: string, deaths: number): Promise<number> {
 }
 
 describe("replicated store on a simulated disk", () => {
-  it("has a matching position, digest and content after any crash, and never falls behind its durable position", async () => {
-    let recoveries = 0;
-    for (let seed = 0; seed < 4; seed++) recoveries += await ordeal(`store-${seed}`, 10);
-    expect(recoveries).toBeGreaterThan(12);
-  });
+  it(
+    "has a matching position, digest and content after any crash, and never falls behind its durable position",
+    { tags: ["slow"] },
+    async () => {
+      let recoveries = 0;
+      for (let seed = 0; seed < 4; seed++) recoveries += await ordeal(`store-${seed}`, 10);
+      expect(recoveries).toBeGreaterThan(12);
+    },
+  );
 });

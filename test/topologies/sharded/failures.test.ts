@@ -102,7 +102,7 @@ describe("a range that nobody serves while it moves", () => {
     });
   });
 
-  test("soon stays with its owner if too many keys have changed meanwhile", async () => {
+  test("soon stays with its owner if too many keys have changed meanwhile", { tags: ["slow"] }, async () => {
     await new ShardStory(shardedReadIndex, APART).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       story.simulation.network.override({ host: "node-1" }, { latency: 150 * MILLISECOND });

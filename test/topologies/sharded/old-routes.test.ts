@@ -41,32 +41,36 @@ describe("a client that still has its first route", () => {
     });
   });
 
-  test("finds every key within as many requests, however often ranges were split, merged and moved", async () => {
-    await apart().run(async (story) => {
-      const keys = ["a", "h", "n", "x"];
-      for (const key of keys) await story.do({ op: "write", key, value: key });
-      const connect = (): ClusterClient => shardedReadIndex.connect(story.host, story.cluster.config);
-      // Some clients learn the routes of their time, and then miss all later changes.
-      const clients = [connect()];
-      const random = story.host.random("changes");
-      const made = { split: 0, merge: 0, move: 0 };
-      while (Math.min(...Object.values(made)) < 4) {
-        const change = random.pick(["split", "merge", "move"] as const);
-        const at = random.pick(["", "g", "m", "s", ...keys]);
-        const outcome = await story.change({ change, at, target: random.between(1, GROUPS) });
-        if (outcome !== "done") continue;
-        if (++made[change] % 3 > 0) continue;
-        const client = connect();
-        for (const key of keys) expect((await find(story, client, key))[0]).toBe(key);
-        clients.push(client);
-      }
-      for (const client of clients) {
-        for (const key of keys) {
-          const [value, requests] = await find(story, client, key);
-          expect(value).toBe(key);
-          expect(requests).toBeLessThanOrEqual(MAX_REQUESTS);
+  test(
+    "finds every key within as many requests, however often ranges were split, merged and moved",
+    { tags: ["slow"] },
+    async () => {
+      await apart().run(async (story) => {
+        const keys = ["a", "h", "n", "x"];
+        for (const key of keys) await story.do({ op: "write", key, value: key });
+        const connect = (): ClusterClient => shardedReadIndex.connect(story.host, story.cluster.config);
+        // Some clients learn the routes of their time, and then miss all later changes.
+        const clients = [connect()];
+        const random = story.host.random("changes");
+        const made = { split: 0, merge: 0, move: 0 };
+        while (Math.min(...Object.values(made)) < 4) {
+          const change = random.pick(["split", "merge", "move"] as const);
+          const at = random.pick(["", "g", "m", "s", ...keys]);
+          const outcome = await story.change({ change, at, target: random.between(1, GROUPS) });
+          if (outcome !== "done") continue;
+          if (++made[change] % 3 > 0) continue;
+          const client = connect();
+          for (const key of keys) expect((await find(story, client, key))[0]).toBe(key);
+          clients.push(client);
         }
-      }
-    });
-  });
+        for (const client of clients) {
+          for (const key of keys) {
+            const [value, requests] = await find(story, client, key);
+            expect(value).toBe(key);
+            expect(requests).toBeLessThanOrEqual(MAX_REQUESTS);
+          }
+        }
+      });
+    },
+  );
 });

@@ -82,7 +82,7 @@ test("a coordinator that returns after it was replaced during a move changes not
   });
 });
 
-test("nodes join and leave at once, and every group keeps its copies and its data", async () => {
+test("nodes join and leave at once, and every group keeps its copies and its data", { tags: ["slow"] }, async () => {
   const settings = { ...TWO_RANGES, founders: 3 };
   await new ShardStory(shardedReadIndex, settings, "1", 4).run(async (story) => {
     for (const key of ["a", "z"]) await story.do({ op: "write", key, value: key });

@@ -103,33 +103,41 @@ async function filesOf(plan: Plan, kinds: readonly string[]): Promise<ObservedTr
 }
 
 describe("the problems of a shared disk cannot occur", () => {
-  test("compaction deletes no table that another node reads, because each node has its own disk", async () => {
-    const property = fc.asyncProperty(mode, fc.integer({ min: 1, max: 60 }), async (topology, seed) => {
-      const plan = drawPlan(compactionRace, topology, seed);
-      const { nodes, sharedDisk } = walStreamAsync.place(plan.cluster);
-      expect(sharedDisk).toBeUndefined();
-      for (const { mounts } of nodes) expect(mounts).toEqual(["local"]);
-      const gone = await filesOf(plan, ["table-missing", "get-failed"]);
-      expect(gone).toEqual([]);
-    });
-    await fc.assert(property, RUNS);
-  });
+  test(
+    "compaction deletes no table that another node reads, because each node has its own disk",
+    { tags: ["slow"] },
+    async () => {
+      const property = fc.asyncProperty(mode, fc.integer({ min: 1, max: 60 }), async (topology, seed) => {
+        const plan = drawPlan(compactionRace, topology, seed);
+        const { nodes, sharedDisk } = walStreamAsync.place(plan.cluster);
+        expect(sharedDisk).toBeUndefined();
+        for (const { mounts } of nodes) expect(mounts).toEqual(["local"]);
+        const gone = await filesOf(plan, ["table-missing", "get-failed"]);
+        expect(gone).toEqual([]);
+      });
+      await fc.assert(property, RUNS);
+    },
+  );
 
-  test("no manifest is stale, because a node serves only versions that it installed itself", async () => {
-    const property = fc.asyncProperty(mode, fc.integer({ min: 1, max: 60 }), async (topology, seed) => {
-      const plan = drawPlan(staleManifest, topology, seed);
-      const records = await filesOf(plan, ["version-installed", "get-served", "manifest-read"]);
-      const installed = new Map<string, number>();
-      for (const { host, data } of records) {
-        // No node reads another's manifest, as replicas on a shared disk do.
-        expect(data.kind).not.toBe("manifest-read");
-        if (data.kind === "version-installed") installed.set(host, Number(data["version"]));
-        else if (data.kind === "get-served") expect(data["version"]).toBe(installed.get(host));
-      }
-      expect(new Set(installed.keys())).toEqual(new Set(nodeNames(plan.cluster)));
-    });
-    await fc.assert(property, RUNS);
-  });
+  test(
+    "no manifest is stale, because a node serves only versions that it installed itself",
+    { tags: ["slow"] },
+    async () => {
+      const property = fc.asyncProperty(mode, fc.integer({ min: 1, max: 60 }), async (topology, seed) => {
+        const plan = drawPlan(staleManifest, topology, seed);
+        const records = await filesOf(plan, ["version-installed", "get-served", "manifest-read"]);
+        const installed = new Map<string, number>();
+        for (const { host, data } of records) {
+          // No node reads another's manifest, as replicas on a shared disk do.
+          expect(data.kind).not.toBe("manifest-read");
+          if (data.kind === "version-installed") installed.set(host, Number(data["version"]));
+          else if (data.kind === "get-served") expect(data["version"]).toBe(installed.get(host));
+        }
+        expect(new Set(installed.keys())).toEqual(new Set(nodeNames(plan.cluster)));
+      });
+      await fc.assert(property, RUNS);
+    },
+  );
 });
 
 describe("a mistake in the design is found while an operator replaces the primary and the data of a replica:", () => {
@@ -164,7 +172,7 @@ describe("a mistake in the design is found while an operator replaces the primar
     expect(found).toContain("answered-by-former-primary");
   });
 
-  test("replicas discard sound data, and repair themselves", async () => {
+  test("replicas discard sound data, and repair themselves", { tags: ["slow"] }, async () => {
     const parts = {
       Primary: class extends Primary {
         override get publishedDigest(): string {

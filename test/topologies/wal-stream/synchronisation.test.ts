@@ -80,7 +80,7 @@ describe("all data is copied", () => {
 
   // Found by seed 3030 of failover on wal-stream:async: a replica that lost its place in a short log refused all reads
   // until it had the new copy, although nothing had failed.
-  test("and meanwhile the replica answers reads, first from its old data", async () => {
+  test("and meanwhile the replica answers reads, first from its old data", { tags: ["slow"] }, async () => {
     const settings = { keptBytes: 4_096, mostKeptBytes: 8_192, segmentBytes: 1_024, chunkBytes: 512 };
     // Without a cache, a scan takes so long that some are under way when the old copy is closed.
     const story = new Story(walStreamAsync, { settings, engine: { blockCacheBytes: 0, blockBytes: 512 } });
@@ -217,7 +217,7 @@ describe("all data is copied", () => {
     });
   });
 
-  test("even if that takes longer than a node waits for a silent one", async () => {
+  test("even if that takes longer than a node waits for a silent one", { tags: ["slow"] }, async () => {
     const settings = { copySilence: 250 * MILLISECOND };
     const story = new Story(walStreamSemi, { settings });
     await story.run(async () => {

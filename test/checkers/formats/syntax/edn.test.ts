@@ -123,7 +123,7 @@ describe("invalid EDN is rejected with the line number", () => {
     expect((error as HistoryFormatError).reason).toContain(reason);
   });
 
-  test("returns a value or a format error for any text", () => {
+  test("returns a value or a format error for any text", { tags: ["slow"] }, () => {
     const text = fc.oneof(
       fc.string({ unit: "binary" }),
       fc.array(fc.constantFrom(...'[](){}#_:;"\\ \n,n1-u0/'.split(""))).map((parts) => parts.join("")),

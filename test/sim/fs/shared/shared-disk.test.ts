@@ -170,7 +170,7 @@ describe("a shared disk", () => {
     expect(seen).toBe("new");
   });
 
-  it("behaves like a local disk if it has a single client", async () => {
+  it("behaves like a local disk if it has a single client", { tags: ["slow"] }, async () => {
     const sample = fc.sample(sequence, { numRuns: 300, seed: 5 });
     const local: string[][] = [];
     const shared: string[][] = [];

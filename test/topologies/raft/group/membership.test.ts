@@ -46,24 +46,28 @@ test("an operator grows a cluster from one node to five and shrinks it again wit
   });
 });
 
-test("a node gets its vote under constant load, although it never has the latest entries", async () => {
-  await new RaftStory(raftReadIndex, { replicas: 1, settings: { founders: 1 } }).run(async (story) => {
-    const far = deliverAfter(50 * MILLISECOND);
-    story.simulation.network.addRule(({ from, to }) => (from === "node-2" || to === "node-2" ? far : PASS));
-    let writing = true;
-    const write = async (key: string): Promise<void> => {
-      while (writing) {
-        await story.request("node-1", { op: "write", key, value: "v" }, {});
-        await story.sleep(2);
-      }
-    };
-    const writers = ["a", "b", "c"].map(write);
-    expect(await story.operate("add-node", "node-2")).toBe("done");
-    writing = false;
-    await Promise.all(writers);
-    expect(await voters(story)).toEqual(["node-1", "node-2"]);
-  });
-});
+test(
+  "a node gets its vote under constant load, although it never has the latest entries",
+  { tags: ["slow"] },
+  async () => {
+    await new RaftStory(raftReadIndex, { replicas: 1, settings: { founders: 1 } }).run(async (story) => {
+      const far = deliverAfter(50 * MILLISECOND);
+      story.simulation.network.addRule(({ from, to }) => (from === "node-2" || to === "node-2" ? far : PASS));
+      let writing = true;
+      const write = async (key: string): Promise<void> => {
+        while (writing) {
+          await story.request("node-1", { op: "write", key, value: "v" }, {});
+          await story.sleep(2);
+        }
+      };
+      const writers = ["a", "b", "c"].map(write);
+      expect(await story.operate("add-node", "node-2")).toBe("done");
+      writing = false;
+      await Promise.all(writers);
+      expect(await voters(story)).toEqual(["node-1", "node-2"]);
+    });
+  },
+);
 
 test("a node is added, becomes the leader and is removed", async () => {
   const story = new RaftStory(raftReadIndex, { replicas: 1, settings: { founders: 1 } });

@@ -250,6 +250,7 @@ test.each([
   [" but intact cached blocks", 65_536],
 ])(
   "a leader with damaged data%s detects it when a follower cannot use its snapshot",
+  { tags: ["slow"] },
   async (_where, blockCacheBytes) => {
     const settings = { keptBytes: 1_024, segmentBytes: 256, chunkBytes: 512 };
     const story = new RaftStory(raftReadIndex, { settings, engine: { writeBufferBytes: 512, blockCacheBytes } });
