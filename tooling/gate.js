@@ -26,15 +26,16 @@ const JOBS = [
     commands: [`npm test -- --mode thorough ${PLATFORM_TESTS.map((folder) => `--exclude '${folder}**'`).join(" ")}`],
   },
   { name: "package", commands: ["node test/package/run.js"], checksPlatform: true },
-  { name: "suite-ci", commands: ["faultline run --suite ci"] },
-  { name: "page", commands: ["npm run renew -- --check start pictures", `npm run test:browser -- ${START}`] },
   { name: "determinism", commands: ["npm run test:determinism"], checksPlatform: true },
+  { name: "page", commands: ["npm run renew -- --check start pictures", `npm run test:browser -- ${START}`] },
   {
     name: "platform-tests",
     commands: [`vitest run --mode thorough ${PLATFORM_TESTS.join(" ")}`, "npm run test:node-versions"],
     checksPlatform: true,
   },
+  { name: "suite-ci", commands: ["faultline run --suite ci"] },
   { name: "figures", commands: ["npm run renew -- --check figures"] },
+  { name: "claims", commands: ["npm run renew -- --check claims"] },
   {
     name: "many-seeds",
     // Suite ci has the seeds before these.
@@ -44,7 +45,6 @@ const JOBS = [
     ],
   },
   { name: "crash", commands: ["faultline crash"] },
-  { name: "claims", commands: ["npm run renew -- --check claims"] },
   { name: "deploy", commands: ["npm run test:deploy"] },
   { name: "cluster", commands: ["npm run test:cluster"], checksPlatform: true },
 ];
