@@ -5,7 +5,7 @@
  * supported version of fast-check.
  *
  * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "init", "crash-test",
- * "node-programs", "fast-check" or "weight".
+ * "node-programs", "fast-check", "weight", or a page of the manual such as "docs/running.md".
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
@@ -16,6 +16,7 @@ import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
 import { checkTestRunners } from "./test-runners.js";
 import { checkFirstSteps } from "./first-steps.js";
+import { followPage, GUIDES } from "./manual.js";
 import { checkNodePrograms } from "./node-programs.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall } from "./other-installs.js";
@@ -43,6 +44,7 @@ try {
     const version = (await run([node, "--print", "process.versions.node"], folder)).stdout.trim();
     parts.set(version, (home) => checkNodeVersion(node, version, home, archive));
   }
+  for (const page of GUIDES) parts.set(page, (home) => followPage(page, home, archive));
   parts.set("global", (home) => checkGlobalInstall(home, archive));
 
   const wanted = process.argv.length > 2 ? process.argv.slice(2) : [...parts.keys()];
