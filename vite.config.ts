@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig } from "vite";
 import { computeBuildHash } from "./tooling/build-hash.js";
+import { SHARED_MODULES } from "./tooling/shared-modules.js";
 
 const root = import.meta.dirname;
 
@@ -24,7 +25,10 @@ export default defineConfig({
     sourcemap: true,
     license: { fileName: "licenses.md" },
     rolldownOptions: {
-      input: Object.fromEntries(entries.map((name): [string, string] => [name, join(root, "cli", `${name}.ts`)])),
+      input: Object.fromEntries([
+        ...entries.map((name): [string, string] => [name, join(root, "cli", `${name}.ts`)]),
+        ...Object.entries(SHARED_MODULES).map(([name, source]): [string, string] => [name, join(root, source)]),
+      ]),
       // Keep all files in one folder, because chunks locate the worker relative to themselves.
       output: {
         entryFileNames: "[name].js",

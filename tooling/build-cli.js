@@ -1,4 +1,4 @@
-import { utimesSync } from "node:fs";
+import { readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
@@ -49,6 +49,7 @@ export async function buildCommandLine() {
   const start = new Date();
   await replaceFolder(join(root, "dist/cli"), async (folder) => {
     await bundle(build, folder);
+    joinEqualLicenses(join(folder, "licenses.md"));
     // Date the bundle back to when it was begun, so that sources changed in the meantime count as newer.
     utimesSync(join(folder, "main.js"), start, start);
   });
@@ -65,6 +66,27 @@ async function bundle(build, outDir) {
   } catch (error) {
     throw new BundleError(error);
   }
+}
+
+/**
+ * Keeps each text once. The packages of memfs have the same long license.
+ *
+ * @param {string} file with a section for each package
+ */
+function joinEqualLicenses(file) {
+  /** @type {Map<string, string>} */
+  const owners = new Map();
+  const sections = readFileSync(file, "utf8")
+    .split(/^(?=## )/m)
+    .map((section) => {
+      const [heading = "", ...lines] = section.split("\n");
+      const text = lines.join("\n").trim();
+      const owner = owners.get(text);
+      if (owner !== undefined) return `${heading}\n\nThe same copyright notice and license as ${owner}, above.\n\n`;
+      if (text !== "") owners.set(text, heading.slice("## ".length));
+      return section;
+    });
+  writeFileSync(file, sections.join(""));
 }
 
 if (process.argv[1] !== undefined && pathToFileURL(process.argv[1]).href === import.meta.url) await buildCommandLine();

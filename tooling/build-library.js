@@ -5,6 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { computeBuildHash } from "./build-hash.js";
 import { joinDeclarations } from "./join-declarations.js";
 import { replaceFolder } from "./replace-folder.js";
+import { SHARED_MODULES } from "./shared-modules.js";
 import { withStatementLines } from "./statement-lines.js";
 import { trimDeclarations } from "./trim-declarations.js";
 
@@ -46,6 +47,21 @@ const DECLARATIONS = "types";
 /** Matches relative imports of TypeScript sources in a declaration. */
 const SOURCE_SPECIFIER = /((?:from|import)\s*\(?\s*"\.[^"]*)\.ts"/g;
 
+/**
+ * Imports the shared modules from the bundle of the command line.
+ *
+ * @type {import("vite").Plugin}
+ */
+const SHARE_MODULES = {
+  name: "share-modules",
+  enforce: "pre",
+  resolveId(specifier, importer = root) {
+    const path = join(dirname(importer), specifier);
+    const [name] = Object.entries(SHARED_MODULES).find(([, source]) => join(root, source) === path) ?? [];
+    return name === undefined ? null : { id: `../cli/${name}.js`, external: true };
+  },
+};
+
 /** Thrown if the declarations cannot be generated. The message is the compiler's. */
 export class DeclarationError extends Error {
   /** @override */
@@ -54,6 +70,7 @@ export class DeclarationError extends Error {
 
 /**
  * Bundles the library into dist/lib: NAME.js, which includes all packages except the user's, and NAME.d.ts for each entry.
+ * Its texts are those of dist/cli.
  *
  * @throws {DeclarationError} if the sources do not compile
  */
@@ -100,6 +117,7 @@ async function bundle(outDir, entries, format) {
     logLevel: "silent",
     define: { __FAULTLINE_BUILD__: JSON.stringify(computeBuildHash(root)) },
     ssr: { noExternal: true },
+    plugins: [SHARE_MODULES],
     build: {
       ssr: true,
       target: "node20.19",
@@ -109,6 +127,7 @@ async function bundle(outDir, entries, format) {
       rolldownOptions: {
         input,
         external: PEERS,
+        makeAbsoluteExternalsRelative: false,
         output: {
           format,
           entryFileNames: `[name].${extension}`,

@@ -38,6 +38,7 @@ export const BUNDLE_SETTINGS = [
   "package-lock.json",
   "node_modules/.package-lock.json",
   "vite.config.ts",
+  "tooling/shared-modules.js",
   "tooling/build-cli.js",
   "tooling/build-hash.js",
   "tooling/replace-folder.js",
