@@ -107,6 +107,7 @@ async function compareAt(
   const outcomes = new Map<string, number[]>();
   const footprints = new Map<string, Footprint>();
   for (let round = 0; round < rounds; round++) {
+    console.error(`round ${round + 1} of ${rounds} with ${keys} keys`);
     const processes = engines.map((name) => new EngineProcess(script, name, join(directory, name), keys));
     for (const child of processes) await child.ask({ kind: "warm-up" });
     for (const [row, { name, mode, on }] of ROWS.entries()) {
@@ -155,6 +156,7 @@ async function compareAt(
   };
   footprintRow("resident memory", "largest", ({ residentBytes }) => `${(residentBytes / 1e6).toFixed(0)} MB`);
   footprintRow("space amplification", "compacted", ({ spaceAmplification }) => spaceAmplification.toFixed(2));
+  footprintRow("space amplification", "without reserve", ({ withoutReserve }) => withoutReserve.toFixed(2));
   printTable(cells);
 }
 

@@ -24,6 +24,8 @@ export interface Footprint {
   readonly residentBytes: number;
   /** The disk space after a full compaction, divided by the size of all live keys and values. */
   readonly spaceAmplification: number;
+  /** The same without the file that this engine holds back for a full disk. */
+  readonly withoutReserve: number;
 }
 
 /** More durable writes than the measured row has: V8 compiles their code late, because they mostly wait. */
@@ -60,7 +62,11 @@ export class Runner {
     await this.contender.compact();
     await quiet();
     const live = this.scale.keys * (KEY_BYTES + VALUE_BYTES);
-    return { residentBytes, spaceAmplification: diskUsage(this.directory) / live };
+    return {
+      residentBytes,
+      spaceAmplification: diskUsage(this.directory) / live,
+      withoutReserve: diskUsage(this.directory, "faultline.reserve") / live,
+    };
   }
 
   async durableWrites(count: number): Promise<void> {
@@ -104,11 +110,12 @@ async function quiet(): Promise<void> {
 }
 
 /** Returns the disk space that a directory's files occupy, in bytes. */
-function diskUsage(directory: string): number {
+function diskUsage(directory: string, except?: string): number {
   let bytes = 0;
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    if (entry.name === except) continue;
     const path = join(directory, entry.name);
-    bytes += entry.isDirectory() ? diskUsage(path) : statSync(path).blocks * 512;
+    bytes += entry.isDirectory() ? diskUsage(path, except) : statSync(path).blocks * 512;
   }
   return bytes;
 }
