@@ -1,4 +1,8 @@
-/** Measures whether a change of the drawn plans finds more bugs in the same processor time; docs/hunting.md has the method. */
+/**
+ * Measures whether a change of the drawn plans finds more bugs in the same processor time. It takes the mutants of
+ * `topologies/` that change a value in at most a fifth of the runs, and the planted bugs that need a special scenario.
+ * Its figure is the Mantel-Haenszel ratio of catches, by bug, with a 95 % interval from resampling bugs and runs.
+ */
 import { fork } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";

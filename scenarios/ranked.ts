@@ -14,5 +14,5 @@ function ranked(scenario: Scenario): Scenario {
   };
 }
 
-/** Suites share the seeds of each hunt between the scenario itself and this one; docs/hunting.md says what that gains. */
+/** Suites share the seeds of each hunt between the scenario itself and this one, because some bugs need either. */
 export const rankedScenarios: readonly Scenario[] = [failover, raftChaos].map(ranked);

@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { LAYERS } from "../.dependency-cruiser.js";
+import { findMissingLine, HAND_WRITTEN, readPage as read, stepsOf } from "./support/manual.js";
 
 const ROOT = join(import.meta.dirname, "..");
 const READMES = ["README.md", "README.zh-CN.md"];
@@ -13,7 +14,7 @@ function pagesIn(folder: string): string[] {
   return names.filter((name) => name.endsWith(".md")).map((name) => `${folder}/${name.replaceAll("\\", "/")}`);
 }
 
-const read = (page: string): string => readFileSync(join(ROOT, page), "utf8").replaceAll("\r\n", "\n");
+const inEnglish = (page: string): string => page.replace(".zh-CN.md", ".md");
 
 /** Returns a page without its blocks of code, which may name the reader's own files. */
 const prose = (page: string): string => read(page).replaceAll(/^ *```[\s\S]*?^ *```/gm, "");
@@ -59,9 +60,41 @@ describe.each([...READMES, "CONTRIBUTING.md", ...["docs", ...SOURCE_FOLDERS].fla
   });
 });
 
-test.each(READMES)("%s links to every page of the docs", (readme) => {
+test("the index of the manual links to every page", () => {
   // A page that exists in both languages counts once.
-  const inEnglish = (page: string): string => page.replace(".zh-CN.md", ".md");
-  const linked = new Set(linksOf(readme).map(inEnglish));
+  const linked = new Set(["README.md", ...linksOf("docs/README.md")].map((link) => `docs/${link}`));
   expect(pagesIn("docs").filter((page) => !linked.has(inEnglish(page)))).toEqual([]);
+});
+
+// The gate executes the commands, in test/package/manual.js.
+describe.each(HAND_WRITTEN)("the examples of %s", (page) => {
+  const steps = stepsOf(read(page));
+
+  test("are saved, run or compared, unless they say why not", () => {
+    expect(steps.filter(({ kind }) => kind === "unchecked")).toEqual([]);
+    const firstRun = steps.findIndex(({ kind }) => kind === "run");
+    const lastRun = steps.findLastIndex(({ kind }) => kind === "run");
+    expect(steps.filter(({ kind }, at) => kind === "compare" && (firstRun < 0 || at < firstRun))).toEqual([]);
+    expect(steps.filter(({ kind }, at) => kind === "save" && at > lastRun)).toEqual([]);
+  });
+
+  test("quote their files truly", () => {
+    const missing = steps.map((step) => step.kind === "quote" && findMissingLine(step.text, read(step.file)));
+    expect(missing.filter(Boolean)).toEqual([]);
+  });
+});
+
+test.each(HAND_WRITTEN.filter((page) => page !== inEnglish(page)))("%s has the commands of its original", (page) => {
+  const commandsOf = (each: string) =>
+    stepsOf(read(each))
+      .flatMap((step) => (step.kind === "run" ? step.commands : []))
+      .map(({ command }) => command.replace(/ +#.*/, ""));
+  expect(commandsOf(page)).toEqual(commandsOf(inEnglish(page)));
+});
+
+test("an excerpt may be wrapped and shortened, but not changed or reordered", () => {
+  const whole = "seed 5 fails:\n  a write was\n  lost on node-2\ndone";
+  expect(findMissingLine("seed … fails\na write was lost\n…\ndone\n", whole)).toBeUndefined();
+  expect(findMissingLine("seed 5\na read was lost", whole)).toBe("a read was lost");
+  expect(findMissingLine("done\nseed 5", whole)).toBe("seed 5");
 });

@@ -473,10 +473,7 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
   ["output of YCSB's basic database", "YCSB 的 basic 数据库的输出"],
   ["one of Meta's CDN traces", "Meta 的 CDN 轨迹"],
   ["one of IBM's object store traces", "IBM 的对象存储轨迹"],
-  [
-    "this is {1}: convert it to CSV first, as docs/converting-traces.md shows",
-    "这是 {1}：请先按 docs/converting-traces.md 转换为 CSV",
-  ],
+  ["this is {1}: convert it to CSV first, as docs/workloads.md shows", "这是 {1}：请先按 docs/workloads.md 转换为 CSV"],
   ["the line has another format than the first one", "该行与第一行格式不同"],
 ]);
 

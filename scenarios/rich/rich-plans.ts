@@ -5,7 +5,7 @@ import type { Enrichment } from "./enrichment.ts";
 import { withPairedFaults } from "./paired-faults.ts";
 import { withTriggeredFaults } from "./triggered-faults.ts";
 
-/** Only what `npm run bench plans` has shown to pay; see docs/hunting.md. */
+/** Only what `npm run bench plans` has shown to pay; see docs/benchmarks.md. */
 export const ENRICHMENTS: ReadonlyMap<string, Enrichment> = new Map([
   ["paired-faults", withPairedFaults],
   ["triggered-faults", withTriggeredFaults],

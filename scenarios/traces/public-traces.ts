@@ -52,10 +52,7 @@ export function publicTrace(text: string): TraceRows | undefined {
   }
   const [what] = CONVERTIBLE.find(([, line]) => line.test(beginning)) ?? [];
   if (what === undefined) return undefined;
-  throw new OperationTraceError(
-    undefined,
-    msg`this is ${what}: convert it to CSV first, as docs/converting-traces.md shows`,
-  );
+  throw new OperationTraceError(undefined, msg`this is ${what}: convert it to CSV first, as docs/workloads.md shows`);
 }
 
 type Groups = readonly string[];

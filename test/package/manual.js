@@ -5,8 +5,10 @@ import { findMissingLine, HAND_WRITTEN, readPage, stepsOf } from "../support/man
 import { run } from "../support/run.js";
 import { check, QUIET } from "./tools.js";
 
-/** The pages that have commands. */
-export const GUIDES = HAND_WRITTEN.filter((page) => stepsOf(readPage(page)).some(({ kind }) => kind === "run"));
+/** The pages that have commands. A unit test holds those of a Chinese page to its original. */
+export const GUIDES = HAND_WRITTEN.filter(
+  (page) => !page.endsWith(".zh-CN.md") && stepsOf(readPage(page)).some(({ kind }) => kind === "run"),
+);
 
 /** The pages must not depend on the language or the CI service of this machine. */
 const ENVIRONMENT = { LC_ALL: "C", GITHUB_ACTIONS: "", npm_config_audit: "false", npm_config_fund: "false" };

@@ -36,7 +36,7 @@ export function stepsOf(page) {
   return [...matches].flatMap(({ groups = {} }) => {
     const { edited, old = "", replacement = "", mark, argument = "", indent = "", language, body = "" } = groups;
     if (edited !== undefined) return /** @type {Step} */ ({ kind: "edit", file: edited, old, replacement });
-    if (mark === "not run") return [];
+    if (mark === "not run" || language === "mermaid") return [];
     const text = body.replaceAll(new RegExp(`^${indent}`, "gm"), "");
     if (mark === "from") return { kind: "quote", file: argument, text };
     const file = mark === "file" ? argument : /^(?:\/\/|#) ([\w./-]+\.\w+)\n/.exec(text)?.[1];

@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { LAYERS } from "../../.dependency-cruiser.js";
 import { changedSince } from "../../cli/changed-since.js";
@@ -51,18 +51,6 @@ describe("the library", () => {
       execFileSync(process.execPath, [program("program.mjs", PROGRAM)], { encoding: "utf8" }),
     ) as unknown;
     expect(answer).toMatchObject({ verdict: "invalid", sentences: [expect.stringContaining("2")] });
-  });
-
-  test.each([
-    ["notes.mjs", ["write", "monday write", "tuesday test"]],
-    ["power-loss.mjs", ["a write without sync was lost"]],
-    ["people.mjs", ["alan 1912"]],
-  ])("runs the example %s of docs/using-the-engine.md", (name, lines) => {
-    const document = readFileSync(join(ROOT, "docs/using-the-engine.md"), "utf8");
-    const example = document.split("```").find((block) => block.startsWith(`js\n// ${name}\n`)) ?? "";
-    const path = program(name, example.slice("js\n".length));
-    const printed = execFileSync(process.execPath, [path], { cwd: dirname(path), encoding: "utf8" });
-    expect(printed.trimEnd().split("\n")).toEqual(lines);
   });
 
   test("has declarations for strict TypeScript", { tags: ["slow"] }, () => {

@@ -3,8 +3,10 @@ import { printOverview } from "../../cli/compare/print-overview.ts";
 import { REPORT_FOLDER } from "../../cli/files/saved-report.ts";
 import { textTerminal } from "../../cli/terminal/terminal.ts";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
+import { metricsEnglish } from "../../report/messages/metrics.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
+import { metricNames, ratios } from "../../runs/metrics/catalogue.ts";
 
 export { build } from "../../cli/build.ts";
 export { readMeasurements } from "../../cli/compare/saved-measurements.ts";
@@ -17,4 +19,15 @@ export function overviewOf(report: SuiteReport, language: Language): string {
   const out = textTerminal(language);
   printOverview(out, report, comparedBy(report), REPORT_FOLDER);
   return out.text.replace(/ (open|start) (?=out.report\.html)/, " xdg-open ").replace(/^\n+|\n+$/g, "");
+}
+
+/** Returns a list in Markdown of all metrics with their titles, and of all ratios with their formulas. */
+export function listMetrics(): string {
+  const titles: Readonly<Record<string, string>> = metricsEnglish;
+  const lines = metricNames.map((name) => {
+    const ratio = ratios.get(name);
+    const meaning = ratio === undefined ? titles[`metric-${name}`] : `\`${ratio.of}\` divided by \`${ratio.to}\``;
+    return `- \`${name.replace(/\/$/, "/LABEL")}\`: ${meaning?.replace("{label}", "LABEL")}`;
+  });
+  return lines.join("\n");
 }

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { BUNDLED_FOLDERS } from "../source-folders.js";
-import { faultline, generating, loadProduct, readText, RenewError, ROOT } from "./step.js";
+import { faultline, generating, loadProduct, readText, RenewError, ROOT, withPart } from "./step.js";
 
 /** The gate's test of the page opens the report in this folder too. */
 const FOLDER = "out/renew/start";
@@ -42,18 +42,6 @@ function recordedHazards({ entries }) {
   return `[\n${lines.join(",\n")}\n]\n`;
 }
 
-/**
- * Returns the story that `faultline replay` prints, without the lines above and below it, which name the build and the fingerprint.
- *
- * @param {readonly string[]} words
- */
-function storyOf(words) {
-  const { stdout } = faultline(words);
-  const story = stdout.split("\n\n").slice(1, -1).join("\n\n").replaceAll(/^ {2}/gm, "");
-  if (story === "") throw new RenewError(`faultline ${words.join(" ")} told no story`);
-  return story;
-}
-
 /** @type {import("./step.js").Step} */
 export const start = {
   files: [...BUNDLED_FOLDERS, "package-lock.json", ...READMES.map(([path]) => path)],
@@ -63,11 +51,8 @@ export const start = {
     const report = reportOf(build);
     const files = new Map([["report/recorded-hazards.json", recordedHazards(report)]]);
     for (const [path, language] of READMES) {
-      const readme = readText(path).replaceAll(/<!-- generated: (.+?) -->.*?<!-- end -->/gs, (_, command) => {
-        const printed =
-          command === "start" ? overviewOf(report, language) : storyOf([...command.split(" "), "--lang", language]);
-        return `<!-- generated: ${command} -->\n\n\`\`\`\n${printed}\n\`\`\`\n\n<!-- end -->`;
-      });
+      const printed = `\`\`\`\n${overviewOf(report, language)}\n\`\`\``;
+      const readme = withPart(readText(path), "start", printed);
       files.set(path, readme);
     }
     return files;

@@ -104,6 +104,19 @@ export function generating(generate) {
   };
 }
 
+/**
+ * Replaces what stands between `<!-- generated: NAME -->` and `<!-- end -->`.
+ *
+ * @param {string} page
+ * @param {string} name
+ * @param {string} text
+ */
+export function withPart(page, name, text) {
+  const part = new RegExp(`(?<=<!-- generated: ${name} -->).*?(?=<!-- end -->)`, "s");
+  if (!part.test(page)) throw new RenewError(`a page lacks its part <!-- generated: ${name} -->`);
+  return page.replace(part, () => `\n\n${text}\n\n`);
+}
+
 /** @returns {State} */
 export function readState() {
   return JSON.parse(readText(STATE));
