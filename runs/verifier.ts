@@ -2,9 +2,11 @@ import type { Host } from "../host/host.ts";
 import { MILLISECOND, type Duration } from "../host/time.ts";
 import type { TraceEvent } from "../host/trace.ts";
 import { keysOf } from "../topologies/operation.ts";
-import type { ClusterClient, ReplicaReport } from "../topologies/topology.ts";
+import type { ClusterClient, ReadTarget, ReplicaReport } from "../topologies/topology.ts";
 import { carryOut, type Recorder } from "./client.ts";
+import type { Caller, RecordedOperation } from "./operation-log.ts";
 import type { ClientPlan, PlannedOperation, WorkloadKind } from "./plan.ts";
+import { compareByReads, type ReplicaReads } from "./replica-reads.ts";
 
 /** The key that only the verifier's probes change. */
 export const PROBE_KEY = "~probe";
@@ -36,8 +38,10 @@ export interface VerifierSurroundings extends Recorder {
   readonly convergence: Duration | undefined;
   /** Returns the keys to read at the end. */
   readonly used: () => UsedKeys;
-  /** Asks the nodes what they hold. */
-  readonly survey: () => Promise<readonly ReplicaReport[]>;
+  /** Asks the nodes what they hold; undefined if only reads can tell. */
+  readonly survey: (() => Promise<readonly ReplicaReport[]>) | undefined;
+  /** How many nodes the cluster has. */
+  readonly size: number;
   /** How the cluster cleans up at the end; undefined if it need not. */
   readonly cleanup:
     | {
@@ -56,6 +60,8 @@ export interface Verification {
   converged: Duration | undefined;
   /** What the nodes of the core held when last asked. */
   replicas: readonly ReplicaReport[];
+  /** What reads from all nodes have shown, if the design has no survey. */
+  reads?: ReplicaReads;
   /** The final read that has not succeeded, for how long it was tried, and its last error; undefined if there is none. */
   unread: { readonly keys: string; readonly tried: Duration; readonly code: string } | undefined;
   /** Whether the cluster has been left alone to clean up. Default false. */
@@ -77,10 +83,8 @@ export async function verify(
   result: Verification,
 ): Promise<void> {
   const { clock } = host;
-  const carry = (workload: WorkloadKind, operation: PlannedOperation): Promise<string | undefined> => {
-    const caller = { process: surroundings.processOf(workload), by: "verifier", workload } as const;
-    return carryOut(host, client, { wait: 0, operation }, caller, surroundings);
-  };
+  const carry = (workload: WorkloadKind, operation: PlannedOperation): Promise<string | undefined> =>
+    carryOut(host, client, { wait: 0, operation }, callerOf(workload, surroundings), surroundings);
   let core: readonly string[] | undefined;
   while ((core = surroundings.healed()) === undefined) await clock.sleep(POLL);
   const since = clock.monotonic();
@@ -91,7 +95,7 @@ export async function verify(
   }
   result.recovered = clock.monotonic() - since;
   // Wait before reading: a node that missed a failover must hear of it first.
-  if (!(await converge(host, core, surroundings, result))) return;
+  if (!(await converge(host, client, core, surroundings, result))) return;
   const waiting = finalReads(surroundings.used());
   for (let read = waiting.shift(); read !== undefined; read = waiting.shift()) {
     const { workload, operation } = read;
@@ -109,6 +113,10 @@ export async function verify(
     if (refusal === CROSS_SHARD) waiting.unshift(...keysOf(operation).flatMap((key) => readsOf(workload, [key])));
   }
   await awaitCleanup(host, surroundings, result);
+}
+
+function callerOf(workload: WorkloadKind, { processOf }: VerifierSurroundings): Caller {
+  return { process: processOf(workload), by: "verifier", workload };
 }
 
 /** Returns a change that disturbs no checker. @param number counts the attempts, from 1 */
@@ -156,16 +164,35 @@ async function awaitCleanup({ clock }: Host, { cleanup }: VerifierSurroundings, 
  * @returns whether the core converged in time
  */
 async function converge(
-  { clock }: Host,
+  host: Host,
+  client: ClusterClient,
   core: readonly string[],
-  { convergence, survey, reconnect, running }: VerifierSurroundings,
+  surroundings: VerifierSurroundings,
   result: Verification,
 ): Promise<boolean> {
+  const { clock } = host;
+  const { convergence, survey, reconnect, running, size, log } = surroundings;
   if (convergence === undefined) return true;
   // The core can serve alone. But nodes receive data from the leader, which may be outside the core and, during a
   // partition, reach only some of its nodes.
   reconnect();
   const since = clock.monotonic();
+  if (survey === undefined) {
+    const reads = [...surroundings.used()].flatMap(([workload, keys]) =>
+      [...keys].sort().flatMap((key) => readsOf(workload, [key])),
+    );
+    const record = async ({ workload, operation }: FinalRead, target: ReadTarget): Promise<RecordedOperation> => {
+      const index = log.operations.length;
+      await carryOut(host, client, { wait: 0, operation, target }, callerOf(workload, surroundings), surroundings);
+      return log.operations[index] as RecordedOperation;
+    };
+    // The run may end in the meantime.
+    result.reads = { compared: false };
+    const comparison = { reads, size, core, running, within: convergence, pause: RETRY, record };
+    result.reads = await compareByReads(host, client, comparison);
+    if (result.reads.differing === undefined) result.converged = clock.monotonic() - since;
+    return result.converged !== undefined;
+  }
   for (;;) {
     const all = await survey();
     const passed = clock.monotonic() - since;

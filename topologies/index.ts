@@ -25,7 +25,7 @@ export { isReadOnly, keysOf, type ClientOperation, type DataValue } from "./oper
 export { OperationExecutor } from "./operation-executor.ts";
 export { limitedRight, type Held, type Holding, type Right } from "./checks/limited-right.ts";
 export { positionsNeverRegress } from "./checks/position-invariant.ts";
-export type { ModePromise } from "./promises.ts";
+export { LOSS_FAULTS, type ModePromise } from "./promises.ts";
 export type { ClientReply, RequestTerms } from "./protocol.ts";
 export { findKeys, readOperation, type Readable } from "./read-operation.ts";
 export { ReadWriteNode } from "./read-write-node.ts";

@@ -1,4 +1,5 @@
 import { SECOND, type Duration } from "../host/time.ts";
+import type { FaultKind } from "./fault-model.ts";
 import type { SyncMode } from "./topology.ts";
 
 /**
@@ -22,6 +23,12 @@ export type ModePromise =
    */
   | { readonly property: "durable"; readonly except?: "unreplicated-tail"; readonly sync?: SyncMode }
   /**
+   * Like "durable", but a fault may take the changes that were acknowledged at most `bound` before it, or while it lasted
+   * if it is no crash. `faults` are the kinds that may do so; the default is `LOSS_FAULTS`. Promises about what reads
+   * return then hold between such faults. Only a run in which one strikes later than `bound` after a change judges this.
+   */
+  | { readonly property: "loss-bounded"; readonly bound: Duration; readonly faults?: readonly FaultKind[] }
+  /**
    * No change that a read returned is undone later, even if the change was never acknowledged. Changes that asked for
    * less acknowledgement than `sync` are exempt.
    */
@@ -41,7 +48,10 @@ export type ModePromise =
    * epoch. With `unless`, this is not promised in a run in which a node's machine is suspended, because its clock stops.
    */
   | { readonly property: "fresh-as-asked"; readonly unless?: "suspend" }
-  /** Once a core is healed, all its nodes have the same data within this time. */
+  /**
+   * Once a core is healed, all its nodes have the same data within this time. Without `Topology.survey`, each key is
+   * read through the design's client from the primary and from every replica, until the answers agree.
+   */
   | { readonly property: "converges"; readonly within: Duration }
   /**
    * Once a core is healed, a change succeeds within this time. Then, so does a read of everything that clients used.
@@ -71,6 +81,17 @@ export type ModePromise =
   | { readonly property: "acknowledged-readable"; readonly bound: Duration }
   /** A read of several keys returns values that all existed at one position in the order of writes. */
   | { readonly property: "reads-whole" };
+
+/** The faults that may cost the latest changes unless a design names others: crashes, lost disks, and operators. */
+export const LOSS_FAULTS: readonly FaultKind[] = [
+  "kill",
+  "power-loss",
+  "wipe",
+  "restore",
+  "device-lost",
+  "disk-server-crash",
+  "operator",
+];
 
 /** What careful designs promise about the time that clients wait. */
 export const SERVICE: readonly ModePromise[] = [

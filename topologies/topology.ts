@@ -355,7 +355,7 @@ export interface Topology {
 
   /**
    * Asks every node for its complete content. Nodes that do not answer, or are still copying data, are omitted.
-   * Undefined if the nodes hold no copies.
+   * If undefined, the promise "converges" is judged by reading from each node.
    */
   survey?(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]>;
 

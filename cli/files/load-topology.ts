@@ -153,6 +153,10 @@ const FIELDS: Readonly<Record<ModePromise["property"], v.ObjectEntries>> = {
   "values-written": {},
   linearizable: { of: oneOf("all", "primary"), between: oneOf("failovers") },
   durable: { except: oneOf("unreplicated-tail"), sync: v.optional(syncMode) },
+  "loss-bounded": {
+    bound: duration,
+    faults: v.optional(v.array(v.picklist(FAULT_KINDS, required("topology-fault")), required("topology-list"))),
+  },
   "no-dirty-reads": { sync: v.optional(syncMode) },
   "session-reads": { positions: oneOf("exact") },
   "answered-by-primary": {},

@@ -92,6 +92,12 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "finding-lost-increment": "计数器 {key} 最终为 {value}；按已确认的增量，应在 {least} 到 {most} 之间",
   "finding-lost-append": "列表 {key} 最终缺少 {value}，而写入它的事务已被确认",
   "finding-divergence": "{host} 与 {other} 的复制位点相同（{epoch}.{place}），但数据不一致",
+  "finding-loss-beyond-bound":
+    "{loss:nested}。这次变更确认 {before:duration} 之后才发生 {fault:fault} 故障，而该方案只允许丢失最后 {bound:duration} 的变更",
+  "finding-loss-unexcused": "{loss:nested}。该方案只允许丢失下列故障发生前 {bound:duration} 内确认的变更：{faults}",
+  "finding-reads-differ":
+    "故障解除 {after:duration} 之后，从 {host} 读到的 {key} 仍是 {value:value}，而从 {other} 读到的是 {otherValue:value}",
+  "unknown-not-compared": "运行结束时，还没有比较完各节点的应答",
   "finding-no-convergence": "各节点未能在 {within:duration} 内达到一致；结束时，{held:positions}",
   "unknown-cut-short": "运行在故障解除后只持续了 {time:duration}，未满 {within:duration}",
   "finding-no-recovery": "核心节点于 {healed:duration} 恢复，此后 {within:duration} 内没有任何写入成功",

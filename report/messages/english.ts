@@ -96,6 +96,13 @@ const messages = {
   "finding-lost-increment": "counter {key} ended with {value}; the acknowledged increments allow {least} to {most}",
   "finding-lost-append": "list {key} ended without {value}, although its transaction was acknowledged",
   "finding-divergence": "{host} and {other} hold different data at the same position, {epoch}.{place}",
+  "finding-loss-beyond-bound":
+    "{loss:nested}. That change was {before:duration} old when the next {fault:fault} fault struck, and the design may lose only the last {bound:duration}",
+  "finding-loss-unexcused":
+    "{loss:nested}. The design may lose only what was acknowledged in the last {bound:duration} before one of these faults: {faults}",
+  "finding-reads-differ":
+    "{after:duration} after the healing, {host} still answered {value:value} for {key}, and {other} answered {otherValue:value}",
+  "unknown-not-compared": "the run ended before the answers of all nodes had been compared",
   "finding-no-convergence": "the nodes did not converge within {within:duration}; at the end, {held:positions}",
   "unknown-cut-short":
     "the run ended {time:duration} after the faults were healed, less than the {within:duration} allowed for recovery",

@@ -28,6 +28,11 @@ const STALLS: ReadonlySet<FindingKind> = new Set([
   "answer-overdue",
 ]);
 
+/** Nodes that did not converge are followed by their values, if reads have shown them. */
+function isStall({ kind, operation }: Finding): boolean {
+  return STALLS.has(kind) && (kind !== "no-convergence" || operation === undefined);
+}
+
 /** Findings about an operation whose value is not the problem. */
 const OF_STATE: ReadonlySet<FindingKind> = new Set([
   "answered-by-former-primary",
@@ -60,7 +65,7 @@ export async function tellFinding(
     return found;
   };
   const followed = await follow({ ...run, fieldsUntil }, finding);
-  const trail = withDecisions(run, finding, withStoppedClock(run, finding, followed), STALLS.has(finding.kind));
+  const trail = withDecisions(run, finding, withStoppedClock(run, finding, followed), isStall(finding));
   const sources = { ...run, fields, reported: finding.message };
   const story = compose(sources, trail);
   return {
@@ -116,7 +121,7 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   const special = followFiles(run, finding) ?? (await followContents(run, finding));
   if (special !== undefined) return special;
   if (kind === "node-crashed") return followCrash(run, finding);
-  if (STALLS.has(kind)) return followStall(run, finding);
+  if (isStall(finding)) return followStall(run, finding);
   return operation === undefined || OF_STATE.has(kind) ? followState(run, finding) : followValue(run, finding);
 }
 

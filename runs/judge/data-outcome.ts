@@ -10,7 +10,7 @@ import type { Finding } from "../scenario.ts";
  * The worst first.
  *
  * - `lost-writes`: an acknowledged change is missing when everything is read at the end.
- * - `diverged-replicas`: two nodes hold different data at the same position.
+ * - `diverged-replicas`: two nodes hold different data at the same position, or still answer differently in the end.
  * - `wrong-answers`: a value that nobody wrote or that was taken back, or answers that no order explains.
  * - `failed-reads`: a read failed because a file was missing or damaged. A timeout is no harm to data.
  * - `stale-reads`: a read missed a change that had been acknowledged, or that another read had returned.

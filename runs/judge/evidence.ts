@@ -1,6 +1,7 @@
 import type { Duration } from "../../host/time.ts";
 import type { NodeCrash } from "../../sim/machine.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import type { FaultKind } from "../../topologies/fault-model.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { BrokenInvariant } from "../invariant-watch.ts";
 import type { RecordedOperation } from "../operation-log.ts";
@@ -21,6 +22,8 @@ export interface Evidence {
   readonly crashes: readonly NodeCrash[];
   /** True time at which the first fault struck or an operator first acted; Infinity if nothing happened. */
   readonly calmUntil: number;
+  /** The faults that struck nodes or disks, with the true times of their beginning and end. Default none. */
+  readonly strikes?: readonly { readonly kind: FaultKind; readonly from: number; readonly to: number }[];
   /** The operator's steps during which nothing else happened to the cluster. Default none. */
   readonly steps?: readonly UndisturbedStep[];
   /** The first fault, if the other nodes must take over from the one that it struck. */

@@ -6,6 +6,7 @@ import type { Operation } from "../../checkers/history.ts";
 import { leftBy } from "../../checkers/registers.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { Finding, FindingKind } from "../scenario.ts";
+import { allowedRollbacks } from "./bounded-loss.ts";
 import { HARMS, type FoundHarm, type Harm } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingOf } from "./findings.ts";
@@ -79,6 +80,8 @@ export function findHarms(evidence: Evidence, { registers, findings, disorder }:
 
 /** Returns whether the mode promises that a read has its place in one order of all operations. */
 function promisesOrder(evidence: Evidence, findings: readonly Finding[]): (read?: RecordedOperation) => boolean {
+  // Then only the search in each part of the run can tell a broken promise from an allowed loss.
+  if (allowedRollbacks(evidence).length > 0) return () => false;
   const scopes = evidence.topology.promises.flatMap((promise) =>
     promise.property === "linearizable" && promise.between === undefined && isBinding(promise, evidence)
       ? (promise.of ?? "all")
@@ -178,6 +181,7 @@ const HARMS_OF: Partial<Record<FindingKind, readonly Harm[]>> = {
   "lost-element": LOSS,
   "lost-transfer": LOSS,
   divergence: ["diverged-replicas"],
+  "no-convergence": ["diverged-replicas"],
   "foreign-value": ["wrong-answers"],
   "dirty-read": ["wrong-answers"],
   "partial-read": ["wrong-answers"],

@@ -23,7 +23,8 @@ import { asksForLess, withReads } from "./views.ts";
  * @param covered the operations; changes that the promise does not cover have an unknown outcome
  */
 export function lostChanges(covered: readonly RecordedOperation[], { operations, healing }: Evidence): Finding[] {
-  if (healing === undefined) return [];
+  // Reads of nodes that have not converged do not show the final state.
+  if (healing === undefined || healing.reads?.differing !== undefined) return [];
   // Only the verifier reads the final state: a client may still be reading from a replica that lags.
   const settled = withReads(covered, ({ by }) => by === "verifier");
   const of = (workload: RecordedOperation["workload"]) =>
@@ -47,7 +48,7 @@ export function undoneReads(
   sync: SyncMode,
   { operations, healing }: Evidence,
 ): Finding[] {
-  if (healing === undefined) return [];
+  if (healing === undefined || healing.reads?.differing !== undefined) return [];
   return dirtyReads(registers, { since: healing.at })
     .filter(({ change }) => !asksForLess(operations[change.index] as RecordedOperation, sync))
     .map(({ read, change }) => ({
@@ -56,10 +57,20 @@ export function undoneReads(
     }));
 }
 
-/** Finds two nodes that hold different data at the same position. */
-export function divergedReplicas({ healing, time }: Evidence): Finding[] {
+/** Finds two nodes that hold different data at the same position, or whose answers never came to agree. */
+export function divergedReplicas({ healing, operations, time }: Evidence): Finding[] {
   if (healing === undefined || healing.converged !== undefined) return [];
-  const { replicas } = healing;
+  const { replicas, reads } = healing;
+  const [one, other] = reads?.differing?.map((index) => operations[index]) ?? [];
+  if (one !== undefined && other !== undefined) {
+    const { message, ...finding } = findingOf("no-convergence", one, operations, {
+      value: describeValue(one.value),
+      other: other.node ?? "",
+      otherValue: describeValue(other.value),
+      after: other.invoked - healing.at,
+    });
+    return [{ ...finding, related: [other.index], message: { ...message, id: "finding-reads-differ" } }];
+  }
   for (const { node: host, position, digest } of replicas) {
     const other = replicas.find((each) => each.position === position && each.digest !== digest);
     if (other === undefined) continue;
@@ -79,6 +90,10 @@ export function divergence(within: Duration, evidence: Evidence, undecided: Mess
   const since = time - healing.at - healing.recovered;
   if (!finished && since < within) {
     undecided.push({ id: "unknown-cut-short", params: { time: since, within } });
+    return [];
+  }
+  if (healing.reads !== undefined) {
+    undecided.push({ id: "unknown-not-compared", params: {} });
     return [];
   }
   const held = replicas.map(({ node, position }) => `${node}: ${epochOf(position)}.${placeOf(position)}`).join(", ");

@@ -10,6 +10,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
 import type { Finding } from "../scenario.ts";
 import type { PromiseCount } from "../tested.ts";
+import { betweenRollbacks, lossesBeyondBound } from "./bounded-loss.ts";
 import type { FoundHarm, UntestedReason } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt, findingFrom, findingOf } from "./findings.ts";
@@ -44,6 +45,17 @@ export const OBSERVED_KINDS: readonly string[] = [
   ...UNREADABLE,
 ];
 
+/** The promises that a lost change would break, because later reads miss it. */
+const BROKEN_BY_LOSS: ReadonlySet<ModePromise["property"]> = new Set([
+  "linearizable",
+  "session-reads",
+  "fresh-as-asked",
+  "staleness-bounded",
+  "version-current",
+  "acknowledged-readable",
+  "reads-whole",
+]);
+
 /** The result of judging a run. */
 export interface Judgement {
   /** What is wrong, in order of time. */
@@ -68,10 +80,19 @@ export function judge(evidence: Evidence): Judgement {
   const undecided: Message[] = [];
   const registers = registerHistory(evidence.operations);
   const orders = new OrderSearch(evidence);
-  const findings = promises.flatMap((promise) => brokenPromise(promise, evidence, registers, orders, undecided));
+  const parts = betweenRollbacks(evidence);
+  const findings = promises.flatMap((promise) =>
+    parts.length > 1 && BROKEN_BY_LOSS.has(promise.property)
+      ? distinct(
+          parts.flatMap((part) =>
+            brokenPromise(promise, part, registerHistory(part.operations), new OrderSearch(part), undecided),
+          ),
+        )
+      : brokenPromise(promise, evidence, registers, orders, undecided),
+  );
   if (!unbounded) {
     // A wrong value says more than the position that goes with it.
-    if (findings.length === 0) findings.push(...laggingAnswers(evidence));
+    if (findings.length === 0) findings.push(...distinct(parts.flatMap(laggingAnswers)));
     for (const { host, time, task, error } of evidence.crashes) {
       findings.push(findingAt("node-crashed", host, time, { host, task, error: describeError(error) }));
     }
@@ -139,6 +160,8 @@ function brokenPromise(
     case "durable":
       if (evidence.healing === undefined) return [];
       return lostChanges(keptPromises(operations, epochsBegun(observed), promise), evidence);
+    case "loss-bounded":
+      return lossesBeyondBound(promise, evidence);
     case "no-dirty-reads":
       return undoneReads(registers, promise.sync, evidence);
     case "session-reads": {
@@ -202,6 +225,11 @@ function brokenPromise(
         return kind === "mixed" ? [findingOf("mixed-read", read, operations, found, "SD-27")] : [];
       });
   }
+}
+
+/** A change belongs to every later part of a run, so several parts may have the same finding. */
+function distinct(findings: readonly Finding[]): Finding[] {
+  return [...new Map(findings.map((each) => [JSON.stringify(each), each])).values()];
 }
 
 /** Keeps one finding for each operation: a scan may show the same problem in many registers. */

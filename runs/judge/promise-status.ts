@@ -1,6 +1,7 @@
 import type { ModePromise } from "../../topologies/promises.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { PromiseCount, PromiseStatus } from "../tested.ts";
+import { testsLossBound } from "./bounded-loss.ts";
 import type { Evidence } from "./evidence.ts";
 import { attemptsAfterTakeover } from "./lone-outage.ts";
 
@@ -35,7 +36,7 @@ function statusOf(promise: ModePromise, evidence: Evidence): PromiseStatus {
   const byFinalReads = (hasOccasion: boolean): PromiseStatus => {
     if (healing === undefined || !hasOccasion) return "no-occasion";
     const isRead = healing.unread === undefined && succeeded(({ by, readOnly }) => by === "verifier" && readOnly);
-    return isRead ? "judged" : "no-final-reads";
+    return isRead && healing.reads?.differing === undefined ? "judged" : "no-final-reads";
   };
   switch (promise.property) {
     case "reads-answered":
@@ -50,6 +51,8 @@ function statusOf(promise: ModePromise, evidence: Evidence): PromiseStatus {
       return judgedIf(succeeded((operation) => showsOrder(operation, promise)));
     case "durable":
       return byFinalReads(succeeded(({ by, readOnly }) => by === "client" && !readOnly));
+    case "loss-bounded":
+      return byFinalReads(testsLossBound(promise, evidence));
     case "no-dirty-reads":
       return byFinalReads(succeeded((operation) => operation.by === "client" && isRegisterRead(operation)));
     case "session-reads":
@@ -69,7 +72,7 @@ function statusOf(promise: ModePromise, evidence: Evidence): PromiseStatus {
     case "converges":
       return healing !== undefined && healing.recovered === undefined
         ? "no-final-reads"
-        : judgedIf(healing !== undefined);
+        : judgedIf(healing !== undefined && healing.reads?.compared !== false);
     case "cleans-up":
       return judgedIf(healing?.rested === true);
     case "serves-when-calm":

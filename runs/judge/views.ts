@@ -86,6 +86,7 @@ function isInTail({ position }: RecordedOperation, began: ReadonlyMap<number, Ep
   return [...began.keys()].some((later) => later > epoch && lastKept(began, epoch, later) < place);
 }
 
-function uncertain(operation: RecordedOperation): RecordedOperation {
+/** Returns an operation as if its client had never learnt its outcome. */
+export function uncertain(operation: RecordedOperation): RecordedOperation {
   return { ...operation, outcome: "info", completed: Infinity, end: Infinity };
 }
