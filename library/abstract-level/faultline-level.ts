@@ -206,6 +206,9 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
   }
 }
 
+// With this name, the module can stand in for `classic-level`, which `level` loads, in the option `modules` of simulate().
+export { FaultlineLevel as ClassicLevel };
+
 /** Picks the engine's part of the options. abstract-level passes on its own too, and those of plugins. */
 function writeOptions(options: WriteOptions): WriteOptions | undefined {
   const { sync } = options;

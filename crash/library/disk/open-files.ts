@@ -40,6 +40,11 @@ export class OpenFiles {
     });
   }
 
+  /** Whether a descriptor still means a file that it once meant. Numbers are given out again. */
+  isOpen(fd: number, file: OpenFile): boolean {
+    return this.opened.get(fd) === file;
+  }
+
   open(path: string, flags: number, mode = 0o666): number {
     const { volume } = this.calls;
     const creates = (flags & O_CREAT) !== 0;

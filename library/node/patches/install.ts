@@ -8,6 +8,7 @@ import { patchChance } from "./chance.ts";
 import { patchClocks } from "./clocks.ts";
 import { patchFetch } from "./fetch.ts";
 import { patchFiles } from "./files.ts";
+import { patchFlock } from "./flock.ts";
 import { patchMachine } from "./machine.ts";
 import { Patches } from "./patches.ts";
 import { patchRefusals } from "./refusals.ts";
@@ -15,6 +16,7 @@ import { patchSubscriptions } from "./subscriptions.ts";
 import { patchThreadPool } from "./thread-pool.ts";
 import { patchTimers } from "./timers.ts";
 import { setTripwire } from "./tripwire.ts";
+import { patchWebCrypto } from "./web-crypto.ts";
 
 const PARTS = [
   patchFetch,
@@ -28,6 +30,8 @@ const PARTS = [
   patchServers,
   patchAddresses,
   patchRefusals,
+  patchFlock,
+  patchWebCrypto,
   patchSubscriptions,
   setTripwire,
   rememberBuiltIns,

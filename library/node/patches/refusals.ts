@@ -60,7 +60,7 @@ export function patchRefusals(patches: Patches): void {
 
   const inOpenSsl = "whose random numbers come from OpenSSL and would not repeat: give the program fixed keys";
   refuse("crypto.", crypto, /^(generate(Key|Prime)|createECDH|createDiffieHellman|getDiffieHellman)/, inOpenSsl);
-  refuse("crypto.subtle.", Object.getPrototypeOf(crypto.subtle) as object, /^(?!digest)/);
+  refuse("crypto.subtle.", Object.getPrototypeOf(crypto.subtle) as object, /^(?!digest|importKey)/);
 
   // The same once more at a lower level, for libraries that the test's file has loaded, and that have kept the
   // originals.

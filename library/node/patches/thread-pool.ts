@@ -48,7 +48,7 @@ export function patchThreadPool(patches: Patches): void {
   patchWebAssembly(patches);
 }
 
-function bytesOf(data: ArrayBufferView | ArrayBuffer): Uint8Array {
+export function bytesOf(data: ArrayBufferView | ArrayBuffer): Uint8Array {
   return ArrayBuffer.isView(data)
     ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
     : new Uint8Array(data);
