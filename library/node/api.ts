@@ -48,7 +48,19 @@ export interface SimulateOptions {
   readonly signal?: AbortSignal;
 }
 
-export type FaultKind = "kill" | "powerLoss" | "pause" | "partition" | "drop" | "resetConnections";
+export type FaultKind = "kill" | "powerLoss" | "pause" | "partition" | "drop" | "resetConnections" | "resetOneEnd";
+
+/** A program has changed or synced a file, has received bytes, or has sent some. */
+export type Moment = "file" | "receive" | "send";
+
+export interface MomentOptions {
+  /** Counts only moments whose description has this text, such as "rename", "PUT /k" or "200 OK". */
+  readonly matching?: string | RegExp;
+  /** Which of the moments from now on it is. Default: 1, the next. */
+  readonly count?: number;
+  /** Strikes the node at that very moment, even in the middle of a synchronous call. */
+  readonly fault?: Exclude<FaultKind, "partition" | "drop">;
+}
 
 export interface RandomFaultOptions {
   /** For how long faults come and go. */
@@ -86,7 +98,7 @@ export interface Sim {
   /** The operations that `record` has seen so far. A test that neither reads this nor calls `check` fails. */
   readonly history: readonly HistoryEntry[];
 
-  /** Ends a node's process at once, or sends it another signal than SIGKILL. Its files stay as they are. */
+  /** Ends a node's process, perhaps within a write that it is about to make, or sends it another signal. */
   readonly kill: (node: string, signal?: `SIG${string}`) => void;
   /** Cuts the power of machines. Their disks lose some of what was not synced, and their peers are not told. */
   readonly powerLoss: (...nodes: string[]) => void;
@@ -104,17 +116,21 @@ export interface Sim {
   readonly drop: (from: string, to: string) => void;
   /** Ends all partitions and drops. */
   readonly heal: () => void;
-  /** Resets the connections of a machine, like a firewall that has lost its state. */
+  /** Resets the connections of a machine. Its peers learn of that by a packet, unless a partition loses it. */
   readonly resetConnections: (node: string) => void;
+  /** Resets the connections of a machine at its end only. Its peers keep theirs until they send something. */
+  readonly resetOneEnd: (node: string) => void;
   /** Sets a machine's wall clock forward, or back with a negative number. */
   readonly stepClock: (node: string, by: number) => void;
   /**
-   * Injects faults that are drawn from the seed. Resolves when all have ended and the nodes have started again. The
-   * test must wait for that.
+   * Injects faults that are drawn from the seed. Two in three aim at a moment of their victim. Resolves when all have
+   * ended and the nodes have started again. The test must wait for that.
    */
   readonly randomFaults: (options: RandomFaultOptions) => Promise<void>;
 
   readonly sleep: (duration: number) => Promise<void>;
+  /** Resolves right after a machine's next moment of a kind, with its description. */
+  readonly after: (node: string, moment: Moment, options?: MomentOptions) => Promise<string>;
   /** Resolves when a node listens on a port; by default, on any. */
   readonly listening: (node: string, port?: number) => Promise<void>;
   /** Resolves with the exit code when a node's program is not running. */

@@ -7,11 +7,13 @@
  *    process of its own (process/), and loader/ evaluates its modules anew.
  * 3. net/ puts Node's sockets on the simulated network. Files are those of crash tests (crash/library/node-fs/), on a
  *    simulated disk.
- * 4. The test asks for faults (faults/) and records operations (history.ts).
+ * 4. The test asks for faults (faults/) and records operations (history.ts). traffic/ follows what programs send.
  * 5. simulate.ts repeats a seed that fails, leaves out the faults that do not matter, and lets failure/ tell the rest.
  */
 export type {
   FaultKind,
+  Moment,
+  MomentOptions,
   NodeOptions,
   OperationToRecord,
   Outcome,

@@ -56,7 +56,7 @@ export class Journal {
 
   /** Records what a program prints. */
   output(node: NodeProcess, text: string): void {
-    if (!node.isAlive) return;
+    if (!node.isAlive || node.node.isBeingKilled) return;
     this.observe(`${node.name} prints`, text);
     for (const line of text.trimEnd().split("\n")) this.show("output", node.name, line);
   }

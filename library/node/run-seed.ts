@@ -2,7 +2,6 @@ import promised from "node:timers/promises";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { DeadlockFailure } from "../../sim/failure.ts";
-import type { TraceSink } from "../../sim/trace.ts";
 import type { Sim } from "./api.ts";
 import { Faults, type StruckFault } from "./faults/faults.ts";
 import { History } from "./history.ts";
@@ -13,7 +12,7 @@ import { setYielding } from "./process/current.ts";
 import type { NodeProcess } from "./process/node-process.ts";
 import { createSim, whenReady } from "./sim.ts";
 import { SimulatedNode } from "./simulated-node.ts";
-import { World, type Failure } from "./world.ts";
+import { World, type Failure, type Watching } from "./world.ts";
 
 const { setTimeout: realSleep } = promised;
 
@@ -53,10 +52,10 @@ export async function runSeed(
   test: TestFunction,
   seed: number,
   variant = AS_DRAWN,
-  trace?: TraceSink,
+  watching: Watching = {},
 ): Promise<Run> {
   settings.signal?.throwIfAborted();
-  const world = new World(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, trace);
+  const world = new World(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, watching);
   const faults = new Faults(world, variant.omitted);
   const history = new History(world);
   const runTest = async (process: NodeProcess): Promise<void> => {

@@ -4,6 +4,7 @@ import { NamedStream } from "../../sim/random.ts";
 import type { Sim } from "./api.ts";
 import type { Faults } from "./faults/faults.ts";
 import { scheduleRandomFaults } from "./faults/random-faults.ts";
+import { waitForMoment } from "./faults/wait-for-moment.ts";
 import type { History } from "./history.ts";
 import { demand, MAX_MILLISECONDS } from "./options.ts";
 import { sleep } from "./patches/timers.ts";
@@ -55,6 +56,7 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
     drop: (from, to) => void faults.drop(from, to),
     heal: () => faults.heal(),
     resetConnections: (name) => void faults.resetConnections(name),
+    resetOneEnd: (name) => void faults.resetOneEnd(name),
     stepClock: (name, by) => faults.stepClock(name, Math.sign(by) * durationOf(Math.abs(by))),
     async randomFaults(options) {
       const names = scheduleRandomFaults(world, faults, faultChance, options);
@@ -64,9 +66,10 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
       await whenReady(test, names);
     },
     sleep: async (duration) => void (await sleep(test, durationOf(duration))),
+    after: (name, moment, options = {}) => waitForMoment(test, faults, name, moment, options),
     listening(name, port) {
       const node = world.node(name);
-      return world.until(test, () => [...(node.process?.ports.keys() ?? [])].some((each) => each === (port ?? each)));
+      return world.until(test, () => node.ports.some((each) => each === (port ?? each)));
     },
     async exited(name) {
       const node = world.node(name);

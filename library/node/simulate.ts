@@ -106,9 +106,11 @@ async function explain(settings: Settings, test: TestFunction, failing: Run): Pr
   const { seed } = failing;
   const tries = failing.failure?.kind === "refusal" ? 0 : settings.tries;
   const shrunk = await shrinkFaults(failing, tries, (variant) => runSeed(settings, test, seed, variant));
+  const run = await runSeed(settings, test, seed, shrunk.run.variant, { isWatched: true });
   // A page that cannot be written must not hide the failure.
   const page = await drawPage(settings, test, seed, shrunk.run.variant).catch((error: unknown) => String(error));
-  return new SimulationError(describeFailure(failing, shrunk, page), seed, shrunk.run.failure?.error);
+  const told = { ...shrunk, run: run.failure?.kind === failing.failure?.kind ? run : shrunk.run };
+  return new SimulationError(describeFailure(failing, told, page), seed, shrunk.run.failure?.error);
 }
 
 /** Runs a seed again with a trace, if the test has asked for a page. @returns the page's path */
@@ -120,6 +122,7 @@ async function drawPage(
 ): Promise<string | undefined> {
   if (settings.page === undefined) return undefined;
   const trace = new RetainedTrace();
-  writePage(settings.page, [...settings.programs.keys()], await runSeed(settings, test, seed, variant, trace), trace);
+  const run = await runSeed(settings, test, seed, variant, { isWatched: true, trace });
+  writePage(settings.page, [...settings.programs.keys()], run, trace);
   return settings.page;
 }

@@ -1,9 +1,10 @@
 import { constants } from "node:os";
 import type { Host } from "../../host/host.ts";
-import { MILLISECOND, SECOND } from "../../host/time.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { describeError } from "../../sim/failure.ts";
 import { VirtualDisk } from "../../sim/fs/virtual-disk.ts";
 import type { Machine } from "../../sim/machine.ts";
+import { networkProfiles } from "../../sim/network/profile.ts";
 import { TEST, type Program } from "./options.ts";
 import { outside } from "./process/current.ts";
 import { NodeProcess } from "./process/node-process.ts";
@@ -18,6 +19,12 @@ const RESTART_DELAY = SECOND;
  * gone.
  */
 const START_TIME = 100 * MILLISECOND;
+
+/** The longest time that SIGKILL takes to end a process. */
+const MAX_KILL_DELAY = MILLISECOND;
+
+/** A delayed SIGKILL arrives after at most this many changes of files. */
+const MAX_CALLS_BEFORE_KILL = 4;
 
 /** Returns the code by which a shell reports the end by a signal. */
 export function exitCodeOf(signal: NodeJS.Signals): number {
@@ -35,6 +42,9 @@ export class SimulatedNode {
   process: NodeProcess | undefined;
   /** The exit code of the latest process that has ended. */
   exitCode = 0;
+  /** When the SIGKILL was sent that has not ended the process yet. */
+  killedAt: Duration = Infinity;
+  private startsAfterKill = false;
 
   /** @param main runs the program in a new process */
   constructor(world: World, name: string, program: Program, main: (process: NodeProcess) => Promise<void> | undefined) {
@@ -49,7 +59,7 @@ export class SimulatedNode {
       this.process = process;
       process.job(() => {
         if (!this.isTest) world.journal.noteTraced(name, "starts");
-        this.disk.prepare(program.folders);
+        this.disk.prepare(process);
         const loaded = (): void => void (process.isLoading = false);
         Promise.resolve(main(process)).then(loaded, (error: unknown) => process.unhandled("uncaughtException", error));
       });
@@ -63,7 +73,50 @@ export class SimulatedNode {
 
   /** Whether a client has nothing more to wait for: the program listens, or has ended. */
   get isReady(): boolean {
-    return !this.machine.running || (this.process?.ports.size ?? 0) > 0;
+    return !this.machine.running || this.ports.length > 0;
+  }
+
+  /** The ports on which its program listens. */
+  get ports(): number[] {
+    return this.isBeingKilled ? [] : [...(this.process?.ports.keys() ?? [])];
+  }
+
+  get isBeingKilled(): boolean {
+    return this.killedAt !== Infinity;
+  }
+
+  /**
+   * Sends SIGKILL. Synchronous file calls take no simulated time, so a signal that always arrived at once would never
+   * fall between two of them. Half of the signals therefore wait for the next few calls. Only the disk can tell the
+   * difference: the process ends before it sends anything, or reads what was sent after the signal.
+   */
+  sendKill(): void {
+    const { world, process, name } = this;
+    const { kernel } = world.simulation;
+    const isUnderWay = world.traffic.isUnderWay(name);
+    const mayWrite = process !== undefined && !this.machine.paused && (isUnderWay || this.disk.hasChanged);
+    const random = kernel.random(`kill/${name}/${this.machine.incarnation}`);
+    if (!mayWrite || random.chance(1, 2)) return this.kill();
+    const complete = (): void => {
+      if (this.process === process) this.completeKill();
+    };
+    this.killedAt = kernel.now;
+    const count = random.between(1, random.between(1, MAX_CALLS_BEFORE_KILL));
+    const stop = world.moments.wait({ node: name, moment: "file", count }, (call) => {
+      if (this.process === process) world.journal.note(name, `is killed right after: ${call}`);
+      complete();
+    });
+    // Within the latency, no client that connects after the signal can find the port still open.
+    const { latency } = networkProfiles[world.settings.network];
+    world.simulation.at(Math.min(isUnderWay ? Infinity : latency - 1, MAX_KILL_DELAY), () => {
+      stop();
+      complete();
+    });
+  }
+
+  /** Lets a SIGKILL arrive now, if one has been sent. */
+  completeKill(): void {
+    if (this.isBeingKilled) this.kill();
   }
 
   kill(): void {
@@ -76,27 +129,34 @@ export class SimulatedNode {
 
   /** Starts the program unless it is running. */
   start(): void {
-    if (!this.machine.running) this.machine.restart();
+    if (this.isBeingKilled) this.startsAfterKill = true;
+    else if (!this.machine.running) this.machine.restart();
   }
 
   terminated(process: NodeProcess, signal: NodeJS.Signals): void {
-    if (!process.isAlive) return;
+    if (!this.outlivesKill(process)) return;
     this.world.journal.note(this.name, `is ended by ${signal}`);
     this.end(exitCodeOf(signal), () => this.machine.kill());
   }
 
   exited(process: NodeProcess, code: number): void {
-    if (!process.isAlive) return;
+    if (!this.outlivesKill(process)) return;
     this.world.journal.note(this.name, `exits with code ${code}`);
     this.end(code, () => this.machine.kill());
     if (code !== 0 || this.isTest) this.failed(process, "exit", new Error(`${this.name} exited with code ${code}`));
   }
 
   crashed(process: NodeProcess, error: unknown): void {
-    if (!process.isAlive) return;
+    if (!this.outlivesKill(process)) return;
     this.world.journal.noteTraced(this.name, `crashes: ${describeError(error)}`);
     this.end(1, () => process.host.fatal(error));
     this.failed(process, "crash", error);
+  }
+
+  /** Call this before a process does what others can notice. A SIGKILL that has been sent arrives first. */
+  outlivesKill(process: NodeProcess): boolean {
+    if (process.isAlive) this.completeKill();
+    return process.isAlive;
   }
 
   private failed({ host, started }: NodeProcess, kind: "exit" | "crash", error: unknown): void {
@@ -116,9 +176,12 @@ export class SimulatedNode {
   private end(code: number, stop: () => void): void {
     if (this.machine.running) this.exitCode = code;
     this.process = undefined;
+    this.killedAt = Infinity;
     outside(() => {
       this.disk.detach();
       stop();
+      if (this.startsAfterKill) this.start();
+      this.startsAfterKill = false;
     });
     this.world.changed();
   }

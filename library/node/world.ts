@@ -2,13 +2,15 @@ import type { Duration } from "../../host/time.ts";
 import { SimulatedNetwork } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import type { TraceSink } from "../../sim/trace.ts";
+import { Moments } from "./faults/moments.ts";
 import { Journal } from "./journal.ts";
-import { nameMessage } from "./net/http-lines.ts";
 import type { Settings } from "./options.ts";
 import { JobDrain } from "./process/drain.ts";
 import type { NodeProcess } from "./process/node-process.ts";
 import { Timeout } from "./process/timers.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
+import { nameMessage } from "./traffic/message-text.ts";
+import { Traffic } from "./traffic/traffic.ts";
 
 /** Why a run has failed. */
 export interface Failure {
@@ -18,12 +20,22 @@ export interface Failure {
   readonly error: unknown;
 }
 
+/** What a run records beyond the usual. */
+export interface Watching {
+  readonly isWatched?: boolean;
+  readonly trace?: TraceSink | undefined;
+}
+
 /** Everything that exists in one run of one seed. */
 export class World {
   readonly settings: Settings;
   readonly simulation: Simulation<SimulatedNetwork>;
   readonly drain = new JobDrain();
   readonly journal: Journal;
+  readonly traffic: Traffic = new Traffic(this);
+  readonly moments = new Moments();
+  /** Whether the run records what only the story of a failure needs, such as messages. That must not change it. */
+  readonly isWatched: boolean;
   /** The user's nodes in their order, and then the machine of the test. */
   readonly nodes = new Map<string, SimulatedNode>();
   /** What to do about the real things that the current job has started. */
@@ -35,8 +47,9 @@ export class World {
   crashes = 0;
   private readonly watchers = new Set<() => void>();
 
-  constructor(settings: Settings, seed: string, trace: TraceSink | undefined) {
+  constructor(settings: Settings, seed: string, { isWatched = false, trace }: Watching) {
     this.settings = settings;
+    this.isWatched = isWatched;
     this.simulation = new Simulation({
       seed,
       // Programs do use Date and Math.random. They get simulated ones.

@@ -1,11 +1,14 @@
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { pause } from "../../../runs/faults/machine-faults.ts";
+import type { SimulatedConnection } from "../../../sim/network/connection.ts";
 import { oneWay, partition } from "../../../sim/network/partition.ts";
 import type { Rule } from "../../../sim/network/rule.ts";
+import type { FaultKind } from "../api.ts";
 import { demand, TEST } from "../options.ts";
 import { outside } from "../process/current.ts";
 import type { SimulatedNode } from "../simulated-node.ts";
 import type { World } from "../world.ts";
+import type { Aim } from "./moments.ts";
 
 /** A fault that has struck. */
 export interface StruckFault {
@@ -13,6 +16,8 @@ export interface StruckFault {
   readonly id: string;
   readonly text: string;
   readonly time: Duration;
+  /** False if the test has asked for this very fault. */
+  readonly isDrawn: boolean;
 }
 
 /** Ends a fault. Does nothing the second time. */
@@ -28,7 +33,22 @@ interface Fault {
   readonly ending?: string;
 }
 
+/** Why faults strike now, if the test has not simply called for them. */
+interface Occasion {
+  /** Identifies a drawn fault, whose place among the others may change when some are left out. */
+  readonly draw?: number;
+  /** The moment at which it was aimed: "right after db sent 200 OK". */
+  readonly moment?: string;
+}
+
+const DEEDS = { file: "made the call:", receive: "received", send: "sent" } as const;
+
 const NOTHING: EndFault = () => undefined;
+
+/** Whether a fault ends the process. */
+export function isFatal(kind: FaultKind | undefined): boolean {
+  return kind === "kill" || kind === "powerLoss";
+}
 
 /**
  * The faults of a run, whether the test asks for them or they are drawn. Some can be left out, to see whether they
@@ -38,6 +58,9 @@ export class Faults {
   readonly struck: StruckFault[] = [];
   /** The calls of `randomFaults` whose duration is not over. */
   schedules = 0;
+  /** The number of faults that have been drawn. */
+  draws = 0;
+  private occasion: Occasion | undefined;
   private readonly world: World;
   private readonly omitted: ReadonlySet<string>;
   /** How often each fault has been asked for, by its text. */
@@ -49,15 +72,39 @@ export class Faults {
     this.omitted = omitted;
   }
 
+  /** Lets faults strike on an occasion, which their ids and texts then mention. */
+  on<T>(occasion: Occasion, strike: () => T): T {
+    this.occasion = occasion;
+    try {
+      return strike();
+    } finally {
+      this.occasion = undefined;
+    }
+  }
+
+  /** Waits for a moment of a program, and lets faults strike at it. @returns a function that ends the wait */
+  aim(aim: Aim, kind: FaultKind | undefined, strike: (moment: string, text: string) => void): () => boolean {
+    return this.world.moments.wait(aim, (text) => {
+      const act = (): void => strike(`right after ${aim.node} ${DEEDS[aim.moment]} ${text}`.trimEnd(), text);
+      // A process that ended before it had looked at a message would be no different from one that never got it.
+      if (isFatal(kind) && aim.moment === "receive") this.world.node(aim.node).process?.job(act);
+      else act();
+    });
+  }
+
   kill(name: string, verb = "kill"): EndFault {
     const node = this.program(name);
-    return this.strike({ kind: "kill", text: `${verb} ${name}`, host: name }, node.machine.running, () => {
-      node.kill();
+    if (verb === "kill") node.completeKill();
+    const applies = node.machine.running && !node.isBeingKilled;
+    return this.strike({ kind: "kill", text: `${verb} ${name}`, host: name }, applies, () => {
+      if (verb === "kill" && this.occasion?.moment === undefined) node.sendKill();
+      else node.kill();
       return () => node.start();
     });
   }
 
   signal(name: string, signal: NodeJS.Signals): void {
+    this.program(name).completeKill();
     const { process } = this.program(name);
     this.strike({ kind: signal, text: `send ${signal} to ${name}`, host: name }, process !== undefined, () =>
       process?.signal(signal),
@@ -80,6 +127,7 @@ export class Faults {
 
   pause(name: string): EndFault {
     const { machine } = this.program(name);
+    this.program(name).completeKill();
     const fault = { kind: "pause", text: `pause ${name}`, host: name, ending: `resume ${name}` };
     return this.strike(fault, machine.running && !machine.paused, () => {
       const effect = pause(machine);
@@ -120,14 +168,17 @@ export class Faults {
     this.endAll(({ kind }) => kind === "partition");
   }
 
+  /** The peers learn of it by a packet, which a partition loses like any other. */
   resetConnections(name: string): EndFault {
-    const fault = {
-      kind: "connection-reset",
-      text: `reset the connections of ${name}`,
-      host: this.world.node(name).name,
-    };
-    this.strike(fault, true, () => void this.world.simulation.network.resetConnections(name))();
-    return NOTHING;
+    const { network } = this.world.simulation;
+    return this.reset(name, `reset the connections of ${name}`, ({ peer, other }) =>
+      network.carry(name, peer.host, 0, () => other.peerReset(), { name: "RST" }),
+    );
+  }
+
+  /** The peers learn of it only when they send something. */
+  resetOneEnd(name: string): EndFault {
+    return this.reset(name, `reset the connections of ${name} at its end only`, NOTHING);
   }
 
   stepClock(name: string, by: Duration): void {
@@ -141,6 +192,16 @@ export class Faults {
     return this.world.node(name);
   }
 
+  private reset(name: string, text: string, tellPeer: (end: SimulatedConnection) => void): EndFault {
+    this.strike({ kind: "connection-reset", text, host: this.world.node(name).name }, true, () => {
+      for (const end of this.world.simulation.network.connectionsOf(name)) {
+        end.peerReset();
+        tellPeer(end);
+      }
+    })();
+    return NOTHING;
+  }
+
   private cut(text: string, host: string, rule: Rule): EndFault {
     return this.strike({ kind: "partition", text, host, ending: `heal: ${text}` }, true, () => {
       const guard = this.world.simulation.network.addRule(rule);
@@ -151,14 +212,18 @@ export class Faults {
   /** @param applies false if it would change nothing, like killing what is not running */
   private strike(fault: Fault, applies: boolean, begin: () => EndFault | void): EndFault {
     const { kind, text, host, ending } = fault;
+    const { draw, moment } = this.occasion ?? {};
     const { journal, simulation, isOver } = this.world;
     const count = (this.counts.get(text) ?? 0) + 1;
-    this.counts.set(text, count);
-    const id = `${text} #${count}`;
+    if (draw === undefined) this.counts.set(text, count);
+    const id = draw === undefined ? `${text} #${count}` : `${text}, draw ${draw}`;
     if (!applies || isOver || this.omitted.has(id)) return NOTHING;
+    // Faults keep their order.
+    if (kind !== "kill") for (const node of this.world.nodes.values()) node.completeKill();
     const trace = (edge: string): void => simulation.kernel.traceWorld(host, { kind: edge, fault: kind, detail: text });
-    this.struck.push({ id, text, time: simulation.kernel.now });
-    journal.add("fault", "", text);
+    const told = moment === undefined ? text : `${text}, ${moment}`;
+    this.struck.push({ id, text: told, time: simulation.kernel.now, isDrawn: draw !== undefined });
+    journal.add("fault", "", told);
     trace("fault-began");
     const undo = outside(begin);
     const end = (): void => {

@@ -1,17 +1,39 @@
 import type { RandomStream } from "../../../host/random.ts";
-import { MILLISECOND } from "../../../host/time.ts";
-import type { FaultKind, RandomFaultOptions } from "../api.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import type { FaultKind, Moment, RandomFaultOptions } from "../api.ts";
 import { demand, demandCount, demandOptions, MAX_MILLISECONDS, TEST } from "../options.ts";
 import type { World } from "../world.ts";
-import type { EndFault, Faults } from "./faults.ts";
+import { isFatal, type EndFault, type Faults } from "./faults.ts";
+import type { Aim } from "./moments.ts";
 
-const KINDS: readonly FaultKind[] = ["kill", "powerLoss", "pause", "partition", "drop", "resetConnections"];
+const KINDS: readonly FaultKind[] = [
+  "kill",
+  "powerLoss",
+  "pause",
+  "partition",
+  "drop",
+  "resetConnections",
+  "resetOneEnd",
+];
 
 /**
  * In milliseconds: within a retry, longer than most timeouts, longer than an election. A fault lasts up to one of
  * these.
  */
 const MAX_LENGTHS = [300, 3_000, 10_000];
+
+/** What the end of a process can harm is on its disk, so half of those faults aim at files. */
+const FATAL_AIMS: readonly Moment[] = ["file", "file", "send", "receive"];
+const OTHER_AIMS: readonly Moment[] = ["send", "receive"];
+
+/**
+ * An aimed fault lets up to one of these numbers of moments pass, so that it reaches each step of a short save, of a long
+ * one, and of a burst of requests.
+ */
+const MAX_MOMENTS = [2, 8, 32];
+
+/** How long an aimed fault waits for its moment before it strikes anyway. */
+const PATIENCE = 5 * SECOND;
 
 const USUAL_GAP = 5_000;
 const MAX_COUNT = 10_000;
@@ -36,18 +58,38 @@ export function scheduleRandomFaults(
     Array.isArray(given) && given.length > 0 && given.every((each: string) => all.includes(each));
   demand(isSomeOf(kinds, KINDS), "kinds", `some of ${KINDS.join(", ")}`, kinds);
   demand(isSomeOf(nodes, [...world.settings.programs.keys()]), "nodes", "some of the nodes' names", nodes);
+  const { simulation } = world;
+  const span = duration * MILLISECOND;
+  const deadline = simulation.kernel.now + span;
   for (let left = count; left > 0; left--) {
-    const start = random.below(duration * MILLISECOND);
-    const length = Math.min(
-      random.between(1, random.pick(MAX_LENGTHS) * MILLISECOND),
-      duration * MILLISECOND - start - 1,
-    );
-    const strike = drawFault(faults, random, random.pick(kinds), random.shuffle([...new Set(nodes)]));
-    world.simulation.at(start, () => {
-      for (const end of strike()) world.simulation.at(length, end);
+    const draw = ++faults.draws;
+    const kind = random.pick(kinds);
+    const victims = random.shuffle([...new Set(nodes)]);
+    const inject = drawFault(faults, random, kind, victims);
+    const length = random.between(1, random.pick(MAX_LENGTHS) * MILLISECOND);
+    const strike = (moment?: string): void => {
+      const ends = faults.on(moment === undefined ? { draw } : { draw, moment }, inject);
+      for (const end of ends) simulation.at(Math.max(0, Math.min(length, deadline - simulation.kernel.now - 1)), end);
+    };
+    const aim = random.chance(2, 3) ? drawAim(random, kind, victims[0] ?? "") : undefined;
+    // Many tests do all their work in the first milliseconds.
+    const start = aim !== undefined && random.chance(1, 4) ? 0 : random.below(span);
+    simulation.at(start, () => {
+      if (aim === undefined) return strike();
+      const giveUp = faults.aim(aim, kind, strike);
+      simulation.at(Math.min(PATIENCE, Math.floor((span - start) / 2)), () => {
+        if (giveUp()) strike();
+      });
     });
   }
   return nodes;
+}
+
+function drawAim(random: RandomStream, kind: FaultKind, node: string): Aim {
+  const moment = random.pick(isFatal(kind) ? FATAL_AIMS : OTHER_AIMS);
+  // A fault after a sync can leave nothing that one just before it could not.
+  const matches = moment === "file" ? (call: string) => !call.startsWith("sync ") : undefined;
+  return { node, moment, count: random.between(1, random.pick(MAX_MOMENTS)), matches };
 }
 
 /** @param nodes in random order */

@@ -2,11 +2,9 @@ import type { Socket } from "node:net";
 import { codeOf } from "../../../crash/library/disk/system-error.ts";
 import type { Connection, Endpoint } from "../../../host/network.ts";
 import { SimulatedConnection } from "../../../sim/network/connection.ts";
-import type { JournalEntry } from "../journal.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { delayOf, Timeout } from "../process/timers.ts";
 import { addressOf, LOOPBACK, socketError } from "./addresses.ts";
-import { httpLine } from "./http-lines.ts";
 import { KeepAlive } from "./keep-alive.ts";
 
 /**
@@ -17,12 +15,6 @@ export const FIN = Buffer.alloc(0);
 
 /** TCP keeps no borders between writes. One in this many arrives in two pieces. */
 const SPLIT_EVERY = 8;
-
-/**
- * For the receiving end of a connection: the HTTP messages that it has not read yet, and where in the stream each
- * begins.
- */
-const underWay = new WeakMap<SimulatedConnection, { readonly offset: number; readonly entry: JournalEntry }[]>();
 
 let handles = 0;
 
@@ -95,7 +87,7 @@ export class SocketHandle {
       else closed();
       return;
     }
-    if (!node.isAlive) return;
+    if (!node.world.traffic.mayWrite(node)) return;
     if (bytes === FIN && this.hasEnded) {
       // Both directions are over now.
       connection.close();
@@ -103,12 +95,13 @@ export class SocketHandle {
       return;
     }
     this.idle?.refresh();
-    this.record(connection, bytes);
+    this.bytesWritten += bytes.length;
     const splits = node.host.random("splits");
     const split = bytes.length > 1 && splits.chance(1, SPLIT_EVERY) ? splits.between(1, bytes.length - 1) : 0;
     // If this piece fails, so does the next.
     if (split > 0) connection.send(bytes.subarray(0, split)).catch(() => undefined);
     const sent = connection.send(bytes.subarray(split));
+    if (bytes !== FIN) node.world.traffic.wrote(node, connection, bytes);
     // As in Node, a write that fits into the system's buffer is done at once. The next one then survives a destroy()
     // too.
     if (sent === connection.host.done) done();
@@ -175,24 +168,9 @@ export class SocketHandle {
       return;
     }
     this.bytesRead += bytes.length;
-    const messages = underWay.get(connection) ?? [];
-    while (messages[0] !== undefined && messages[0].offset < this.bytesRead) {
-      messages[0].entry.arrived = this.node.world.simulation.kernel.now;
-      messages.shift();
-    }
+    this.node.world.traffic.read(this.node, connection, bytes.length);
+    if (!this.node.isAlive) return;
     if (socket.push(Buffer.from(bytes))) this.read();
-  }
-
-  private record({ local, peer, other }: SimulatedConnection, bytes: Buffer): void {
-    const { journal } = this.node.world;
-    const who = `${local.host} → ${peer.host}`;
-    journal.observe(who, bytes);
-    const line = httpLine(bytes);
-    if (line !== undefined) {
-      const entry = journal.add("message", who, `${line.head} ${line.body}`.trimEnd());
-      underWay.set(other, [...(underWay.get(other) ?? []), { offset: this.bytesWritten, entry }]);
-    }
-    this.bytesWritten += bytes.length;
   }
 
   private failure(error: unknown, syscall: string): Error {

@@ -1,14 +1,22 @@
+import { formatMessage } from "../../../checkers/translatable.ts";
+import { describeCall, isNumbered, type DiskCall } from "../../../crash/library/disk/disk-call.ts";
 import { withFolders } from "../../../crash/library/disk/power-loss.ts";
 import { isWithin, TEMPORARY } from "../../../crash/library/disk/root.ts";
 import { SimulatedDisk } from "../../../crash/library/disk/simulated-disk.ts";
+import type { CallObserver } from "../../../crash/library/disk/system-calls.ts";
 import { beginProcess, type ProcessMachine, type SimulatedProcess } from "../../../crash/library/node-fs/scope.ts";
 import { PAGE_BYTES } from "../../../sim/fs/page.ts";
 import type { VirtualDisk } from "../../../sim/fs/virtual-disk.ts";
 import type { NodeProcess } from "./node-process.ts";
 
+/** After so many pages, a write has a moment. If each page had one, they would crowd out the calls after the write. */
+const MOMENT_PAGES = [1, 8, 64, 512];
+
 /** The disk of a node: the simulator's own, reached through the `node:fs` of crash tests. */
 export class ProgramDisk {
   readonly device: VirtualDisk;
+  /** Whether a program has changed a file so far. */
+  hasChanged = false;
   private calls: SimulatedDisk | undefined;
   private isFormatted = false;
 
@@ -33,19 +41,44 @@ export class ProgramDisk {
   }
 
   /** Makes the folders at the first start. Call this in the process, whose clock gives them their times. */
-  prepare(folders: readonly string[]): void {
-    if (!this.isFormatted && this.calls !== undefined) withFolders(this.calls, [...folders, TEMPORARY]);
+  prepare(process: NodeProcess): void {
+    if (this.calls === undefined) return;
+    if (!this.isFormatted) withFolders(this.calls, [...process.node.program.folders, TEMPORARY]);
     this.isFormatted = true;
+    this.calls.observer = this.observerOf(process);
   }
 
   /** Closes the files of a process that has ended. Its code may still be unwinding, and must change nothing. */
   detach(): void {
     if (this.calls === undefined) return;
     this.calls.files.closeAll();
-    const refuse = (): never => {
-      throw new Error("the process has ended");
-    };
     this.calls.observer = { before: refuse, during: refuse, after: refuse };
     this.calls = undefined;
   }
+
+  /** Makes a moment of each change of the disk, and of a few places within a long write. */
+  private observerOf(process: NodeProcess): CallObserver {
+    let current: DiskCall;
+    const reach = (describe: () => string): void => {
+      this.hasChanged = true;
+      process.world.moments.reach(process.name, "file", describe);
+      if (process.node.process !== process) refuse();
+    };
+    const describe = (): string => formatMessage(describeCall(current, (path) => path));
+    return {
+      before: (call) => void (current = call),
+      during(bytes) {
+        if (MOMENT_PAGES.includes(Math.ceil(bytes / PAGE_BYTES))) {
+          reach(() => `the first ${bytes} bytes of: ${describe()}`);
+        }
+      },
+      after(call) {
+        if (isNumbered(call)) reach(describe);
+      },
+    };
+  }
+}
+
+function refuse(): never {
+  throw new Error("the process has ended");
 }
