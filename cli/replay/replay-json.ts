@@ -90,17 +90,16 @@ function storyJson(story: Story, language: Language): object {
     harm,
     safe,
     title: render(title, language),
-    steps: steps.map(
-      ({ time, hosts, wrong, protects = false, label = null, message, record, evidence = [record] }) => ({
-        time,
-        hosts,
-        wrong,
-        protects,
-        label,
-        text: render(message, language),
-        evidence,
-      }),
-    ),
+    steps: steps.map(({ time, hosts, wrong, protects = false, message, record, evidence = [record] }) => ({
+      time,
+      hosts,
+      wrong,
+      protects,
+      // Released programs may read this field.
+      label: null,
+      text: render(message, language),
+      evidence,
+    })),
     why: render(why, language),
     explained,
     evidence: story.evidence,

@@ -42,8 +42,7 @@ export function printTimeline(out: Terminal, timeline: Timeline, lanes: readonly
     const lane = own.indexOf(row.host);
     // A machine without a column of its own has the index -1, which leads to the shared column before the others.
     const indent = " ".repeat((lane + shared.length) * (width + GAP));
-    const label = row.label === undefined ? "" : `${row.label} `;
-    const whole = (lane < 0 ? row.host + out.colon : "") + label + textOf(out, row) + (row.violation ? " ✘" : "");
+    const whole = (lane < 0 ? row.host + out.colon : "") + textOf(out, row) + (row.violation ? " ✘" : "");
     for (const [line, text] of cellLines(whole, room - GAP - indent.length).entries()) {
       const moment = (line === 0 ? (moments[index] ?? "") : "").padStart(momentWidth);
       out.write(`${out.dim(moment)}  ${indent}${row.violation ? out.red(text) : text}\n`);
@@ -66,7 +65,7 @@ function textOf(out: Terminal, { message }: TimelineRow): string {
 }
 
 /**
- * Returns the machines that deserve columns of their own, in their order: those that the finding and labelled moments are about, then
+ * Returns the machines that deserve columns of their own, in their order: those that the finding is about, then
  * those with the most notable events. If there is a finding, only the events right before it count.
  */
 function chosen(rows: readonly TimelineRow[], machines: readonly string[], count: number): string[] {
@@ -77,10 +76,10 @@ function chosen(rows: readonly TimelineRow[], machines: readonly string[], count
     const before = worth.get(String(machine));
     if (before !== undefined) worth.set(String(machine), before + points);
   };
-  for (const { host, event, message, violation, label } of near) {
+  for (const { host, event, message, violation } of near) {
     const { weight } = signOf(event?.kind ?? message.id.replace("event-", ""));
     add(host, weight > 0 ? rows.length : 1);
-    if (!violation && label === undefined) continue;
+    if (!violation) continue;
     for (const machine of [host, ...Object.values(message.params)]) add(machine, rows.length ** 2);
   }
   const best = [...machines].sort((a, b) => (worth.get(b) ?? 0) - (worth.get(a) ?? 0)).slice(0, count);

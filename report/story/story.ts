@@ -21,8 +21,6 @@ export interface StoryStep {
   readonly protects?: true;
   /** The indexes of the records that prove it; by default, its own. */
   readonly evidence?: readonly number[];
-  /** Never set. */
-  readonly label?: string;
 }
 
 /** What prevents the harm or the finding of a story, and what came of trying it on the same plan. */

@@ -27,7 +27,7 @@ export function folded(rows: readonly TimelineRow[]): TimelineRow[] {
     if (!isRoutine && kind !== openKind) open.clear();
     if (!isRoutine) openKind = kind;
     if (kind !== undefined && changesCluster(kind)) routine.clear();
-    if (kind === undefined || NEVER_FOLDED.test(kind) || row.violation || row.label !== undefined) {
+    if (kind === undefined || NEVER_FOLDED.test(kind) || row.violation) {
       open.clear();
       continue;
     }

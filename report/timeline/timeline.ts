@@ -19,8 +19,6 @@ export interface TimelineRow {
   readonly implied?: boolean;
   /** Whether this line shows the violation. */
   readonly violation: boolean;
-  /** The name that the document gives to this moment. */
-  readonly label?: string;
 }
 
 export interface TimelineOptions {
@@ -30,7 +28,7 @@ export interface TimelineOptions {
   readonly within?: ReadonlySet<number>;
   /** Those of the hosts that are disks. */
   readonly disks?: readonly string[];
-  /** The story of the run, whose finding and labelled steps are marked. */
+  /** The story of the run, whose finding is marked. */
   readonly story?: Pick<Story, "steps"> | undefined;
   readonly from?: Duration;
   readonly to?: Duration;
@@ -88,7 +86,7 @@ export function timeline(records: readonly TraceRecord[], options: TimelineOptio
     if (within !== undefined && (!within.has(record.event) || ROUTINE.has(record.data.kind))) continue;
     const isTold = isDecision(record.data) && steps.has(record.index);
     if (isRoutineDecision(record) && !isTold) continue;
-    const { wrong = false, label } = steps.get(record.index) ?? {};
+    const { wrong = false } = steps.get(record.index) ?? {};
     const message = messageOf(record.data);
     const implied = !wrong && isImplied(record, hosts, disks);
     if (within !== undefined && !isTold && (implied || isMinor(record, message))) continue;
@@ -99,7 +97,6 @@ export function timeline(records: readonly TraceRecord[], options: TimelineOptio
       event: record.data,
       ...(implied ? { implied } : {}),
       violation: wrong,
-      ...(label === undefined ? {} : { label }),
     });
   }
   const lines = limit === Infinity ? rows : folded(rows);
