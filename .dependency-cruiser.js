@@ -74,8 +74,8 @@ const walls = Object.entries(LAYERS).map(([folder, below]) => ({
     pathNot: [
       anyOf([folder, ...below]),
       "(^|/)node_modules/",
-      // Checkers know nothing of hosts, but a binary search is not worth a second copy.
-      "^host/partition-point\\.ts$",
+      // Checkers know nothing of hosts, but a binary search and the check of keys are not worth a second copy.
+      "^host/(partition-point|check-keys|similar-names)\\.ts$",
       // The command line prints the package's version.
       ...(folder === "cli" ? ["^package\\.json$"] : []),
     ],

@@ -1,3 +1,4 @@
+import { warnings } from "../host/check-keys.ts";
 import { oneOf, parseArguments } from "./terminal/arguments.ts";
 import { build, version } from "./build.ts";
 import { commands } from "./commands/all.ts";
@@ -20,6 +21,9 @@ export async function runCommand(words: readonly string[], context: Omit<Command
     const [name, ...rest] = own;
     const out = withLanguage(context.out, language);
     err = withLanguage(err, language);
+    warnings.printWith(({ where, key, known }) => {
+      err.write(`${err.say("warning-ignored-key", { where, key, known: known.join(", ") })}\n`);
+    });
     if (name !== undefined && VERSION_WORDS.has(name)) {
       out.write(`faultline ${version}, build ${build}\n`);
       return ExitCode.AS_EXPECTED;

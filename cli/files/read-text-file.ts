@@ -3,6 +3,7 @@ import { INVALID_BYTE } from "../../checkers/formats/syntax/invalid-byte.ts";
 import type { Message } from "../../checkers/message.ts";
 import { lineTooDeep, TOO_DEEP } from "../../checkers/nesting.ts";
 import { isGzip, MAX_GZIP_LAYERS, unreadableFormat } from "./file-signature.ts";
+import { refuseRepeatedKey } from "./repeated-key.ts";
 import { MEBIBYTE, MAX_MEBIBYTES, readablePath, readBytes } from "./user-file.ts";
 import { UserTextDecoder } from "./user-text-decoder.ts";
 import { text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
@@ -38,6 +39,9 @@ const OWN_FORMATS = {
   measurements: "faultline-measurements",
 } as const satisfies Partial<Record<FileKind, string>>;
 
+/** Files that people write or edit. */
+const SETTINGS: ReadonlySet<FileKind> = new Set(["case", "suite", "system"]);
+
 /** Returns an error that names a user's file. @param hints what to do instead */
 export function fileError(what: FileKind, path: string, reason: Text, ...hints: Sentence[]): UsageError {
   return new UsageError(text("file-error", { what, path }, { reason }), ...hints);
@@ -57,6 +61,7 @@ export function readTextFile(what: FileKind, path: string, ...hints: Sentence[])
     // Consoles save the output of fio and ping in any code page. Only its ASCII is read.
     if (what !== "tool-output") refuseInvalidBytes(content);
     refuseDeepNesting(what, content);
+    if (SETTINGS.has(what)) refuseRepeatedKey(content);
     const own = ownKind(content);
     if (own !== undefined && own !== what) throw new UsageError(text(`file-is-${own}`));
     return content;

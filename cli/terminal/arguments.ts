@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { parseArgs, type ParseArgsConfig } from "node:util";
+import { similarNames } from "../../host/similar-names.ts";
 import { allOptions, GENERAL_OPTIONS, type Arguments, type Syntax } from "./syntax.ts";
 import { text, UsageError, type Sentence } from "./usage-error.ts";
 
@@ -114,26 +115,9 @@ export function someScenarios(names: Iterable<string>): string {
   return `${[...names].slice(0, LISTED_SCENARIOS).join(", ")}, … (faultline list)`;
 }
 
-/** Suggests the names that a mistyped one may stand for: those that begin with it, and the most similar ones. */
+/** Suggests the names that a mistyped one may stand for. */
 export function didYouMean(name: string, known: readonly string[]): Sentence[] {
-  const longer = name.length < 3 ? [] : known.filter((each) => each.toLowerCase().startsWith(name.toLowerCase()));
-  const distances = new Map(known.map((each) => [each, editDistance(each.toLowerCase(), name.toLowerCase())]));
-  const min = Math.min(...distances.values());
-  const similar = min > Math.max(2, name.length / 3) ? [] : known.filter((each) => distances.get(each) === min);
-  const meant = [...new Set([...similar, ...longer])].slice(0, MAX_SUGGESTIONS);
+  const meant = similarNames(name, known).slice(0, MAX_SUGGESTIONS);
   if (meant.length === 0) return [];
   return [text("error-did-you-mean", { names: meant.map((each) => `'${each}'`).join(", ") })];
-}
-
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const change = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, change));
-    }
-    row = next;
-  }
-  return row[b.length] ?? 0;
 }

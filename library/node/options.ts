@@ -3,6 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
 import { isWithin } from "../../crash/library/disk/root.ts";
+import { checkKeys } from "../../host/check-keys.ts";
 import type { NodeOptions, SimulateOptions } from "./api.ts";
 import { resolveModule } from "./loader/resolve.ts";
 
@@ -59,8 +60,7 @@ export function demandCount(name: string, value: number, min: number, max = Numb
 
 export function demandOptions(name: string, given: unknown, known: readonly string[]): void {
   demand(isRecord(given), name, `an object with ${known[0] ?? ""}`, given);
-  const unknown = Object.keys(given).find((key) => !known.includes(key));
-  if (unknown !== undefined) throw new TypeError(`${name} has no option '${unknown}', only ${known.join(", ")}`);
+  checkKeys(name, given, known, { strict: true });
 }
 
 function isRecord(value: unknown): value is object {

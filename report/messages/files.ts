@@ -7,6 +7,8 @@ export const filesEnglish = {
   "file-unreadable": "it cannot be read ({code})",
   "file-damaged": "the compressed file is damaged or cut off",
   "file-too-large": "it has more than {most:count} MiB of text, which is the limit; use a part of it",
+  "file-repeated-key":
+    "line {line}: '{key}' is given already in line {firstLine}, and only one of them would count; merge the two",
   "file-too-deep": "line {line}: {reason}",
   "file-invalid-text": "line {line} is not valid UTF-8: save the file as UTF-8, or convert it with iconv",
   "file-invalid-utf-16": "this is not valid UTF-16: save the file as UTF-8",
@@ -80,6 +82,7 @@ export const filesChinese: Readonly<Record<keyof typeof filesEnglish, string>> =
   "file-unreadable": "无法读取（{code}）",
   "file-damaged": "压缩文件已损坏或不完整",
   "file-too-large": "文本超过 {most:count} MiB 的上限；请只使用其中一部分",
+  "file-repeated-key": "第 {line} 行：'{key}' 已在第 {firstLine} 行给出，两处只有一处会生效；请把它们合并",
   "file-too-deep": "第 {line} 行：{reason}",
   "file-invalid-text": "第 {line} 行不是有效的 UTF-8：请将文件另存为 UTF-8，或用 iconv 转换",
   "file-invalid-utf-16": "这不是有效的 UTF-16：请将文件另存为 UTF-8",

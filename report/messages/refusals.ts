@@ -5,6 +5,7 @@ export const refusalsEnglish = {
   "error-output": "the output cannot be written: {reason}",
   "error-of-command": "faultline {command}: {reason}",
   "error-valid": "valid: {names}",
+  "warning-ignored-key": "warning: {where}: '{key}' is ignored; the known keys are {known}",
   "error-did-you-mean": "did you mean {names:either}?",
 
   "error-unknown-option": "faultline {command}: unknown option {option}",
@@ -94,6 +95,7 @@ export const refusalsChinese: Readonly<Record<keyof typeof refusalsEnglish, stri
   "error-output": "无法写出结果：{reason}",
   "error-of-command": "faultline {command}：{reason}",
   "error-valid": "可用的有：{names}",
+  "warning-ignored-key": "警告：{where}：'{key}' 将被忽略；可用的键有 {known}",
   "error-did-you-mean": "是否想输入 {names:either}？",
 
   "error-unknown-option": "faultline {command}：没有选项 {option}",

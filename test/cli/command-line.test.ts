@@ -25,7 +25,7 @@ describe("invalid arguments are answered in one line, with valid ones, and exit 
       "did you mean 'raft:read-index' or 'raft:lease'",
     ],
     ["run compaction-race --topology shared-disk:carefull", "unknown base mode 'carefull'", "did you mean 'careful'?"],
-    ["run compaction-race --sedes 3", "--sedes", "did you mean '--seeds' or '--seed'?"],
+    ["run compaction-race --sedes 3", "--sedes", "did you mean '--seeds'?"],
     ["replay compaction-race --seeds 3", "--seeds", "did you mean '--seed'?"],
     ["list raftt", "no name or summary contains 'raftt'", "did you mean"],
     ["completion", "which shell?", "bash, zsh, fish"],

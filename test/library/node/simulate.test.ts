@@ -175,7 +175,7 @@ test("simulations that are started together run one after the other, also under 
 });
 
 test.each([
-  [{ node: {} }, "has no option 'node', only nodes"],
+  [{ node: {} }, "has no option 'node'; did you mean 'nodes'?"],
   [{ nodes: {}, seeds: 0 }, "seeds must be a whole number from 1, not 0"],
   [{ nodes: {}, network: "wan" }, "network must be one of region, rack, cross-region, not 'wan'"],
   [{ nodes: { test: { file: "a.js" } } }, `a node's name must be a host name in lower case other than "test"`],

@@ -1,0 +1,99 @@
+/**
+ * The check of keys that every public function and every file of settings uses. Programs in JavaScript have no types to
+ * tell them of a misspelt option, and a test that ignores one passes for the wrong reason.
+ */
+import { similarNames } from "./similar-names.ts";
+
+/** A list of the valid keys, or an object that has them. The compiler sees to it that the object is complete. */
+export type KnownKeys<Given> = readonly string[] | Readonly<Record<keyof Given, unknown>>;
+
+export interface KeyRules {
+  /** Words that people use for a key although they do not resemble it, such as { timeout: "deadline" }. */
+  readonly synonyms?: Readonly<Record<string, string>>;
+  /** Also refuses a key that resembles none. For what has always refused those, and so has no programs that give one. */
+  readonly strict?: boolean;
+}
+
+export interface RefusedKey {
+  readonly key: string;
+  /** Undefined only under {@link KeyRules.strict}. */
+  readonly meant: string | undefined;
+}
+
+/**
+ * Refuses a misspelt key, and warns once of a key that resembles none: programs keep settings of their own in such objects.
+ *
+ * @param where the function or the place that takes the object, such as "assertHolds"
+ * @throws TypeError that suggests the right key
+ */
+export function checkKeys<Given extends object>(
+  where: string,
+  given: Given,
+  known: KnownKeys<NoInfer<Given>>,
+  rules: KeyRules = {},
+): void {
+  const value: unknown = given;
+  const valid = (): string => namesOf(known).join(", ");
+  if (typeof value !== "object" || value === null || Array.isArray(value) || value instanceof Promise) {
+    const hint = value instanceof Promise ? "; await the promise first" : "";
+    throw new TypeError(`${where} takes its options as an object, with ${valid()}${hint}`);
+  }
+  const [first] = refusedKeys(where, given, known, rules);
+  if (first === undefined) return;
+  const remedy = first.meant === undefined ? `, only ${valid()}` : `; did you mean '${first.meant}'?`;
+  throw new TypeError(`${where} has no option '${first.key}'${remedy}`);
+}
+
+/** Like {@link checkKeys}, for a caller with errors of its own: warns in the same way, and returns what to refuse. */
+export function refusedKeys<Given extends object>(
+  where: string,
+  given: Given,
+  known: KnownKeys<NoInfer<Given>>,
+  { synonyms = {}, strict = false }: KeyRules = {},
+): RefusedKey[] {
+  const names = namesOf(known);
+  return Object.keys(given).flatMap((key) => {
+    if (names.includes(key)) return [];
+    const [meant] = Object.hasOwn(synonyms, key) ? [synonyms[key]] : similarNames(key, names);
+    if (meant !== undefined || strict) return [{ key, meant }];
+    warnings.add({ where, key, known: names });
+    return [];
+  });
+}
+
+function namesOf(known: readonly string[] | object): readonly string[] {
+  return Array.isArray(known) ? (known as readonly string[]) : Object.keys(known);
+}
+
+export interface IgnoredKey {
+  readonly where: string;
+  readonly key: string;
+  readonly known: readonly string[];
+}
+
+/** Gives each warning once, although a scenario makes the same call for every seed. No run can read this state. */
+class Warnings {
+  private readonly given = new Set<string>();
+  private print = printToConsole;
+
+  add(ignored: IgnoredKey): void {
+    const id = `${ignored.where} ${ignored.key}`;
+    if (this.given.has(id)) return;
+    this.given.add(id);
+    this.print(ignored);
+  }
+
+  /** Lets the command line warn in the user's language. */
+  printWith(print: (ignored: IgnoredKey) => void): void {
+    this.given.clear();
+    this.print = print;
+  }
+}
+
+export const warnings = new Warnings();
+
+function printToConsole({ where, key, known }: IgnoredKey): void {
+  // oxlint-disable-next-line determinism/globals -- every platform has a console, and no run depends on what it shows
+  const { console } = globalThis as unknown as { readonly console: { warn(text: string): void } };
+  console.warn(`faultline: ${where} ignores '${key}'; it knows ${known.join(", ")}`);
+}
