@@ -122,11 +122,19 @@ export interface Host extends LocalHost {
   readonly net: Network;
 }
 
+/** Marks errors of this kind, also those of another copy of this module: a user's design brings its own. */
+const MARK = Symbol.for("faultline.UnknownMountError");
+
 /** A node asked for a mount that its machine does not have. */
 export class UnknownMountError extends Error {
   override readonly name = "UnknownMountError";
+  readonly [MARK] = true;
 
   constructor(host: string, mount: string, known: readonly string[]) {
     super(`host '${host}' has no mount '${mount}'; it has ${known.length === 0 ? "none" : known.join(", ")}`);
+  }
+
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return typeof value === "object" && value !== null && MARK in value;
   }
 }

@@ -2,7 +2,7 @@ import type { Duration } from "../host/time.ts";
 import { DISK_PROFILES, type DiskProfile } from "../sim/fs/disk-profile.ts";
 import { networkProfiles, type LinkProfile, type NetworkProfileName } from "../sim/network/profile.ts";
 
-/** The names of {@link DISK_PROFILES}. */
+/** The names of the built-in disks. */
 export type DiskProfileName = "nvme" | "ssd" | "network" | "network-fast";
 
 /** A disk of your own: a profile in which some numbers differ. */

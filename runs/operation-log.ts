@@ -5,7 +5,7 @@ import type { ClientStep, PlannedOperation, WorkloadKind } from "./plan.ts";
 
 /**
  * Everything known about one operation of a run: the judge, the metrics, the explanations and the page all read this record.
- * The fields of {@link Operation} mean what they mean there.
+ * It includes the fields of an operation of "faultline/checkers".
  */
 export interface RecordedOperation extends Operation {
   /** Its name in plans, such as "increment". Histories and checkers use `f`, the name that Jepsen gives it. */

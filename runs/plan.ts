@@ -19,15 +19,13 @@ export const WORKLOAD_KINDS = ["register", "counter", "set", "bank", "list-appen
 
 export type WorkloadKind = (typeof WORKLOAD_KINDS)[number];
 
-type Planned<Op extends ClientOperation["op"]> = Extract<ClientOperation, { readonly op: Op }>;
-
 /**
  * A planned operation: the value of a register is a label, which is padded to a size when it is written or compared.
  */
 export type PlannedOperation =
   | Exclude<ClientOperation, { readonly op: "write" | "write-many" | "cas" }>
-  | (Planned<"write"> & { readonly bytes: number })
-  | (Planned<"cas"> & {
+  | (Extract<ClientOperation, { readonly op: "write" }> & { readonly bytes: number })
+  | (Extract<ClientOperation, { readonly op: "cas" }> & {
       /** The size of both its values; default 0. It must be the size with which the compared value was written. */
       readonly bytes?: number;
       /** Expects what this client last saw in the register, with its size, or `from` if it has not seen it yet. */
@@ -123,7 +121,7 @@ export interface Plan extends ClusterMachines {
   readonly chanceSeed?: number;
   /** Changes everything that chance decides inside the run; shrinking tries several salts. Default 0. */
   readonly salt?: number;
-  /** Lets priorities decide what is late, instead of chance alone; see `PriorityScheduler`. Default false. */
+  /** Lets priorities decide what is late, instead of chance alone. Default false. */
   readonly priorities?: boolean;
   /** From this true time on, chance decides differently, while everything before stays the same; see cause.ts. */
   readonly branch?: { readonly at: Duration; readonly salt: number };

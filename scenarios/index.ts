@@ -6,23 +6,50 @@ import { completeScenario, type ScenarioFile } from "./complete-scenario.ts";
 
 export type { RandomStream } from "../host/random.ts";
 export { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
-export type { ClusterConfig, ReadTarget } from "../topologies/topology.ts";
+export type { Translatable } from "../checkers/translatable.ts";
+export type { CompressionMethod, CpuCosts, EngineOptions, FollowLog, TableReads } from "../engine/base/options.ts";
+export { DISK_CALLS, type DiskCall } from "../sim/fs/disk-fault.ts";
+export type { NetworkProfileName } from "../sim/network/profile.ts";
+export type { ProcessorOptions } from "../sim/processor.ts";
+export type { RetainedTrace } from "../sim/trace.ts";
+export type { ClientOperation, TransactionStep } from "../topologies/operation.ts";
+export type { ClusterConfig, ClusterSettings, OnCall, ReadTarget, Role, SyncMode } from "../topologies/topology.ts";
 export type { ClusterMachines, MountPlan } from "../runs/cluster.ts";
 export { drawFaults, type SwarmOptions } from "../runs/faults/draw-faults.ts";
-export { COMMON_FAULTS, DISK_FAULTS, SHARED_DISK_FAULTS } from "../topologies/fault-model.ts";
+export {
+  COMMON_FAULTS,
+  DISK_FAULTS,
+  SHARED_DISK_FAULTS,
+  type DrawnKind,
+  type FaultKind,
+} from "../topologies/fault-model.ts";
 export type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts";
+export type { Moment, MomentKind } from "../runs/faults/moment.ts";
+export type { CallStep, EventStep, MessageStep, Step, Trigger } from "../runs/faults/trigger.ts";
 export type { DiskNumbers, DiskProfileName, NetworkNumbers } from "../runs/hardware.ts";
-export type { Load } from "../runs/load/load.ts";
+export type { Load, RateChange, Recovery } from "../runs/load/load.ts";
 export type { ClientPlan, ClientStep, HealingPlan, Plan, PlannedOperation, WorkloadKind } from "../runs/plan.ts";
-export type { Expectation, FindingKind, Scenario } from "../runs/scenario.ts";
+export { PLAN_SCHEMA, WORKLOAD_KINDS } from "../runs/plan.ts";
+export {
+  FINDING_KINDS,
+  type DrawnPlan,
+  type Expectation,
+  type FindingKind,
+  type Needs,
+  type Scenario,
+  type Shown,
+} from "../runs/scenario.ts";
+export { SHARD_CHANGES, type ShardChange } from "../runs/shard-changes.ts";
 export type { ExpectationDraft, FaultDraft, PlanDraft, ScenarioFile } from "./complete-scenario.ts";
-export { traceScenario, type TraceScenarioOptions } from "./trace-scenario.ts";
+export { traceScenario, type TraceScenario, type TraceScenarioOptions } from "./trace-scenario.ts";
 export {
   OperationTraceError,
   parseOperationTrace,
   type OperationTraceOptions,
   type TracedOperation,
 } from "./traces/operation-trace.ts";
+export { DEFAULT_NAMES, type TraceColumn } from "./traces/columns.ts";
+export type { TimeUnit } from "./traces/time-text.ts";
 export { traceClients, type TraceClientsOptions } from "./traces/trace-clients.ts";
 export { bankClients, type BankOptions } from "./workloads/bank.ts";
 export { compareAndSetClients, type CompareAndSetOptions } from "./workloads/compare-and-set.ts";
@@ -36,6 +63,7 @@ export {
   writer,
   type ReaderOptions,
   type RegisterOptions,
+  type RegisterWeights,
   type WriterOptions,
 } from "./workloads/register.ts";
 export { scanClients, type ScanOptions } from "./workloads/scan.ts";

@@ -11,7 +11,6 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
  * @typedef {object} Section
  * @property {string} title
  * @property {RegExp} from matches the source files whose exports belong here, unless an earlier section took them
- * @property {Readonly<Record<string, readonly string[]>>} [reached] by file, types that users meet without importing them
  */
 
 /** @type {readonly { path: string, module: string, entry: string, guide: string, sections: readonly Section[] }[]} */
@@ -25,16 +24,7 @@ const PAGES = [
       { title: "A design", from: /^topologies\/design\./ },
       { title: "Promises and faults", from: /^topologies\/(promises|fault-model)\./ },
       { title: "Operations and replies", from: /^topologies\/(operation|protocol)\./ },
-      {
-        title: "The host",
-        from: /^host\//,
-        reached: {
-          "host/host.ts": ["LocalHost", "StopSignal"],
-          "host/clock.ts": ["Clock"],
-          "host/random.ts": ["RandomStream"],
-          "host/file-system.ts": ["FileSystem"],
-        },
-      },
+      { title: "The host", from: /^host\// },
       { title: "All fields of a design", from: /^topologies\/topology\./ },
       { title: "The engine", from: /^engine\// },
       { title: "Helpers", from: /./ },
@@ -58,19 +48,30 @@ const PAGES = [
     module: "faultline/test",
     entry: "library/test/index.ts",
     guide: "[Testing](testing.md)",
-    sections: [
-      {
-        title: "Running scenarios and plans",
-        from: /./,
-        reached: {
-          "library/test/failure.ts": ["FailureOptions"],
-          "runs/run.ts": ["Verdict"],
-          "report/data-result.ts": ["DataResult", "HarmResult"],
-        },
-      },
-    ],
+    sections: [{ title: "Running scenarios and plans", from: /./ }],
   },
 ];
+
+/**
+ * Types that users only pass on, or whose members are the inner parts of Faultline. The reference has their names and
+ * comments. Their members would name ever more types, and each of those would have to be exported too.
+ */
+const WITHOUT_MEMBERS = new Set([
+  "DatabaseMetrics",
+  "DrawnKind",
+  "EngineParts",
+  "Fault",
+  "MomentKind",
+  "RecordedOperation",
+  "RetainedTrace",
+  "Shown",
+  "TraceScenario",
+  "VerificationReport",
+  "Version",
+]);
+
+/** Classes that are exported as types. Only Faultline creates their instances. */
+const WITHOUT_CONSTRUCTOR = new Set(["Database", "DatabaseIterator", "Snapshot"]);
 
 /** @typedef {{ name: string, file: string, code: string }} Declaration */
 
@@ -104,7 +105,7 @@ function exportsOf(file, wanted) {
   return declarationsOf(file).statements.flatMap((statement) => {
     if (!ts.isExportDeclaration(statement)) {
       const name = exportedName(statement);
-      return name !== undefined && isWanted(name) ? [{ name, file, code: publicText(statement) }] : [];
+      return name !== undefined && isWanted(name) ? [{ name, file, code: publicText(statement, name) }] : [];
     }
     const { moduleSpecifier, exportClause } = statement;
     if (moduleSpecifier === undefined || !ts.isStringLiteral(moduleSpecifier)) return [];
@@ -145,17 +146,22 @@ function hasModifier(node, kind) {
  * Returns a declaration with its own comment, but without what users cannot reach or need not read.
  *
  * @param {ts.Statement} statement
+ * @param {string} name
  */
-function publicText(statement) {
+function publicText(statement, name) {
   const members = ts.isClassDeclaration(statement) ? [...statement.members] : [];
-  const hidden = members.filter((member) =>
-    [ts.SyntaxKind.PrivateKeyword, ts.SyntaxKind.ProtectedKeyword].some((kind) => hasModifier(member, kind)),
+  const hidden = members.filter(
+    (member) =>
+      [ts.SyntaxKind.PrivateKeyword, ts.SyntaxKind.ProtectedKeyword].some((kind) => hasModifier(member, kind)) ||
+      (WITHOUT_CONSTRUCTOR.has(name) && ts.isConstructorDeclaration(member)),
   );
   const whole = statement.getSourceFile().text;
   const comment = ts.getLeadingCommentRanges(whole, statement.pos)?.at(-1);
-  const code = hidden
-    .reduce((text, member) => text.replace(member.getFullText(), ""), statement.getText())
-    .replace(/^export (declare )?/, "");
+  const code = WITHOUT_MEMBERS.has(name)
+    ? `type ${name} = { /* an editor shows the members */ };`
+    : hidden
+        .reduce((text, member) => text.replace(member.getFullText(), ""), statement.getText())
+        .replace(/^export (declare )?/, "");
   return `${comment === undefined ? "" : `${whole.slice(comment.pos, comment.end)}\n`}${code}`
     .replaceAll(/\{@link ([^}]+)\}/g, "`$1`")
     .replaceAll(/\breadonly (?=[\w"]+\??:)/g, "");
@@ -166,11 +172,9 @@ function markdownOf({ module, entry, guide, sections }) {
   const exported = exportsOf(entry);
   const parts = sections.map((section) => {
     const own = exported.filter(({ file }) => sections.find(({ from }) => from.test(file)) === section);
-    const reached = Object.entries(section.reached ?? {}).flatMap(([file, names]) => named(file, names));
     /** The overloads of a function share one heading. @type {Map<string, string[]>} */
     const declarations = new Map();
-    for (const { name, code } of [...reached, ...own])
-      declarations.set(name, [...(declarations.get(name) ?? []), code]);
+    for (const { name, code } of own) declarations.set(name, [...(declarations.get(name) ?? []), code]);
     return { title: section.title, declarations };
   });
   const link = (/** @type {string} */ name) => `[\`${name}\`](#${name.toLowerCase()})`;

@@ -1,27 +1,94 @@
 /** The public module "faultline/topologies", for writing designs of your own. */
+export type { EngineHooks } from "../engine/base/hooks.ts";
+export type { CompressionMethod, FollowLog, TableReads } from "../engine/base/options.ts";
 export {
+  type BatchOperation,
+  CheckpointTargetError,
+  CorruptionError,
+  type CpuCosts,
   type Database,
+  DatabaseClosedError,
+  DatabaseError,
+  DatabaseExistenceError,
   DatabaseFailedError,
+  type DatabaseIterator,
+  DatabaseLockedError,
+  type DatabaseMetrics,
   type DatabaseSettings,
   type EngineOptions,
+  type EngineParts,
+  InvalidOptionError,
+  type IteratorOptions,
+  type KeyValue,
+  type MaybePromise,
   Mutex,
   openDatabase,
+  type ReadOptions,
+  type Snapshot,
+  TableMissingError,
+  UnsupportedFormatError,
+  type VerificationReport,
   WriteBatch,
+  type WriteOptions,
 } from "../engine/index.ts";
+export type { RecoveryMode } from "../engine/recovery.ts";
+export type { Version } from "../engine/version/version.ts";
+export type { Clock, Timer } from "../host/clock.ts";
 export { Codec, CodecError } from "../host/codec.ts";
-export type { Host, Task } from "../host/host.ts";
-export { isFileSystemError } from "../host/file-system-error.ts";
-export type { Connection, Endpoint, Listener, Network, RequestHandler, Service } from "../host/network.ts";
+export {
+  type FileHandle,
+  type FileLock,
+  type FileStat,
+  type FileSystem,
+  type FileSystemStat,
+  type FileType,
+  OpenFlag,
+  type Reservation,
+  type Watcher,
+  type WatchEvent,
+} from "../host/file-system.ts";
+export { FileSystemError, type FileSystemErrorCode, isFileSystemError } from "../host/file-system-error.ts";
+export { UnknownMountError } from "../host/host.ts";
+export type { Exhibit, Host, LocalHost, Recorder, SpareMemory, StopSignal, Task } from "../host/host.ts";
 export type { MessageName, SentMessage } from "../host/message-name.ts";
-export { isNetworkError } from "../host/network-error.ts";
-export { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
-export type { TraceEvent } from "../host/trace.ts";
+export {
+  type Connection,
+  type Datagram,
+  type DatagramSocket,
+  type Endpoint,
+  type Listener,
+  MAX_DATAGRAM_BYTES,
+  MAX_MESSAGE_BYTES,
+  type Network,
+  type RequestHandler,
+  type RequestOptions,
+  type Service,
+} from "../host/network.ts";
+export { isNetworkError, NetworkError, type NetworkErrorCode } from "../host/network-error.ts";
+export type { RandomStream } from "../host/random.ts";
+export {
+  MICROSECOND,
+  MILLISECOND,
+  MINUTE,
+  SECOND,
+  type Duration,
+  type MonotonicTime,
+  type WallTime,
+} from "../host/time.ts";
+export type { Reasons, TraceEvent, TraceValue } from "../host/trace.ts";
 export { NodeCaller } from "./cluster-client.ts";
 export { completeTopology, defineDesign, type Design, type OperationHandler } from "./design.ts";
-export { addChanges, effectOf, type Change, type Effect, type KeyedOperation } from "./effect.ts";
-export { tolerates, COMMON_FAULTS, type FaultLimit, type FaultModel } from "./fault-model.ts";
-export { KeyLocks } from "./key-locks.ts";
-export { isReadOnly, keysOf, type ClientOperation, type DataValue } from "./operation.ts";
+export { addChanges, effectOf, type Change, type Effect, type Found, type KeyedOperation } from "./effect.ts";
+export {
+  tolerates,
+  COMMON_FAULTS,
+  type DrawnKind,
+  type FaultKind,
+  type FaultLimit,
+  type FaultModel,
+} from "./fault-model.ts";
+export { KeyLocks, type LockMode } from "./key-locks.ts";
+export { isReadOnly, keysOf, type ClientOperation, type DataValue, type TransactionStep } from "./operation.ts";
 export { OperationExecutor } from "./operation-executor.ts";
 export { limitedRight, type Held, type Holding, type Right } from "./checks/limited-right.ts";
 export { positionsNeverRegress } from "./checks/position-invariant.ts";
@@ -29,10 +96,11 @@ export { LOSS_FAULTS, type ModePromise } from "./promises.ts";
 export type { ClientReply, RequestTerms } from "./protocol.ts";
 export { findKeys, readOperation, type Readable } from "./read-operation.ts";
 export { ReadWriteNode } from "./read-write-node.ts";
-export { failed, refusalOf } from "./refusal.ts";
+export { failed, refusalOf, type Refusal } from "./refusal.ts";
 export { toleratesLostDisks, nodeNames, onLocalDisks } from "./replication/local-disks.ts";
 export { holding } from "./roles.ts";
 export { NOT_PRIMARY, RoutedClient } from "./routed-client.ts";
 export { serveClients } from "./serve.ts";
 export { resolveSettings, SettingError } from "./settings.ts";
+export { StoredValueError, type StoredKind } from "./stored-values.ts";
 export * from "./topology.ts";

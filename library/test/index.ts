@@ -1,6 +1,6 @@
 /** The public module "faultline/test": runs scenarios and plans from a test of vitest, node:test or jest. */
 import * as fc from "fast-check";
-import { dataResult, type DataResult, type HarmResult } from "../../report/data-result.ts";
+import { dataResult, type DataResult } from "../../report/data-result.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { render } from "../../report/messages/render.ts";
 import { judgeCounts } from "../../runs/agreement.ts";
@@ -23,7 +23,14 @@ import { describeBriefly, describeFailure, runQuickly, type FailureOptions } fro
 import { KnownPlans, originOf } from "./known-plans.ts";
 import { designNamed, registered, scenarioOf, scenarioAtOnce } from "./subjects.ts";
 
-export type { DataResult, Design, FindingKind, HarmResult, Plan, ScenarioFile, Verdict };
+export type { DataResult, HarmResult } from "../../report/data-result.ts";
+export type { FaultActivation } from "../../runs/faults/fault-report.ts";
+export { DATA_STATES, HARMS, UNTESTED_REASONS } from "../../runs/judge/data-outcome.ts";
+export type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outcome.ts";
+export type { RecordedOperation } from "../../runs/operation-log.ts";
+export type { Verdict } from "../../runs/run.ts";
+export type { FailureOptions } from "./failure.ts";
+export type { Design, FindingKind, Plan, ScenarioFile };
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */
 export type ScenarioGiven = string | ScenarioFile;

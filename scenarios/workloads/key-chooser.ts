@@ -21,7 +21,7 @@ export interface KeyChooser {
  * @param max the largest number of keys that will exist
  * @param random assigns the ranks of "scrambled" to keys. YCSB hashes ranks instead, so that several can fall on one
  * key; here each key has exactly one rank
- * @param theta see {@link ZipfianTable}
+ * @param theta the skew: rank r is drawn with a probability proportional to 1 / (r + 1)^theta
  */
 export function keyChooser(
   distribution: KeyDistribution,

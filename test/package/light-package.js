@@ -108,7 +108,8 @@ export async function checkFastCheck(folder, archive) {
       'declare const scenario: import("faultline/scenarios").Scenario;\nexport default scenario;\n',
     );
     writeFileSync(join(home, "property.ts"), PROPERTY);
-    writeFileSync(join(home, "all.ts"), entries.map((entry) => `import "faultline${entry.slice(1)}";\n`).join(""));
+    const imports = entries.map((entry) => `import "faultline${entry.slice(1)}";\n`);
+    writeFileSync(join(home, "all.ts"), [...imports, ...importsOfReference()].join(""));
     const compilerOptions = {
       strict: true,
       skipLibCheck: false,
@@ -118,8 +119,21 @@ export async function checkFastCheck(folder, archive) {
     };
     writeFileSync(join(home, "tsconfig.json"), JSON.stringify({ compilerOptions, files: ["property.ts", "all.ts"] }));
     const compiled = await run([process.execPath, compiler], home);
-    check(`fast-check ${version}: all types resolve in a strict project`, compiled.status === 0, compiled.stdout);
+    check(
+      `fast-check ${version}: all types, and all names of the API reference, resolve in a strict project`,
+      compiled.status === 0,
+      compiled.stdout,
+    );
     const { stdout } = await run([node, "property.js"], home);
     check(`fast-check ${version}: plans are run and shrunk`, stdout === "true 1\ntrue\n", stdout);
   }
+}
+
+/** Returns an import for each page of the API reference, with every name that has a heading there. */
+function importsOfReference() {
+  return ["topologies", "scenarios", "test"].map((module) => {
+    const page = readFileSync(new URL(`../../docs/api-${module}.md`, import.meta.url), "utf8");
+    const names = (page.match(/(?<=^### )\w+/gm) ?? []).map((name) => `${name} as ${module}${name}`);
+    return `import { ${names.join(", ")} } from "faultline/${module}";\n`;
+  });
 }
