@@ -10,6 +10,7 @@ import { bytesOf } from "./thread-pool.ts";
 type Key = webcrypto.CryptoKey;
 type Bytes = ArrayBufferView | ArrayBuffer;
 type Named = string | { readonly name: string };
+type NewKey = [algorithm: webcrypto.HmacKeyGenParams, extractable: boolean, usages: webcrypto.KeyUsage[]];
 
 interface Pbkdf2 {
   readonly name: string;
@@ -18,10 +19,16 @@ interface Pbkdf2 {
   readonly iterations: number;
 }
 
-/** Comes after the refusals, and takes the place of three of them. */
+/** Comes after the refusals, and takes the place of four of them. */
 export function patchWebCrypto(patches: Patches): void {
   const subtle = Object.getPrototypeOf(crypto.subtle) as object;
   // importKey() stays Node's own, since it needs no other thread.
+  patches.replace(subtle, "generateKey", (node, [algorithm, extractable, usages]: NewKey) => {
+    demandAlgorithm(node, "generateKey", algorithm, "HMAC");
+    // By default, a key is as long as a block of its hash function.
+    const { length = /384|512/.test(nameOf(algorithm.hash)) ? 1_024 : 512 } = algorithm;
+    return crypto.subtle.importKey("raw", crypto.randomBytes(length / 8), algorithm, extractable, usages);
+  });
   patches.replace(subtle, "sign", (node, [algorithm, key, data]: [Named, Key, Bytes]) => {
     demandAlgorithm(node, "sign", algorithm, "HMAC");
     return later(node, () => new Uint8Array(hmac(key, "sign", data)).buffer);

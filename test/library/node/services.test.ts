@@ -1,3 +1,4 @@
+import { KeyObject } from "node:crypto";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../library/node/index.ts";
@@ -69,6 +70,15 @@ describe("crypto.subtle", () => {
 
   it("gives Node's results and errors for HMAC and PBKDF2", async () => {
     expect(await valueIn(usePassword)).toEqual(await usePassword());
+  });
+
+  it("draws a new key for HMAC from the seed", async () => {
+    const draw = async (): Promise<string> => {
+      const key = await crypto.subtle.generateKey({ name: "HMAC", hash: "SHA-384" }, true, ["sign"]);
+      return KeyObject.from(key).export().toString("hex");
+    };
+    const [first, again, other] = [await valueIn(draw), await valueIn(draw), await valueIn(draw, { seed: 2 })];
+    expect([first === again, first === other, first.length]).toEqual([true, false, (await draw()).length]);
   });
 
   it("refuses a signature with random parts, and names the algorithm", async () => {
