@@ -81,7 +81,7 @@ export async function checkNodePrograms(home, archive, nodes) {
   await checkPage(join(home, "run.html"));
 
   const examples = await runWith(nodes.at(-1) ?? process.execPath, ["npm", "test"], home);
-  check("examples/ finds the double deposit and both bugs of antietcd", examples.status === 0, examples.stdout);
+  check("examples/ runs the databases, and finds the known bugs", examples.status === 0, examples.stdout);
 
   renameSync(join(home, "node_modules/rolldown"), join(home, "rolldown-removed"));
   const { stdout } = await run([process.execPath, "both-formats.mjs"], home);

@@ -1,0 +1,3 @@
+import { createRedisServer } from "js-redis-server";
+
+await createRedisServer({ port: 6379 });
