@@ -6,7 +6,8 @@ import type { NodeProcess } from "./process/node-process.ts";
 /** A line in the account of a run. */
 export interface JournalEntry {
   readonly time: Duration;
-  readonly kind: "fault" | "output" | "note" | "message";
+  /** "loss": what a power loss has done to a file. */
+  readonly kind: "fault" | "loss" | "output" | "note" | "message";
   /** A machine, or "SENDER → RECEIVER". */
   readonly who: string;
   readonly text: string;
@@ -62,7 +63,7 @@ export class Journal {
   }
 
   /** Records a line that is also shown on the page, but does not count when runs are compared. */
-  show(kind: "output" | "note", host: string, text: string): void {
+  show(kind: "loss" | "output" | "note", host: string, text: string): void {
     this.add(kind, host, text);
     if (this.kernel.tracing) this.kernel.traceWorld(host, { kind: "program-output", text });
   }

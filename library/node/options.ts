@@ -23,6 +23,8 @@ export interface Settings extends Required<Pick<SimulateOptions, keyof typeof CH
   readonly programs: ReadonlyMap<string, Program>;
   /** The machine of the test. Its file is the one that called `simulate`. */
   readonly test: Program;
+  /** The files that the test consists of, as stacks name them. */
+  readonly testFiles: ReadonlySet<string>;
   readonly seeds: { readonly first: number; readonly count: number };
   readonly modules: ReadonlyMap<string, string | false>;
   readonly page: string | undefined;
@@ -75,9 +77,10 @@ function isTexts(value: unknown): boolean {
  * Checks what a test in JavaScript may get wrong.
  *
  * @param caller the test's file
+ * @param callers the files on the stack of the call
  * @throws TypeError that names the option
  */
-export function settingsOf(options: SimulateOptions, caller: string): Settings {
+export function settingsOf(options: SimulateOptions, caller: string, callers: readonly string[] = []): Settings {
   demandOptions("simulate's first argument", options, OPTIONS);
   const { nodes, seeds = 30, timeLimit = 600_000, tries = 40, modules = {}, page, signal = signalOfVitest() } = options;
   demand(
@@ -101,6 +104,7 @@ export function settingsOf(options: SimulateOptions, caller: string): Settings {
   return {
     programs: new Map(Object.entries(nodes).map(([name, node]) => [name, programOf(name, node, caller)])),
     test: { file: caller, args: [], env: { ...process.env }, folders: [DISK], cwd: process.cwd() },
+    testFiles: new Set(callers.filter((file, at) => at === 0 || !file.includes("/node_modules/"))),
     seeds: only === undefined ? { first: 1, count: demandCount("seeds", seeds, 1) } : { first: only, count: 1 },
     onCrash: chosen("onCrash"),
     network: chosen("network"),

@@ -3,12 +3,13 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { DeadlockFailure } from "../../sim/failure.ts";
 import type { Sim } from "./api.ts";
+import { describeOpenThings } from "./failure/open-things.ts";
 import { Faults, type StruckFault } from "./faults/faults.ts";
 import { History } from "./history.ts";
 import type { JournalEntry, Observation } from "./journal.ts";
 import { TEST, type Settings } from "./options.ts";
 import { restoreBuiltIns } from "./patches/built-ins.ts";
-import { setYielding } from "./process/current.ts";
+import { outside, setYielding } from "./process/current.ts";
 import type { NodeProcess } from "./process/node-process.ts";
 import { createSim, whenReady } from "./sim.ts";
 import { SimulatedNode } from "./simulated-node.ts";
@@ -34,6 +35,8 @@ export interface Run {
   readonly history: readonly HistoryEntry[];
   readonly variant: Variant;
   readonly crashes: number;
+  /** What was pending on the test's machine at the end. Only a watched run says whether that matters. */
+  readonly suspects: readonly string[];
 }
 
 /** How a run differs from the one of its seed. */
@@ -58,6 +61,13 @@ export async function runSeed(
   const world = new World(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, watching);
   const faults = new Faults(world, variant.omitted);
   const history = new History(world);
+  let suspects: string[] = [];
+  const finish = (): void => {
+    suspects = world.ownWork.suspects();
+    const unfinished = world.ownWork.unfinished();
+    if (unfinished !== undefined) world.fail({ kind: "unfinished", node: TEST, error: new Error(unfinished) });
+    world.isOver = true;
+  };
   const runTest = async (process: NodeProcess): Promise<void> => {
     try {
       await whenReady(process, [...settings.programs.keys()]);
@@ -65,7 +75,7 @@ export async function runSeed(
       if (faults.schedules > 0) throw new Error("the test has ended before its faults: await sim.randomFaults()");
       history.requireJudged();
       // Let the job end: what the last lines have started may still be refused, or be rejected without a handler.
-      process.job(() => (world.isOver = true));
+      process.job(() => outside(finish));
     } catch (error) {
       // An error of the test may follow from something real that it has used.
       world.endJob();
@@ -80,8 +90,9 @@ export async function runSeed(
   const abort = (): void => void (world.isOver = true);
   settings.signal?.addEventListener("abort", abort);
   try {
-    await runToEnd(world);
-    if (world.failure?.kind === "stuck" && variant === AS_DRAWN) await world.drain.catching(() => realSleep(GRACE));
+    await runToEnd(world, faults);
+    if (world.failure?.kind === "stuck" && variant === AS_DRAWN && !world.isWatched)
+      await world.drain.catching(() => realSleep(GRACE));
   } finally {
     settings.signal?.removeEventListener("abort", abort);
     setYielding(false);
@@ -104,10 +115,11 @@ export async function runSeed(
     history: history.entries,
     variant,
     crashes,
+    suspects,
   };
 }
 
-async function runToEnd(world: World): Promise<void> {
+async function runToEnd(world: World, faults: Faults): Promise<void> {
   const { drain, settings, simulation } = world;
   const { failure } = await simulation.run({
     drain,
@@ -120,5 +132,8 @@ async function runToEnd(world: World): Promise<void> {
       ? "the test waits for something that will never happen: no timer is set, and no message is under way"
       : (failure?.message ??
         `the test has not ended after ${settings.timeLimit} simulated ms; see the option timeLimit`);
-  world.fail({ kind: "stuck", node: TEST, error: new Error(reason) });
+  const places = world.ownWork.waitingPlaces();
+  const error = new Error(places.length === 0 ? reason : `${reason}\nIt waits at ${places.join(", and at ")}.`);
+  const open = describeOpenThings(world, faults).map((line) => `  ${line}`);
+  world.fail({ kind: "stuck", node: TEST, error, details: open.length === 0 ? [] : ["At the end:", ...open] });
 }

@@ -10,6 +10,7 @@ import { demand, MAX_MILLISECONDS } from "./options.ts";
 import { sleep } from "./patches/timers.ts";
 import { outside } from "./process/current.ts";
 import type { NodeProcess } from "./process/node-process.ts";
+import { CallStack } from "./unfinished/call-stack.ts";
 
 /** How long the test waits for a program to listen. Some never do. */
 const START_TIMEOUT = SECOND;
@@ -28,6 +29,8 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
     demand(names.length > 0, "the arguments", "names of nodes", names);
     return names;
   };
+  const follow = <T>(what: string, promise: Promise<T>): Promise<T> =>
+    world.ownWork.follow(promise, { what, stack: new CallStack(follow), isOfSim: true });
   return {
     seed,
     random: new NamedStream(`${seed}/test`),
@@ -48,7 +51,7 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
     powerLoss: (...names) => some(names).forEach((name) => faults.powerLoss(name)),
     restart(...names) {
       for (const name of some(names)) faults.restart(name);
-      return whenReady(test, names);
+      return follow(`the restart of ${names.join(" and ")}`, whenReady(test, names));
     },
     pause: (name) => void faults.pause(name),
     resume: (name) => faults.resume(name),
@@ -65,8 +68,9 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
       faults.schedules--;
       await whenReady(test, names);
     },
-    sleep: async (duration) => void (await sleep(test, durationOf(duration))),
-    after: (name, moment, options = {}) => waitForMoment(test, faults, name, moment, options),
+    sleep: async (duration) => void (await follow(`sim.sleep(${duration})`, sleep(test, durationOf(duration)))),
+    after: (name, moment, options = {}) =>
+      follow(`sim.after("${name}", "${moment}")`, waitForMoment(test, faults, name, moment, options)),
     listening(name, port) {
       const node = world.node(name);
       return world.until(test, () => node.ports.some((each) => each === (port ?? each)));

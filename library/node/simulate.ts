@@ -5,6 +5,7 @@ import { RetainedTrace } from "../../sim/trace.ts";
 import type { SimulateOptions, SimulationReport, Sim } from "./api.ts";
 import { describeDifference, describeFailure } from "./failure/describe.ts";
 import { writePage } from "./failure/page.ts";
+import { plainError, plainText } from "./failure/plain-text.ts";
 import { shrinkFaults } from "./faults/shrink.ts";
 import { fruitlessError } from "./history.ts";
 import { forgetOwnFiles } from "./loader/file-cache.ts";
@@ -22,7 +23,7 @@ export class SimulationError extends Error {
   readonly seed: number;
 
   constructor(message: string, seed: number, cause: unknown) {
-    super(message, cause === undefined ? {} : { cause });
+    super(plainText(message), cause === undefined ? {} : { cause });
     this.seed = seed;
   }
 }
@@ -43,10 +44,9 @@ export async function simulate(options: SimulateOptions, test: (sim: Sim) => unk
   if (unsupported !== undefined) throw new Error(unsupported);
   const caller = new Error("for its stack");
   Error.captureStackTrace(caller, simulate);
-  const file = callers()
-    .find((place) => place.startsWith("/"))
-    ?.replace(/:\d+$/, "");
-  const settings = settingsOf(options, file === undefined ? join(process.cwd(), "test.js") : decodedPath(file));
+  const files = callers().flatMap((place) => (place.startsWith("/") ? place.replace(/:\d+$/, "") : []));
+  const [file] = files;
+  const settings = settingsOf(options, file === undefined ? join(process.cwd(), "test.js") : decodedPath(file), files);
   demand(typeof test === "function", "simulate's second argument", "a function", test);
   const result = previous.then(() => {
     settings.signal?.throwIfAborted();
@@ -78,13 +78,20 @@ async function runSeeds(settings: Settings, test: TestFunction): Promise<Simulat
   const report = { fingerprints: [] as string[], faults: 0, crashes: 0 };
   // A single seed may well have no luck with its writes, so this is a failure only if it is so in all.
   let fruitless: HistoryEntry | undefined;
+  // What a watched run has accepted need not be judged in each seed again.
+  const harmless = new Set<string>();
   for (let seed = first; seed < first + count; seed++) {
     const run = await runSeed(settings, test, seed);
     // State that outlives a run shows most in the first, where a library that the test has imported is used for the
     // first time.
     const mustRepeat = run.failure === undefined ? seed === first : run.failure.kind !== "refusal";
-    if (mustRepeat) requireSame(run, await runSeed(settings, test, seed));
+    const isSuspect = run.suspects.some((suspect) => !harmless.has(suspect));
+    const again =
+      mustRepeat || isSuspect ? await runSeed(settings, test, seed, AS_DRAWN, { isWatched: isSuspect }) : run;
+    if (again.failure?.kind === "unfinished") throw await explain(settings, test, again);
+    requireSame(run, again);
     if (run.failure !== undefined) throw await explain(settings, test, run);
+    for (const suspect of run.suspects) harmless.add(suspect);
     report.fingerprints.push(run.fingerprint);
     report.faults += run.faults.length;
     report.crashes += run.crashes;
@@ -102,15 +109,28 @@ function requireSame(one: Run, other: Run): void {
   throw new SimulationError(describeDifference(one, other), one.seed, (one.failure ?? other.failure)?.error);
 }
 
-async function explain(settings: Settings, test: TestFunction, failing: Run): Promise<SimulationError> {
-  const { seed } = failing;
-  const tries = failing.failure?.kind === "refusal" ? 0 : settings.tries;
-  const shrunk = await shrinkFaults(failing, tries, (variant) => runSeed(settings, test, seed, variant));
-  const run = await runSeed(settings, test, seed, shrunk.run.variant, { isWatched: true });
+async function explain(settings: Settings, test: TestFunction, found: Run): Promise<SimulationError> {
+  const { seed, failure } = found;
+  const watch = async (run: Run): Promise<Run> => {
+    const watched = await runSeed(settings, test, seed, run.variant, { isWatched: true });
+    // What has escaped the simulation need not do so again.
+    return watched.failure?.kind === run.failure?.kind ? watched : run;
+  };
+  // A run that has tried to reach the real world is not repeated, and one with unfinished work was watched already.
+  const needsSearch = failure?.kind !== "refusal" && failure?.kind !== "unfinished";
+  const failing = needsSearch ? await watch(found) : found;
+  // Two hangs are the same only if they are in the same line, which only watched runs know.
+  const rerun = (variant: Variant): Promise<Run> =>
+    runSeed(settings, test, seed, variant, { isWatched: failure?.kind === "stuck" });
+  const shrunk = needsSearch ? await shrinkFaults(failing, settings.tries, rerun) : undefined;
+  // Without the faults that the test itself calls for, the same error may well have another reason.
+  const isTelling =
+    shrunk !== undefined && (shrunk.run.faults.length > 0 || failing.faults.every(({ isDrawn }) => isDrawn));
+  const told = isTelling && shrunk.run !== failing ? await watch(shrunk.run) : failing;
   // A page that cannot be written must not hide the failure.
-  const page = await drawPage(settings, test, seed, shrunk.run.variant).catch((error: unknown) => String(error));
-  const told = { ...shrunk, run: run.failure?.kind === failing.failure?.kind ? run : shrunk.run };
-  return new SimulationError(describeFailure(failing, told, page), seed, shrunk.run.failure?.error);
+  const page = await drawPage(settings, test, seed, told.variant).catch((error: unknown) => String(error));
+  const cause = failure?.kind === "crash" ? plainError(failure.error) : failure?.error;
+  return new SimulationError(describeFailure(failing, shrunk, told, page), seed, cause);
 }
 
 /** Runs a seed again with a trace, if the test has asked for a page. @returns the page's path */

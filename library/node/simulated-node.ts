@@ -5,6 +5,8 @@ import { describeError } from "../../sim/failure.ts";
 import { VirtualDisk } from "../../sim/fs/virtual-disk.ts";
 import type { Machine } from "../../sim/machine.ts";
 import { networkProfiles } from "../../sim/network/profile.ts";
+import { describeEmitter } from "./failure/emitters.ts";
+import { describeLoss } from "./failure/lost-files.ts";
 import { TEST, type Program } from "./options.ts";
 import { outside } from "./process/current.ts";
 import { NodeProcess } from "./process/node-process.ts";
@@ -124,7 +126,14 @@ export class SimulatedNode {
   }
 
   powerLoss(): void {
-    this.end(exitCodeOf("SIGKILL"), () => this.machine.powerLoss());
+    const { device } = this.disk;
+    const { isWatched, journal } = this.world;
+    this.end(exitCodeOf("SIGKILL"), () => {
+      const before = isWatched ? device.snapshot() : undefined;
+      this.machine.powerLoss();
+      if (before === undefined || !this.disk.hasChanged) return;
+      for (const line of describeLoss(before, device.snapshot())) journal.show("loss", this.name, line);
+    });
   }
 
   /** Starts the program unless it is running. */
@@ -159,13 +168,17 @@ export class SimulatedNode {
     return process.isAlive;
   }
 
-  private failed({ host, started }: NodeProcess, kind: "exit" | "crash", error: unknown): void {
+  private failed(process: NodeProcess, kind: "exit" | "crash", error: unknown): void {
+    const { host, started } = process;
     const { world, machine, name } = this;
     const { onCrash } = world.settings;
     world.crashes++;
     // Neither a fault nor another node can be the cause yet, so a module or an argument is wrong.
     const cannotStart = host.incarnation === 1 && host.clock.monotonic() === started;
-    if (onCrash === "fail" || this.isTest || cannotStart) world.fail({ kind, node: name, error });
+    if (onCrash === "fail" || this.isTest || cannotStart) {
+      const emitter = world.isWatched ? outside(() => describeEmitter(process, error)) : undefined;
+      world.fail({ kind, node: name, error, details: emitter === undefined ? [] : [emitter] });
+    }
     if (onCrash !== "restart") return;
     const { incarnation } = machine;
     world.simulation.at(RESTART_DELAY, () => {

@@ -11,13 +11,19 @@ import { Timeout } from "./process/timers.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import { nameMessage } from "./traffic/message-text.ts";
 import { Traffic } from "./traffic/traffic.ts";
+import { OwnWork } from "./unfinished/own-work.ts";
 
 /** Why a run has failed. */
 export interface Failure {
-  /** "test": the test's function threw. "stuck": it did not end. "refusal": something is not simulated. */
-  readonly kind: "test" | "crash" | "exit" | "stuck" | "refusal";
+  /**
+   * "test": the test's function threw. "stuck": it did not end. "unfinished": it ended before its own work. "refusal":
+   * something is not simulated.
+   */
+  readonly kind: "test" | "crash" | "exit" | "stuck" | "unfinished" | "refusal";
   readonly node: string;
   readonly error: unknown;
+  /** Lines that a watched run adds to the error. */
+  readonly details?: readonly string[];
 }
 
 /** What a run records beyond the usual. */
@@ -33,6 +39,7 @@ export class World {
   readonly drain = new JobDrain();
   readonly journal: Journal;
   readonly traffic: Traffic = new Traffic(this);
+  readonly ownWork: OwnWork;
   readonly moments = new Moments();
   /** Whether the run records what only the story of a failure needs, such as messages. That must not change it. */
   readonly isWatched: boolean;
@@ -58,6 +65,7 @@ export class World {
       network: (kernel) => new SimulatedNetwork(kernel, { profile: settings.network, nameMessage }),
     });
     this.journal = new Journal(this.simulation.kernel);
+    this.ownWork = new OwnWork(this);
   }
 
   /** @throws RangeError if there is no such machine */

@@ -1,4 +1,3 @@
-import { stripVTControlCharacters } from "node:util";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { formatMoment } from "../../../report/format.ts";
 import { printable } from "../../../report/printable.ts";
@@ -6,7 +5,8 @@ import type { Shrunk } from "../faults/shrink.ts";
 import { evidenceOf } from "../history.ts";
 import type { JournalEntry, Observation } from "../journal.ts";
 import type { Run } from "../run-seed.ts";
-import { failureText } from "./error-text.ts";
+import { errorText, failureText } from "./error-text.ts";
+import { plainLine } from "./plain-text.ts";
 
 /** The lines before the failure that are shown, and those after each fault. */
 const LAST_LINES = 30;
@@ -26,14 +26,23 @@ const CONTEXT = 40;
 /**
  * Tells a failing seed: the error, the faults that matter, what happened, and how to repeat it.
  *
+ * @param shrunk undefined if faults have no bearing on this kind of failure
+ * @param told the run whose events are shown
  * @param page where the timeline was written
  */
-export function describeFailure(original: Run, shrunk: Shrunk, page: string | undefined): string {
-  const { seed, failure } = shrunk.run;
+export function describeFailure(
+  original: Run,
+  shrunk: Shrunk | undefined,
+  told: Run,
+  page: string | undefined,
+): string {
+  const { seed, failure } = original;
+  const [first, last] = [original, told].map((run) => (run.failure === undefined ? "" : errorText(run.failure)));
   return [
     `Seed ${seed} fails: ${failure === undefined ? "" : failureText(failure)}`,
-    failure?.kind === "refusal" ? [] : describeFaults(original, shrunk),
-    describeEvents(shrunk.run),
+    shrunk === undefined ? [] : describeFaults(original, shrunk, told),
+    first === last ? [] : `The run that is shown fails alike: ${last}`,
+    describeEvents(told),
     [
       `To repeat it, set FAULTLINE_SEED=${seed} for the test's command, or add the option seed: ${seed}.`,
       page === undefined ? 'The option page: "run.html" draws the whole run.' : `The whole run: ${page}`,
@@ -44,13 +53,15 @@ export function describeFailure(original: Run, shrunk: Shrunk, page: string | un
     .join("\n\n");
 }
 
-function describeFaults({ faults: all }: Run, { run: { faults }, isMinimal }: Shrunk): string {
+function describeFaults({ faults: all }: Run, { run, isMinimal }: Shrunk, { faults }: Run): string {
   if (all.length === 0) return "No fault had struck.";
   if (faults.length === 0) return `It fails without any fault too; the seed has ${all.length}. This is that run:`;
+  if (run.faults.length === 0)
+    return "Without its faults, the test fails with the same error. This is the run with them:";
   const title = isMinimal
     ? "Faults that matter"
     : "Faults that may matter; the option tries allows more runs to find out";
-  const lines = faults.map(({ time, text }) => `${moment(time)}  ${text}`);
+  const lines = faults.map(({ time, text }) => `${moment(time)}  ${shortLine(text)}`);
   return [`${title} (${faults.length} of ${all.length}):`, ...lines].join("\n");
 }
 
@@ -61,7 +72,7 @@ function describeEvents({ entries: all, failure }: Run): string {
   const isShown = (at: number): boolean =>
     at >= entries.length - LAST_LINES ||
     evidence.has(entries[at]?.time ?? -1) ||
-    entries.slice(Math.max(0, at - LINES_AFTER_FAULT), at + 1).some(({ kind }) => kind === "fault");
+    entries.slice(Math.max(0, at - LINES_AFTER_FAULT), at + 1).some(({ kind }) => kind === "fault" || kind === "loss");
   const shown = [...entries.entries()].filter(([at]) => isShown(at));
   const width = Math.max(0, ...shown.map(([, entry]) => whoOf(entry).length));
   const gap = (count: number): string[] => (count === 0 ? [] : [`${"…".padStart(moment(0).length)}  ${count} more`]);
@@ -81,11 +92,15 @@ function whoOf({ kind, who }: JournalEntry): string {
 }
 
 function textOf({ kind, text, time, arrived }: JournalEntry): string {
-  const plain = printable(stripVTControlCharacters(text));
-  const short = plain.length <= MAX_TEXT ? plain : `${plain.slice(0, MAX_TEXT - 1)}…`;
+  const short = shortLine(text);
   if (kind !== "message") return kind === "output" ? `> ${short}` : short;
   if (arrived === undefined) return `${short}  (never read)`;
   return arrived - time < LATE ? short : `${short}  (read at ${formatMoment(arrived)})`;
+}
+
+function shortLine(text: string): string {
+  const plain = plainLine(text);
+  return plain.length <= MAX_TEXT ? plain : `${plain.slice(0, MAX_TEXT - 1)}…`;
 }
 
 /** Tells where two runs of one seed part. */

@@ -3,6 +3,7 @@ import { placesOf } from "../../../crash/library/node-fs/call-site.ts";
 import { originalPlaces } from "../loader/source-maps.ts";
 import { isOwnPlace, shownPath } from "../process/refusal.ts";
 import type { Failure } from "../world.ts";
+import { plainText } from "./plain-text.ts";
 
 const MAX_PLACES = 4;
 
@@ -15,14 +16,27 @@ function placesIn({ stack = "" }: Error): string[] {
 
 /** Returns the line that an error is blamed on: the innermost of the user's own, or else of a package. */
 export function errorPlace(error: Error): string | undefined {
-  const places = placesIn(error);
+  return blamed(placesIn(error));
+}
+
+function blamed(places: readonly string[]): string | undefined {
   return places.find((place) => !place.includes("/node_modules/")) ?? places[0];
 }
 
+/** Returns the line to show for a stack of a program, if it has any. */
+export function blamedPlaces(places: readonly string[]): string[] {
+  return [blamed(places) ?? []].flat().map((place) => shownPath(originalPlaces(place)));
+}
+
 /** Says why a run has failed: a sentence, and the lines of code below it. */
-export function failureText({ kind, node, error }: Failure): string {
+export function failureText(failure: Failure): string {
+  return plainText([errorText(failure), ...(failure.details ?? [])].join("\n"));
+}
+
+/** Like {@link failureText}, without the details. */
+export function errorText({ kind, node, error }: Failure): string {
   if (!(error instanceof Error)) return `${node} threw ${inspect(error)}`;
-  if (kind === "refusal" || kind === "stuck" || kind === "exit") return error.message;
+  if (kind !== "test" && kind !== "crash") return error.message;
   const name = /^(Assertion|Check|)Error$/.test(error.name) ? "" : `${error.name}: `;
   // "fetch failed" says nothing without it.
   const cause = error.cause instanceof Error ? ` (${error.cause.message})` : "";

@@ -187,6 +187,13 @@ export class Faults {
     this.strike(fault, true, () => clock.stepWall(Math.round(by / 1_000)))();
   }
 
+  /** Returns the partitions and pauses that have not ended. */
+  unhealed(): string[] {
+    const lasts = ({ kind, host, ending }: Fault): boolean =>
+      kind === "pause" ? this.world.node(host).machine.paused : ending !== undefined;
+    return [...this.lasting.values()].filter(lasts).map(({ text }) => text);
+  }
+
   private program(name: string): SimulatedNode {
     demand(name !== TEST, "the subject of this fault", "a node", name);
     return this.world.node(name);

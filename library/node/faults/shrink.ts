@@ -1,5 +1,7 @@
+import { inspect } from "node:util";
 import { errorPlace } from "../failure/error-text.ts";
 import { CheckError } from "../history.ts";
+import { TEST } from "../options.ts";
 import type { Run, Variant } from "../run-seed.ts";
 
 export interface Shrunk {
@@ -21,7 +23,6 @@ export async function shrinkFaults(
   tries: number,
   rerun: (variant: Variant) => Promise<Run>,
 ): Promise<Shrunk> {
-  const wanted = signatureOf(failing);
   let run = failing;
   let left = tries;
 
@@ -31,7 +32,7 @@ export async function shrinkFaults(
       if (left === 0) return false;
       const ids = run.faults.slice(start, start + length).map(({ id }) => id);
       const candidate = await rerun({ omitted: new Set([...run.variant.omitted, ...ids]), salt });
-      if (signatureOf(candidate) === wanted) run = candidate;
+      if (failsAlike(candidate, failing)) run = candidate;
       else start += length;
     }
     return true;
@@ -43,11 +44,22 @@ export async function shrinkFaults(
   return { run, isMinimal };
 }
 
-/** Returns what two runs share if they fail in the same way, although with other values. */
-function signatureOf({ failure }: Run): string | undefined {
-  if (failure === undefined) return undefined;
-  const { kind, error } = failure;
-  if (error instanceof CheckError) return error.kind;
-  if (!(error instanceof Error)) return `${kind} ${String(error)}`;
-  return `${kind} ${error.name} ${errorPlace(error) ?? error.message.replaceAll(/\d+/g, "")}`;
+/**
+ * An assertion that fails with other values is another failure: a test that expects one reconnect and sees two also
+ * fails, in the same line, if there is no fault to reconnect after. A program's own error and the finding of a model
+ * may differ in their numbers, such as revisions and times.
+ */
+function failsAlike(candidate: Run, original: Run): boolean {
+  const isExact = original.failure?.kind !== "crash" || original.failure.node === TEST || candidate.faults.length === 0;
+  const signatureOf = ({ failure }: Run): string | undefined => {
+    if (failure === undefined) return undefined;
+    const { kind, node, error } = failure;
+    if (error instanceof CheckError) return error.kind;
+    if (!(error instanceof Error)) return `${kind} ${node} ${inspect(error)}`;
+    // vitest shortens the values in its message.
+    const { actual } = error as { readonly actual?: unknown };
+    const text = `${error.name} ${error.message} ${inspect(actual)} ${error.cause instanceof Error ? error.cause.message : ""}`;
+    return `${kind} ${errorPlace(error) ?? ""} ${isExact || error.name === "AssertionError" ? text : text.replaceAll(/\d+/g, "")}`;
+  };
+  return signatureOf(candidate) === signatureOf(original);
 }

@@ -1,8 +1,10 @@
 import { syncBuiltinESMExports } from "node:module";
+import { patchEmitters } from "../failure/emitters.ts";
 import { patchAddresses } from "../net/addresses.ts";
 import { patchServers } from "../net/server.ts";
 import { patchSockets } from "../net/socket.ts";
 import { currentProcess } from "../process/current.ts";
+import { patchStarts } from "../unfinished/patch-starts.ts";
 import { rememberBuiltIns } from "./built-ins.ts";
 import { patchChance } from "./chance.ts";
 import { patchClocks } from "./clocks.ts";
@@ -33,6 +35,8 @@ const PARTS = [
   patchFlock,
   patchWebCrypto,
   patchSubscriptions,
+  patchStarts,
+  patchEmitters,
   setTripwire,
   rememberBuiltIns,
 ];

@@ -6,8 +6,10 @@ import { originalPlaces } from "../loader/source-maps.ts";
 /** The folder of this module's files. In the package, they are one bundle. */
 const OWN_FOLDER = `${dirname(fileURLToPath(import.meta.url)).replace(/\/process$/, "")}/`;
 
+const SIMULATOR_FOLDER = OWN_FOLDER.replace(/library\/node\/$/, "sim/");
+
 export function isOwnPlace(place: string): boolean {
-  return place.startsWith(OWN_FOLDER);
+  return place.startsWith(OWN_FOLDER) || place.startsWith(SIMULATOR_FOLDER);
 }
 
 /** Returns the lines that have led to the current call as `FILE:LINE`, innermost first, without Node's and our own. */

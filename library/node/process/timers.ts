@@ -115,6 +115,10 @@ export class TimerQueue {
     this.node.keepAliveFor(timeout, timeout.hasRef() && this.pending.has(timeout));
   }
 
+  has(timeout: Timeout): boolean {
+    return this.pending.has(timeout);
+  }
+
   withId(id: number): Timeout | undefined {
     return this.queue.find(({ timeout }) => Number(timeout) === id)?.timeout;
   }

@@ -1,3 +1,4 @@
+import { formatEndpoint } from "../../../host/network.ts";
 import type { Duration } from "../../../host/time.ts";
 import type { SimulatedConnection } from "../../../sim/network/connection.ts";
 import type { JournalEntry } from "../journal.ts";
@@ -20,6 +21,9 @@ class Stream {
   readonly unread: Unread[] = [];
   written = 0;
   read = 0;
+  lastWrite: Duration = -1;
+  /** Whether the sender has read nothing since its last write. */
+  isUnanswered = false;
   private isChunked = false;
   private frames: WebSocketFrames | undefined;
 
@@ -67,6 +71,8 @@ export class Traffic {
     const stream = this.streamTo(other);
     const offset = stream.written;
     const messages = stream.take(bytes);
+    stream.lastWrite = simulation.kernel.now;
+    stream.isUnanswered = true;
     const isDescribed = isWatched || moments.needsTexts;
     const texts = isDescribed ? messages.map((describe) => describe()).filter((text) => text !== "") : [];
     const entries = texts.map((text) => journal.add("message", who, text));
@@ -78,6 +84,7 @@ export class Traffic {
   read(process: NodeProcess, connection: SimulatedConnection, count: number): void {
     const stream = this.streamTo(connection);
     stream.read += count;
+    this.streamTo(connection.other).isUnanswered = false;
     const later = stream.unread.findIndex(({ offset }) => offset >= stream.read);
     const writes = stream.unread.splice(0, later === -1 ? Infinity : later);
     if (writes.some(({ time }) => time >= process.node.killedAt)) process.node.completeKill();
@@ -92,6 +99,21 @@ export class Traffic {
   isUnderWay(name: string): boolean {
     const { network, kernel } = this.world.simulation;
     return network.connectionsOf(name).some((end) => (this.streamTo(end).unread[0]?.time ?? Infinity) < kernel.now);
+  }
+
+  /** Returns the open connections on which a machine has read nothing since its last write, and when that was. */
+  unanswered(name: string): { readonly peer: string; readonly time: Duration }[] {
+    return this.world.simulation.network.connectionsOf(name).flatMap(({ peer, other, accepted }) => {
+      const { isUnanswered, lastWrite } = this.streamTo(other);
+      return isUnanswered && !accepted ? { peer: formatEndpoint(peer), time: lastWrite } : [];
+    });
+  }
+
+  /** Says who wrote last on a connection, and when; undefined if nobody has. */
+  lastWrite(end: SimulatedConnection): { readonly host: string; readonly time: Duration } | undefined {
+    const [received, sent] = [this.streamTo(end).lastWrite, this.streamTo(end.other).lastWrite];
+    if (sent > received) return { host: end.local.host, time: sent };
+    return received < 0 ? undefined : { host: end.peer.host, time: received };
   }
 
   private streamTo(receiver: SimulatedConnection): Stream {

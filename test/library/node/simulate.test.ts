@@ -49,7 +49,11 @@ test("a failure says when it needs no fault, and when the tries were too few to 
     expect.fail("always");
   };
   const nodes = careless();
-  expect((await failureOf(simulate({ nodes }, fails))).message).toContain("It fails without any fault too");
+  expect((await failureOf(simulate({ nodes }, fails))).message).toMatch(
+    /Without its faults, the test fails with the same error[^]*fault +drop db → test/,
+  );
+  const drawn = (sim: Sim) => sim.randomFaults({ duration: 10 }).then(() => expect.fail("always"));
+  expect((await failureOf(simulate({ nodes }, drawn))).message).toContain("It fails without any fault too");
   expect((await failureOf(simulate({ nodes, tries: 0 }, fails))).message).toContain("Faults that may matter");
 });
 

@@ -1,0 +1,40 @@
+/** An error that a socket emits has no line of the program in its stack. The line that made the socket is of use. */
+import { EventEmitter } from "node:events";
+import { hiddenField, type Patches } from "../patches/patches.ts";
+import type { NodeProcess } from "../process/node-process.ts";
+import { CallStack } from "../unfinished/call-stack.ts";
+import { blamedPlaces } from "./error-text.ts";
+
+const MAX_PLACES = 3;
+
+/** In watched runs: where each emitter of a process was made. */
+const origins = new WeakMap<NodeProcess, Map<EventEmitter, CallStack>>();
+
+export function patchEmitters(patches: Patches): void {
+  patches.replace(EventEmitter, "init", function init(this: EventEmitter, node, args: unknown[], real) {
+    if (node.world.isWatched) {
+      origins.set(node, (origins.get(node) ?? new Map<EventEmitter, CallStack>()).set(this, new CallStack(init)));
+    }
+    return real.apply(this, args);
+  });
+}
+
+/** If an error was thrown because an "error" event had no listener, returns a sentence that says whose. */
+export function describeEmitter(node: NodeProcess, error: unknown): string | undefined {
+  // Node leaves this function on such an error, to print it if the process ends.
+  const enhance = error instanceof Error ? hiddenField(error, /^kEnhanceStackBeforeInspector$/) : undefined;
+  if (typeof enhance !== "function") return undefined;
+  const [, name = "EventEmitter"] =
+    /^Emitted 'error' event on (\S+) instance/m.exec(String((enhance as () => unknown)())) ?? [];
+  const made = origins.get(node) ?? new Map<EventEmitter, CallStack>();
+  const deaf = [...made.keys()].filter((each) => each.constructor.name === name && each.listenerCount("error") === 0);
+  const failed = deaf.filter((each) => Reflect.get(each, "errored") === error);
+  const origin = (emitter: EventEmitter): string[] => {
+    const server = made.get(Reflect.get(emitter, "server") as EventEmitter);
+    const [own] = blamedPlaces(made.get(emitter)?.places ?? []);
+    if (own !== undefined) return [`made at ${own}`];
+    return blamedPlaces(server?.places ?? []).map((place) => `accepted by the server of ${place}`);
+  };
+  const places = [...new Set((failed.length > 0 ? failed : deaf).reverse().flatMap(origin))].slice(0, MAX_PLACES);
+  return `Nothing listens for the "error" event of the ${name}${places.length === 0 ? "" : ` that was ${places.join(" or ")}`}.`;
+}

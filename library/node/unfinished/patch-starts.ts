@@ -1,0 +1,86 @@
+import http, { type ClientRequest } from "node:http";
+import https from "node:https";
+import net, { type Socket } from "node:net";
+import timers from "node:timers";
+import promised from "node:timers/promises";
+import type { Patches, RealFunction } from "../patches/patches.ts";
+import type { NodeProcess } from "../process/node-process.ts";
+import type { Timeout } from "../process/timers.ts";
+import { CallStack } from "./call-stack.ts";
+
+/**
+ * The source of a timer's callback that only ends a fault or gives up on something: `() => controller.abort()`. If the
+ * test is over before it fires, nothing is left untested.
+ */
+const ENDS_SOMETHING = /\b(heal|resume|abort|destroy|terminate|close|end|reject)\b/;
+const CHECKS = /\b(assert|expect|throw|await|fetch)\b|\.then\b/;
+
+/** Takes the result of a call on the test's machine, and returns what the test gets. */
+type Follower = (node: NodeProcess, stack: CallStack, call: (args: unknown[]) => never, args: never) => unknown;
+
+/** Tells `OwnWork` what the test's machine starts. The functions must be the simulated ones already. */
+export function patchStarts(patches: Patches): void {
+  const follow = (owner: object, name: string, follower: Follower): void =>
+    patches.replace(owner, name, function followed(this: unknown, node, args: unknown[], real) {
+      if (!node.node.isTest) return real.apply(this, args);
+      return follower(node, new CallStack(followed), (given) => real.apply(this, given) as never, args as never);
+    });
+  for (const owner of [globalThis, timers]) {
+    for (const name of ["setTimeout", "setInterval", "setImmediate"]) follow(owner, name, timer(name));
+  }
+  follow(promised, "setTimeout", sleep);
+  follow(promised.scheduler, "wait", sleep);
+  follow(globalThis, "fetch", ({ world }, stack, call, args: unknown[]) => {
+    const address: unknown = Reflect.get(Object(args[0]) as object, "url") ?? args[0];
+    return world.ownWork.follow(call(args), { what: `a request to ${String(address)}`, stack });
+  });
+  for (const owner of [http, https]) for (const name of ["request", "get"]) follow(owner, name, request);
+  follow(net.Socket.prototype, "connect", ({ world: { ownWork } }, stack, call, args: unknown[]) => {
+    const step = ownWork.graph?.step(stack);
+    const socket: Socket = call(args);
+    const isPending = (): boolean => socket.connecting;
+    const starter = (): string | undefined => stack.callerOf("node:net");
+    ownWork.add({ what: "a connection that is being made", stack, isPending, starter, mayServe: true, step });
+    return socket;
+  });
+}
+
+function timer(name: string): Follower {
+  return (node, stack, call, [run, ...rest]: unknown[]) => {
+    const { ownWork } = node.world;
+    const { graph } = ownWork;
+    const step = graph?.step(stack);
+    const entering = function (this: unknown, ...args: unknown[]): unknown {
+      graph?.enter(step);
+      try {
+        return (run as RealFunction).apply(this, args);
+      } finally {
+        graph?.enter(undefined);
+      }
+    };
+    const timeout: Timeout = call([typeof run === "function" ? entering : run, ...rest]);
+    const isPending = (): boolean => node.timers.has(timeout) && timeout.hasRef() && !onlyEnds(run as RealFunction);
+    const starter = (): string | undefined => stack.caller;
+    ownWork.add({ what: `a timer of ${name}()`, stack, isPending, starter, mayServe: name === "setImmediate", step });
+    return timeout;
+  };
+}
+
+function onlyEnds(run: RealFunction): boolean {
+  const source = `${run.name} ${String(run)}`;
+  return ENDS_SOMETHING.test(source) && !CHECKS.test(source);
+}
+
+const sleep: Follower = ({ world }, stack, call, args: unknown[]) =>
+  Reflect.get(Object(args.at(-1)) as object, "ref") === false
+    ? call(args)
+    : world.ownWork.follow(call(args), { what: "a timer", stack });
+
+const request: Follower = ({ world: { ownWork } }, stack, call, args: unknown[]) => {
+  const step = ownWork.graph?.step(stack);
+  const sent: ClientRequest & { readonly res?: object | null } = call(args);
+  const isPending = (): boolean => !sent.res && !sent.destroyed;
+  const what = `a request to ${sent.protocol}//${sent.host}${sent.path}`;
+  ownWork.add({ what, stack, isPending, starter: () => stack.caller, mayServe: true, step });
+  return sent;
+};

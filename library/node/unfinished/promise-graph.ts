@@ -1,0 +1,122 @@
+/**
+ * Follows the promises of the test's function, to answer two questions about something that is still going on: who
+ * waits for it, and has the test given up on it, as on the loser of a race? It takes a stack for each promise, so only
+ * watched runs have it.
+ */
+import { inspect } from "node:util";
+import { promiseHooks } from "node:v8";
+import type { Duration } from "../../../host/time.ts";
+import { currentProcess } from "../process/current.ts";
+import type { World } from "../world.ts";
+import { CallStack } from "./call-stack.ts";
+
+/** Promises that can be decided while something that they have started still goes on. */
+const DECIDES_EARLY = /^at (new Promise|(Promise|Function)\.(race|any|all)) /;
+
+/** A promise that was made, or a call that started something. */
+export interface Step {
+  readonly stack: CallStack;
+  readonly time: Duration;
+  readonly promise: Promise<unknown> | undefined;
+  /** For `await` and `then`: the promise that is waited for. */
+  readonly awaited: Promise<unknown> | undefined;
+  /** The steps that wait for this promise. */
+  readonly waits: Step[];
+  /** The wait or timer whose callback took this step. */
+  readonly cause: Step | undefined;
+  /** The latest earlier step of that callback which may stand for a call around this one. */
+  readonly earlier: Step | undefined;
+}
+
+export class PromiseGraph {
+  private readonly world: World;
+  private readonly steps = new WeakMap<Promise<unknown>, Step>();
+  private readonly unsettled = new Set<Step>();
+  private cause: Step | undefined;
+  private latest: Step | undefined;
+
+  constructor(world: World) {
+    this.world = world;
+    const init = (promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void => {
+      if (currentProcess()?.node.isTest !== true || world.isOver) return;
+      const step = { ...this.step(new CallStack(init)), promise, awaited };
+      this.steps.set(promise, step);
+      this.unsettled.add(step);
+      if (awaited === undefined) this.latest = step;
+      else this.steps.get(awaited)?.waits.push(step);
+    };
+    const stop = promiseHooks.createHook({
+      init,
+      before: (promise) => this.enter(this.steps.get(promise)),
+      after: () => this.enter(undefined),
+      settled: (promise) => void this.unsettled.delete(this.steps.get(promise) as Step),
+    }) as () => void;
+    world.cleanUps.push(stop);
+  }
+
+  /** Returns a step that is taken now. */
+  step(stack: CallStack): Step {
+    const { cause, latest: earlier } = this;
+    const time = this.world.simulation.kernel.now;
+    return { stack, time, cause, earlier, promise: undefined, awaited: undefined, waits: [] };
+  }
+
+  stepOf(promise: Promise<unknown>): Step | undefined {
+    return this.steps.get(promise);
+  }
+
+  /** Says whose callback runs from now on. */
+  enter(cause: Step | undefined): void {
+    this.cause = cause;
+    this.latest = undefined;
+  }
+
+  /** Returns the places at which code waits now and has not given up, the latest first. */
+  openWaits(): Step[] {
+    const isOpen = ({ awaited, stack }: Step): boolean =>
+      awaited === undefined ? stack.frames[0]?.startsWith("at new Promise ") === true : isPending(awaited);
+    return [...this.unsettled]
+      .filter((step) => isOpen(step) && step.stack.caller !== undefined && !isGivenUp(step))
+      .reverse();
+  }
+}
+
+/**
+ * Returns the steps that depend on one: the waits for it, the promises of the calls around it, the wait of which it is
+ * the continuation, and so on.
+ */
+export function* dependentsOf(first: Step): Generator<Step> {
+  const found = new Set([first]);
+  for (const step of found) {
+    yield step;
+    if (step.promise !== undefined && isPending(step.promise)) for (const wait of step.waits) found.add(wait);
+    for (const call of callsAround(step)) found.add(call);
+    if (step.cause !== undefined) found.add(step.cause);
+  }
+}
+
+/** Whether a step belongs to a promise that has been decided without it. */
+export function isGivenUp(step: Step): boolean {
+  for (const { promise, stack } of dependentsOf(step)) {
+    if (promise !== undefined && DECIDES_EARLY.test(stack.frames[0] ?? "") && !isPending(promise)) return true;
+  }
+  return false;
+}
+
+/** Returns the promises of the async functions, executors and races during whose calls a step was taken. */
+function callsAround(step: Step): Step[] {
+  const calls: Step[] = [];
+  let depth = step.stack.frames.length + 1;
+  for (let call = step.earlier; call !== undefined; call = call.earlier) {
+    // Of several calls from one line, only the latest can still be under way.
+    if (call.stack.frames.length >= depth || !step.stack.isWithin(call.stack)) continue;
+    depth = call.stack.frames.length;
+    calls.push(call);
+  }
+  return calls;
+}
+
+/** There is no other way to ask that leaves the promise as it is. */
+export function isPending(promise: Promise<unknown>): boolean {
+  return /^[^{]*\{\s*<pending>/.test(inspect(promise, { depth: 0, customInspect: false, colors: false }));
+}
