@@ -30,7 +30,9 @@ export class Slab {
   /** Returns a copy of `source[start, end)`. */
   copy(source: Uint8Array, start: number, end: number): Uint8Array {
     const length = end - start;
-    if (length <= SMALL_BYTES || length > LARGE_BYTES) return source.slice(start, end);
+    // The slice() of a subclass need not copy: that of Node's Buffer returns a view.
+    const isPlain = source.constructor === Uint8Array;
+    if (isPlain && (length <= SMALL_BYTES || length > LARGE_BYTES)) return source.slice(start, end);
     const bytes = this.take(length);
     bytes.set(length === source.length ? source : source.subarray(start, end));
     return bytes;

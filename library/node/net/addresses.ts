@@ -1,15 +1,17 @@
 import dns from "node:dns";
+import { isIP } from "node:net";
 import { getSystemErrorMap } from "node:util";
-import type { Patches } from "../patches/patches.ts";
+import { nodeBinding, type Patches } from "../patches/patches.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import type { World } from "../world.ts";
+import type { Request, SocketAddress, Status } from "./stream-handle.ts";
 
 export const LOOPBACK = "127.0.0.1";
 
 const ERROR_NUMBERS = new Map([...getSystemErrorMap()].map(([errno, [code]]) => [code, errno]));
 
 export function isLoopback(host: string): boolean {
-  return /^(localhost|127\.\d+\.\d+\.\d+|\[?::1\]?)$/.test(host);
+  return /^(localhost|127\.\d+\.\d+\.\d+|\[?::1\]?)$/i.test(host);
 }
 
 /** Whether an address stands for all of a machine's. */
@@ -34,38 +36,53 @@ export function hostNamed(node: NodeProcess, host: string, deed: string): string
   return found ?? node.refuse(deed, `but real hosts are out of reach; the simulated ones are ${names.join(", ")}`);
 }
 
-/** Returns the error that Node gives a failed call on a socket. */
-export function socketError(
-  code: string,
-  syscall: string,
-  end?: { readonly address: string; readonly port: number },
-): Error {
-  const where = end === undefined ? "" : ` ${end.address}:${end.port}`;
-  return Object.assign(new Error(`${syscall} ${code}${where}`), {
-    errno: ERROR_NUMBERS.get(code),
-    code,
-    syscall,
-    ...end,
-  });
+/** Whether a process may bind a socket to an IP address. */
+export function isOwnAddress(node: NodeProcess, address: string): boolean {
+  return isLoopback(address) || isWildcard(address) || address === addressOf(node.world, node.name);
+}
+
+/** Whether no host anywhere can have a name (RFC 6761, 6.4). Looking it up fails as usual, and not the test. */
+export function isInvalidName(host: string): boolean {
+  return isIP(host) === 0 && /\.invalid\.?$|[^\w.:[\]-]/i.test(host);
+}
+
+export function socketAddress(address: string, port: number): SocketAddress {
+  return { address, family: address.includes(":") ? "IPv6" : "IPv4", port };
+}
+
+/** Returns the number by which Node's native side reports an error. */
+export function statusOf(code: string): Status {
+  return ERROR_NUMBERS.get(code) ?? statusOf("EPIPE");
 }
 
 export function patchAddresses(patches: Patches): void {
-  const lookUp = (node: NodeProcess, host: string): dns.LookupAddress => {
-    const name = hostNamed(node, host, `looked up ${host}`);
-    return {
-      address: isWildcard(host) ? "0.0.0.0" : isLoopback(host) ? LOOPBACK : addressOf(node.world, name),
-      family: 4,
-    };
-  };
-  const wantsAll = (options: unknown): boolean => (options as dns.LookupOptions | undefined)?.all === true;
-  patches.replace(dns, "lookup", (node, [host, ...rest]: [string, ...unknown[]]) => {
-    const found = lookUp(node, host);
-    const callback = rest.at(-1) as (...results: unknown[]) => void;
-    node.background(() => (wantsAll(rest[0]) ? callback(null, [found]) : callback(null, found.address, found.family)));
-  });
-  patches.replace(dns.promises, "lookup", async (node, [host, options]: [string, unknown]) => {
-    const found = lookUp(node, host);
-    await new Promise<void>((resolve) => node.background(resolve));
-    return wantsAll(options) ? [found] : found;
-  });
+  // `dns.lookup` calls this when it has checked its arguments, unless it was given an IP address.
+  patches.replace(
+    nodeBinding("cares_wrap"),
+    "getaddrinfo",
+    (node, [request, host, family]: [Request, string, number]) => {
+      const address = isInvalidName(host) ? undefined : lookUp(node, host, family);
+      node.background(() => request.oncomplete?.(address === undefined ? statusOf("EAI_NONAME") : 0, [address]));
+      return 0;
+    },
+  );
+  // This one has kept the native function.
+  patches.replace(
+    dns.promises,
+    "lookup",
+    (_, [host, options = {}]: [string, dns.LookupOptions?]) =>
+      new Promise((resolve, reject) => {
+        dns.lookup(host, options, (error, address, family) => {
+          if (error) reject(error);
+          else resolve(Array.isArray(address) ? address : { address, family });
+        });
+      }),
+  );
+}
+
+/** Machines have no IPv6 address but that of their loopback. */
+function lookUp(node: NodeProcess, host: string, family: number): string | undefined {
+  const name = hostNamed(node, host, `looked up ${host}`);
+  if (isLoopback(host)) return family === 6 ? "::1" : LOOPBACK;
+  return family === 6 ? undefined : addressOf(node.world, name);
 }

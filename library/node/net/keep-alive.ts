@@ -21,10 +21,10 @@ export class KeepAlive {
   private unanswered = 0;
   private isStopped = false;
 
-  constructor(node: NodeProcess, connection: SimulatedConnection, milliseconds: number) {
+  constructor(node: NodeProcess, connection: SimulatedConnection, seconds: number) {
     this.node = node;
     this.connection = connection;
-    this.delay = Math.floor(milliseconds / 1_000) * SECOND || DEFAULT_DELAY;
+    this.delay = seconds * SECOND || DEFAULT_DELAY;
     this.heard();
   }
 

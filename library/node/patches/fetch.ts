@@ -1,6 +1,5 @@
-import { hostNamed } from "../net/addresses.ts";
+import { hostNamed, isInvalidName } from "../net/addresses.ts";
 import type { Patches, RealFunction } from "./patches.ts";
-import { NO_TLS } from "./refusals.ts";
 
 /** These must come from the same copy as `fetch`, which accepts no others. */
 const CLASSES = [
@@ -20,9 +19,8 @@ export function patchFetch(patches: Patches): void {
     const address = String(Reflect.get(Object(resource) as object, "url") ?? resource);
     // It connects later, when the line that called it is no longer on the stack.
     if (/^https?:/.test(address) && URL.canParse(address) && !("dispatcher" in Object(options))) {
-      const { protocol, hostname, origin } = new URL(address);
-      hostNamed(node, hostname, `fetched from ${origin}`);
-      if (protocol === "https:") node.refuse(`fetched from ${origin}`, NO_TLS);
+      const { hostname, origin } = new URL(address);
+      if (!isInvalidName(hostname)) hostNamed(node, hostname, `fetched from ${origin}`);
     }
     return (node.loader.undici["fetch"] as RealFunction)(resource, options);
   });

@@ -1,8 +1,10 @@
 import { syncBuiltinESMExports } from "node:module";
 import { patchEmitters } from "../failure/emitters.ts";
 import { patchAddresses } from "../net/addresses.ts";
+import { patchHttpServers } from "../net/http-server.ts";
 import { patchServers } from "../net/server.ts";
 import { patchSockets } from "../net/socket.ts";
+import { patchTls } from "../net/tls.ts";
 import { currentProcess } from "../process/current.ts";
 import { patchStarts } from "../unfinished/patch-starts.ts";
 import { rememberBuiltIns } from "./built-ins.ts";
@@ -30,6 +32,8 @@ const PARTS = [
   patchFiles,
   patchSockets,
   patchServers,
+  patchHttpServers,
+  patchTls,
   patchAddresses,
   patchRefusals,
   patchFlock,

@@ -58,14 +58,14 @@ export class Patches {
     this.define(owner, name, { get, set });
   }
 
-  set(owner: object, name: string, value: unknown): void {
+  set(owner: object, name: PropertyKey, value: unknown): void {
     this.define(owner, name, { value, writable: true });
   }
 
-  define(owner: object, name: string, descriptor: PropertyDescriptor): void {
+  define(owner: object, name: PropertyKey, descriptor: PropertyDescriptor): void {
     const before = Object.getOwnPropertyDescriptor(owner, name);
     if (!Reflect.defineProperty(owner, name, { configurable: before?.configurable ?? true, ...descriptor })) {
-      throw new Error(`${name} of Node ${process.version} cannot be replaced`);
+      throw new Error(`${String(name)} of Node ${process.version} cannot be replaced`);
     }
     this.onUndo(() =>
       before === undefined ? Reflect.deleteProperty(owner, name) : Object.defineProperty(owner, name, before),

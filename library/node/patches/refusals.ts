@@ -10,12 +10,9 @@ import { createRequire } from "node:module";
 import os from "node:os";
 import { PerformanceObserver } from "node:perf_hooks";
 import process from "node:process";
-import tls from "node:tls";
 import v8 from "node:v8";
 import threads from "node:worker_threads";
 import { nodeBinding, type Patches } from "./patches.ts";
-
-export const NO_TLS = "but TLS is not simulated: use plain TCP or HTTP in the test";
 
 export const KEPT_ORIGINAL =
   "probably through a function of Node that a module has kept since before the test: load that module with sim.import()";
@@ -50,8 +47,8 @@ export function patchRefusals(patches: Patches): void {
   refuse("fs.", fs, /^openAsBlob$/);
   refuse("os.", os, /^setPriority$/);
 
-  refuse("tls.", tls, /^(connect|createServer)$/, NO_TLS);
-  refuse("http2.", http2, /^(connect|create.*Server)$/, "but HTTP/2 is not simulated");
+  const noHttp2 = "but HTTP/2 is not simulated, and so neither is gRPC: use HTTP/1.1 in the test, with or without TLS";
+  refuse("http2.", http2, /^(connect|create.*Server|performServerHandshake)$/, noHttp2);
   refuse("dgram.", dgram, /^createSocket$/, "but UDP is not simulated");
   const queries = /^(resolve|reverse|lookupService)/;
   for (const owner of [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype]) {
@@ -68,7 +65,7 @@ export function patchRefusals(patches: Patches): void {
   refuse("ChildProcess.", childProcess.ChildProcess.prototype, /^spawn$/, noProcesses);
   refuse("child_process.", nodeBinding("spawn_sync"), /^spawn$/, noProcesses);
   refuse("dgram.Socket.", dgram.Socket.prototype, /^(bind|connect|send)/, "but UDP is not simulated");
-  refuse("", resolver, /^get(addr|name)info$/, KEPT_ORIGINAL);
+  refuse("", resolver, /^getnameinfo$/, KEPT_ORIGINAL);
   refuse("dns.", (resolver["ChannelWrap"] as { readonly prototype: object }).prototype, /^(query|getHostBy)/);
   const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
   if (moduleLoadList.includes("NativeModule sqlite")) {

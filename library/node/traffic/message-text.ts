@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import type { MessageName, SentMessage } from "../../../host/message-name.ts";
+import { describeRecord } from "../net/tls-records.ts";
 
 const REQUEST = /^([A-Z]{3,10} \S+) HTTP\/1\.[01]\r\n/;
 const RESPONSE = /^HTTP\/1\.[01] (\d{3}[^\r]*)\r\n/;
@@ -34,6 +35,8 @@ export function httpHead(bytes: Buffer): HttpHead | undefined {
  * @param length that of the whole message, if `bytes` is only its beginning
  */
 export function firstBytes(bytes: Buffer, length = bytes.length): string {
+  const record = describeRecord(bytes);
+  if (record !== undefined) return record;
   const text = bytes.toString("utf8", 0, MAX_BYTES);
   if (isUtf8(bytes) && !/(?![\t\r\n])\p{Cc}/u.test(text)) return text;
   const shown = bytes

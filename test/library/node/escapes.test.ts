@@ -35,7 +35,6 @@ test.each([
   [`new (require("node:worker_threads").Worker)("", { eval: true })`, "created a worker_threads.Worker"],
   [`new BroadcastChannel("a")`, "created a BroadcastChannel"],
   [`require("node:dgram").createSocket("udp4")`, "UDP is not simulated"],
-  [`fetch("https://a/").catch(() => {})`, "TLS is not simulated"],
   [`require("node:http2").connect("http://a")`, "HTTP/2 is not simulated"],
   [`require("node:net").createServer().listen(target)`, "listened on the Unix socket"],
   [`require("node:fs").writeFileSync(target, "")`, "tried to change"],
@@ -102,7 +101,7 @@ test("functions of Node that were kept before the test are stopped too", async (
     originalOf(fs.unlinkSync),
   ];
   const appendFile = originalOf(fs.promises.appendFile);
-  const [{ spawnSync }, { Worker }, { createSocket }, { lookup }] = [childProcess, threads, dgram, dns];
+  const [{ spawnSync }, { Worker }, { createSocket }, { lookupService }] = [childProcess, threads, dgram, dns];
   const realTimeout = setTimeout;
   const { randomBytes } = crypto;
   const fd = fs.openSync(kept, "r+");
@@ -124,7 +123,7 @@ test("functions of Node that were kept before the test are stopped too", async (
     ],
     [() => (Reflect.get(net, "_createServerHandle") as AnyFunction)("127.0.0.1", 0, 4), "the type TCPSERVERWRAP"],
     [() => createSocket("udp4").bind(0, "127.0.0.1"), "UDP is not simulated"],
-    [() => lookup("localhost", () => undefined), "sim.import()"],
+    [() => lookupService("127.0.0.1", 80, () => undefined), "sim.import()"],
     [() => new Promise((done) => realTimeout(done, 0)).then(() => writeFileSync(target, "")), "the real file"],
     [() => randomBytes(1), "used a real source of random bytes"],
     [() => socket.write("x"), "a socket from outside this run"],
@@ -136,7 +135,9 @@ test("functions of Node that were kept before the test are stopped too", async (
         .catch(() => undefined);
     await expect(valueIn(caught)).rejects.toThrow(reason);
   }
-  expect([fs.readdirSync(folder), fs.readFileSync(kept, "utf8"), socket.bytesWritten]).toEqual([["kept"], "old", 0]);
+  // The write of the seed's second run waits behind the refused one, and bytesWritten counts it.
+  const sent = Reflect.get(socket, "_bytesDispatched") as number;
+  expect([fs.readdirSync(folder), fs.readFileSync(kept, "utf8"), sent]).toEqual([["kept"], "old", 0]);
 });
 
 test("a test that waits for something real is told so, and does not go on in the real world", async () => {

@@ -124,3 +124,48 @@ test("a partition and a pause hold a request up until they end, and a reset brea
     expect(await errorCode(socket)).toBe("ECONNRESET");
   });
 });
+
+test("between machines, writes are joined in some seeds and split in others", async () => {
+  const a = script(
+    `require("node:net").createServer((socket) => socket.on("data", (bytes) => console.log(String(bytes)))).listen(7)`,
+  );
+  const chunks = new Set<string>();
+  await simulate({ seeds: 12, nodes: { a } }, async (sim) => {
+    const socket = net.connect(7, "a");
+    await once(socket, "connect");
+    socket.write("AAAA");
+    await once(socket.end("BBBB").resume(), "close");
+    expect(sim.output("a").join("")).toBe("AAAABBBB");
+    for (const chunk of sim.output("a")) chunks.add(chunk);
+  });
+  expect([...chunks]).toEqual(expect.arrayContaining(["AAAA", "AAAABBBB", expect.stringMatching(/^.{1,3}$/)]));
+});
+
+test("a program that was paused reads at once what has arrived meanwhile", async () => {
+  const a = script(
+    `require("node:net").createServer((socket) => socket.on("data", (bytes) => console.log(String(bytes)))).listen(7)`,
+  );
+  await simulate({ seeds: 3, nodes: { a } }, async (sim) => {
+    const socket = net.connect(7, "a");
+    await sim.sleep(100);
+    sim.pause("a");
+    for (const word of ["one", "two"]) await sim.sleep(100).then(() => socket.write(word));
+    await sim.sleep(100);
+    sim.resume("a");
+    await once(socket.end().resume(), "close");
+    expect(sim.output("a")).toEqual(["onetwo"]);
+  });
+});
+
+test("a name that no host can have is not found, and does not fail the test", async () => {
+  expect(await valueIn(() => errorCode(net.connect(80, "nowhere.invalid")))).toBe("ENOTFOUND");
+});
+
+test("an idle HTTP server does not hide that a test waits for nothing", async () => {
+  const hang = async () => {
+    await once(net.connect(80, "a").end("GET / HTTP/1.1\r\nHost: a\r\n\r\n").resume(), "close");
+    await new Promise(() => undefined);
+  };
+  const { message } = await failureOf(valueIn(hang, { nodes: { a: script(REGISTER) } }));
+  expect(message).toContain("will never happen");
+});

@@ -1,0 +1,357 @@
+import { X509Certificate } from "node:crypto";
+import { hiddenField } from "../patches/patches.ts";
+import type { NodeProcess } from "../process/node-process.ts";
+import { statusOf } from "./addresses.ts";
+import { StreamHandle, type Request, type Status } from "./stream-handle.ts";
+import { TcpHandle } from "./tcp-handle.ts";
+import { encodeRecord, sslError, takeRecord, type Alert, type Hello } from "./tls-records.ts";
+
+/** OpenSSL's side of `tls.createSecureContext`. */
+interface NativeContext {
+  getCertificate(): Buffer | null;
+}
+
+interface SecureContext {
+  readonly context: NativeContext | null;
+}
+
+/** What the handle needs of the `TLSSocket` that it stands behind. */
+interface TlsOwner {
+  readonly isServer: boolean;
+  readonly secureContext: SecureContext;
+  /** Called just before the socket learns that the handshake is done. */
+  secured(): void;
+  /** Closes what carries the connection. */
+  close(closed: () => void): void;
+}
+
+/** Methods that Node passes on to the socket below. */
+const PASSED_ON = ["ref", "unref", "bind", "bind6", "getsockname", "getpeername", "setNoDelay", "setKeepAlive"];
+
+/** Methods about sessions, keys and tracing, none of which exist. */
+const WITHOUT_EFFECT = `destroySSL enableKeylogCallback enableSessionCallbacks enableTrace getFinished getPeerFinished
+  getSession getTLSTicket requestOCSP setKeyCert setOCSPResponse setSession writesIssuedByPrevListenerDone`.split(
+  /\s+/,
+);
+
+/**
+ * Stands in for OpenSSL behind a `TLSSocket`. The handshake has the three messages of TLS 1.3, and agrees on the name
+ * of the server and on the protocol. After it, bytes travel as they are. Certificates are shown, and never checked.
+ */
+export class TlsHandle extends StreamHandle {
+  /** Node sets these. */
+  onhandshakedone: (() => void) | undefined;
+  onerror: ((error: Error) => void) | undefined;
+  oncertcb: ((info: { readonly servername: string }) => void) | undefined;
+  ALPNCallback: ((offered: Buffer) => number | undefined) | undefined;
+  sni_context: NativeContext | undefined;
+
+  readonly #below: StreamHandle;
+  readonly #owner: TlsOwner;
+  #state: "new" | "waiting" | "choosing" | "answered" | "secure" | "over";
+  /** Bytes that have arrived, and have not been used yet. */
+  #arrived: Buffer = Buffer.alloc(0);
+  /** What has ended the stream below, until the socket has learned of it. */
+  #ending: Status | undefined;
+  #wantsData = false;
+  /** Writes and the shutdown wait for the handshake. Each gets 0, or why it has failed. */
+  readonly #waiting: ((status: Status) => void)[] = [];
+  #protocols: Buffer | undefined;
+  #asksForContext = false;
+  #requestsCertificate = false;
+  #requiresCertificate = false;
+  #servername: string | undefined;
+  #protocol: string | undefined;
+  #peerCertificate: string | undefined;
+
+  constructor(node: NodeProcess, below: StreamHandle, owner: TlsOwner) {
+    super(node);
+    this.#below = below;
+    this.#owner = owner;
+    this.#state = owner.isServer ? "waiting" : "new";
+    below.redirect((result) => (typeof result === "number" ? this.#ended(result) : this.receive(result)));
+    if (owner.isServer) process.nextTick(() => this.#regulate());
+  }
+
+  static {
+    for (const name of PASSED_ON) {
+      Reflect.set(this.prototype, name, function (this: TlsHandle, ...args: unknown[]) {
+        const method = Reflect.get(this.#below, name) as ((...args: unknown[]) => unknown) | undefined;
+        return method?.apply(this.#below, args);
+      });
+    }
+    for (const name of WITHOUT_EFFECT) Reflect.set(this.prototype, name, () => undefined);
+  }
+
+  get writeQueueSize(): number {
+    return this.#below.writeQueueSize;
+  }
+
+  connect(request: Request, address: string, port: number): Status {
+    if (!(this.#below instanceof TcpHandle)) return statusOf("EISCONN");
+    // Node finds the socket through the handle that it is given back.
+    const oncomplete = (status: Status, _: unknown, __: unknown, ...rest: unknown[]): void =>
+      request.oncomplete?.(status, this, request, ...rest);
+    return this.#below.connect({ oncomplete }, address, port);
+  }
+
+  connect6(request: Request, address: string, port: number): Status {
+    return this.connect(request, address, port);
+  }
+
+  send(bytes: Buffer, done: (status: Status) => void): Status | undefined {
+    if (this.#state === "secure") return this.#below.send(bytes, done);
+    this.#waiting.push((failure) => {
+      const status = failure || this.#below.send(bytes, done);
+      if (status !== undefined) this.later(() => done(status));
+    });
+    return undefined;
+  }
+
+  end(done: (status: Status) => void): void {
+    // After the peer has ended the stream, there will be no handshake to wait for.
+    if (this.#state === "secure" || this.#state === "over") this.#below.end(done);
+    else this.#waiting.push((failure) => (failure === 0 ? this.#below.end(done) : this.later(() => done(0))));
+  }
+
+  readStart(): Status {
+    this.#wantsData = true;
+    this.#regulate();
+    if (this.#arrived.length > 0 || this.#ending !== undefined) this.#passOnSoon();
+    return 0;
+  }
+
+  readStop(): Status {
+    this.#wantsData = false;
+    this.#regulate();
+    return 0;
+  }
+
+  close(closed?: () => void): void {
+    this.#state = "over";
+    this.#wantsData = false;
+    for (const cancel of this.#waiting.splice(0)) cancel(statusOf("ECANCELED"));
+    this.#owner.close(() => closed?.());
+  }
+
+  /** Begins the handshake of a client. */
+  start(): void {
+    if (this.#state !== "new") return;
+    this.#state = "waiting";
+    this.#sendRecord({ servername: this.#servername, protocols: protocolsIn(this.#protocols) });
+    this.#regulate();
+  }
+
+  /** Takes bytes from below. Node also passes those that the plain socket had read before it was upgraded. */
+  receive(bytes: Buffer): void {
+    this.#arrived = this.#arrived.length === 0 ? bytes : Buffer.concat([this.#arrived, bytes]);
+    if (this.#state === "secure") this.#passOn();
+    else this.#shakeHands();
+  }
+
+  /** Answers a client's hello. Node calls this when the server's `SNICallback` has answered. */
+  certCbDone(): void {
+    if (this.#state !== "choosing") return;
+    this.#state = "answered";
+    const certificate = this.#ownCertificate();
+    this.#sendRecord({ protocol: this.#protocol, certificate, requestsCertificate: this.#requestsCertificate });
+  }
+
+  enableCertCb(): void {
+    this.#asksForContext = true;
+  }
+
+  /** Node has set {@link ALPNCallback} by now. */
+  enableALPNCb(): void {}
+
+  setALPNProtocols(protocols: Buffer): void {
+    this.#protocols = protocols;
+  }
+
+  getALPNNegotiatedProtocol(): string | false {
+    return this.#protocol ?? false;
+  }
+
+  setServername(name: string): void {
+    this.#servername = name;
+  }
+
+  getServername(): string | false {
+    return this.#servername ?? false;
+  }
+
+  setVerifyMode(requests: boolean, rejectsUnauthorized: boolean): void {
+    this.#requestsCertificate = requests;
+    this.#requiresCertificate = requests && rejectsUnauthorized;
+  }
+
+  /** A program that insists on a valid certificate could not go on otherwise. Any other is told the truth. */
+  verifyError(): Error | null {
+    if (this.#requiresCertificate) return null;
+    return Object.assign(new Error("certificates are not checked in a simulation"), { code: "CERT_NOT_CHECKED" });
+  }
+
+  hasPeerCertificate(): boolean {
+    return this.#peerCertificate !== undefined;
+  }
+
+  getPeerX509Certificate(): NativeCertificate | undefined {
+    return parseCertificate(this.#peerCertificate);
+  }
+
+  getX509Certificate(): NativeCertificate | undefined {
+    return parseCertificate(this.#ownCertificate());
+  }
+
+  getPeerCertificate(): object {
+    return this.getPeerX509Certificate()?.toLegacy() ?? {};
+  }
+
+  getCertificate(): object {
+    return this.getX509Certificate()?.toLegacy() ?? {};
+  }
+
+  getProtocol(): string {
+    return "TLSv1.3";
+  }
+
+  getCipher(): object {
+    return { name: "NULL", standardName: "TLS_NULL_WITH_NULL_NULL", version: this.getProtocol() };
+  }
+
+  getEphemeralKeyInfo(): object | null {
+    return this.#owner.isServer ? null : {};
+  }
+
+  getSharedSigalgs(): string[] {
+    return [];
+  }
+
+  isSessionReused(): boolean {
+    return false;
+  }
+
+  setMaxSendFragment(): number {
+    return 1;
+  }
+
+  /** TLS 1.3 has no renegotiation. */
+  renegotiate(): never {
+    throw sslError("wrong ssl version");
+  }
+
+  exportKeyingMaterial(): never {
+    return this.node.refuse("exported the keys of a TLS connection", "but simulated TLS has no keys");
+  }
+
+  #shakeHands(): void {
+    if (this.#state !== "waiting" && this.#state !== "answered") return;
+    const taken = takeRecord(this.#arrived);
+    if (taken === undefined) return;
+    if (taken instanceof Error) return this.#fail(taken);
+    const { record, rest } = taken;
+    this.#arrived = rest;
+    if (record.alert !== undefined) return this.#fail(sslError(record.alert));
+    if (this.#owner.isServer && this.#state === "waiting") return this.#greet(record);
+    this.#peerCertificate = record.certificate;
+    if (!this.#owner.isServer) {
+      this.#protocol = record.protocol;
+      this.#sendRecord({ certificate: record.requestsCertificate === true ? this.#ownCertificate() : undefined });
+    } else if (this.#requiresCertificate && record.certificate === undefined) {
+      return this.#fail(sslError("peer did not return a certificate"), "tlsv13 alert certificate required");
+    }
+    this.#state = "secure";
+    this.#owner.secured();
+    this.#regulate();
+    this.#passOnSoon();
+    // A program that rejects the connection in its listener has sent nothing over it.
+    try {
+      this.onhandshakedone?.();
+    } finally {
+      for (const resume of this.#waiting.splice(0)) resume(0);
+    }
+  }
+
+  #greet({ servername, protocols: offered = [] }: Hello): void {
+    this.#state = "choosing";
+    this.#servername = servername;
+    if (offered.length > 0 && (this.ALPNCallback !== undefined || this.#protocols?.length)) {
+      this.#protocol = this.#chooseProtocol(offered);
+      if (this.#protocol === undefined) {
+        return this.#fail(sslError("no application protocol"), "tlsv1 alert no application protocol");
+      }
+    }
+    if (this.#asksForContext) this.oncertcb?.({ servername: servername ?? "" });
+    else this.certCbDone();
+  }
+
+  #chooseProtocol(offered: readonly string[]): string | undefined {
+    if (this.ALPNCallback === undefined) return protocolsIn(this.#protocols).find((name) => offered.includes(name));
+    const list = Buffer.from(offered.map((name) => String.fromCharCode(name.length) + name).join(""), "latin1");
+    const offset = this.ALPNCallback(list);
+    return offset === undefined ? undefined : protocolsIn(list.subarray(offset))[0];
+  }
+
+  #ownCertificate(): string | undefined {
+    return (this.sni_context ?? this.#owner.secureContext.context)?.getCertificate()?.toString("base64");
+  }
+
+  #sendRecord(record: Hello): void {
+    // A broken connection shows when it is read.
+    this.#below.send(encodeRecord(record), () => undefined);
+  }
+
+  #fail(error: Error, alert?: Alert): void {
+    if (alert !== undefined) this.#sendRecord({ alert });
+    this.#state = "over";
+    this.#arrived = Buffer.alloc(0);
+    this.node.world.journal.note(this.node.name, `fails in the handshake of TLS: ${error.message}`);
+    this.onerror?.(error);
+  }
+
+  #ended(status: Status): void {
+    if (this.#state === "secure") {
+      this.#ending = status;
+      return this.#passOn();
+    }
+    this.#state = "over";
+    this.deliver(status);
+  }
+
+  /** The handshake reads whether or not the program does. */
+  #regulate(): void {
+    if (this.#state === "new" || this.#state === "over") return;
+    if (this.#wantsData || this.#state !== "secure") this.#below.readStart();
+    else this.#below.readStop();
+  }
+
+  #passOnSoon(): void {
+    this.node.job(() => this.#passOn());
+  }
+
+  #passOn(): void {
+    if (this.#state !== "secure" || !this.#wantsData) return;
+    const result = this.#arrived.length > 0 ? this.#arrived.subarray(0, this.readLimit) : this.#ending;
+    if (result === undefined) return;
+    if (typeof result === "number") this.#ending = undefined;
+    else this.#arrived = this.#arrived.subarray(result.length);
+    if (this.#arrived.length > 0 || this.#ending !== undefined) this.#passOnSoon();
+    this.deliver(result);
+  }
+}
+
+interface NativeCertificate {
+  toLegacy(): object;
+}
+
+function parseCertificate(base64: string | undefined): NativeCertificate | undefined {
+  if (base64 === undefined) return undefined;
+  return hiddenField(new X509Certificate(Buffer.from(base64, "base64")), /^kHandle$/) as NativeCertificate;
+}
+
+/** Reads a list of ALPN, in which each name follows its length. */
+function protocolsIn(list: Buffer | undefined): string[] {
+  const length = list?.[0];
+  if (list === undefined || length === undefined) return [];
+  return [list.toString("latin1", 1, 1 + length), ...protocolsIn(list.subarray(1 + length))];
+}

@@ -1,0 +1,70 @@
+/** Gives each `TLSSocket` a handle that encrypts nothing. Servers, agents and the checks of options are Node's own. */
+import https from "node:https";
+import tls from "node:tls";
+import { hiddenField, type Patches } from "../patches/patches.ts";
+import { currentProcess } from "../process/current.ts";
+import type { NodeProcess } from "../process/node-process.ts";
+import { DuplexHandle, type StreamSocket } from "./duplex-handle.ts";
+import { requireOwn, type NodeSocket } from "./socket.ts";
+import { StreamHandle } from "./stream-handle.ts";
+import { TcpHandle } from "./tcp-handle.ts";
+import { TlsHandle } from "./tls-handle.ts";
+
+/** The private members of a TLS socket that matter here. */
+interface NodeTlsSocket extends tls.TLSSocket {
+  readonly _tlsOptions: tls.TLSSocketOptions & { readonly pipe?: boolean; readonly pskCallback?: unknown };
+}
+
+export function patchTls(patches: Patches): void {
+  patches.replace(tls.TLSSocket.prototype, "_wrapHandle", wrapHandle);
+
+  // Each process has its own pool of connections.
+  const agents = new WeakMap<NodeProcess, https.Agent>();
+  let realAgent = https.globalAgent;
+  patches.define(https, "globalAgent", {
+    enumerable: true,
+    get() {
+      const node = currentProcess();
+      if (node === undefined) return realAgent;
+      if (!agents.has(node)) agents.set(node, new https.Agent({ keepAlive: true, scheduling: "lifo", timeout: 5_000 }));
+      return agents.get(node);
+    },
+    set(agent: https.Agent) {
+      const node = currentProcess();
+      if (node === undefined) realAgent = agent;
+      else agents.set(node, agent);
+    },
+  });
+}
+
+/** @param plain the socket that is upgraded; null if the TLS socket will connect by itself */
+function wrapHandle(this: NodeTlsSocket, node: NodeProcess, [plain]: [NodeSocket | null]): TlsHandle {
+  const options = this._tlsOptions;
+  if (options.pskCallback) node.refuse("used TLS with a pre-shared key");
+  if (plain !== null) requireOwn(node, plain);
+  const given = plain?._handle;
+  const below = handleBelow(node, plain);
+  plain?.on("close", () => this.destroy());
+  const handle = new TlsHandle(node, below, {
+    isServer: Boolean(options.isServer),
+    secureContext: options.secureContext ?? tls.createSecureContext(options),
+    secured: () => {
+      // The name in a certificate is not checked either: that of a node is hardly the one in it.
+      Object.assign(hiddenField(this, /^connect-options$/) ?? {}, { checkServerIdentity: () => undefined });
+    },
+    close(closed) {
+      if (plain?._handle === null) process.nextTick(closed);
+      else if (plain !== null && plain._handle === given) plain.once("close", closed).destroy();
+      else below.close(closed);
+    },
+  });
+  // Libraries look for these.
+  return Object.assign(handle, { _parent: below, _parentWrap: plain });
+}
+
+function handleBelow(node: NodeProcess, plain: NodeSocket | null): StreamHandle {
+  if (plain === null) return new TcpHandle(node);
+  return plain._handle instanceof StreamHandle
+    ? plain._handle
+    : new DuplexHandle(node, plain as unknown as StreamSocket);
+}
