@@ -42,7 +42,7 @@ const DESIGN_DEFINITIONS = [
 
 /** Folders whose code runs on one platform only, and the folders that may import from them. */
 const PLATFORMS = [
-  { path: "host/nodejs", importers: ["host/nodejs", "library/engine", "library/test", "cli", "test", "bench"] },
+  { path: "host/nodejs", importers: ["host/nodejs", "crash/library", "library", "cli", "test", "bench"] },
   { path: "crash/library", importers: ["crash/library", "cli", "library/node", "test", "bench"] },
   { path: "host/browser", importers: ["host/browser", "report-ui", "test", "bench"] },
 ];

@@ -1,3 +1,4 @@
+import { checkKeys } from "../host/check-keys.ts";
 import { checkBank } from "./bank.ts";
 import { checkCausal, type CausalModel } from "./causal/causal.ts";
 import { checkCounter, returnsCounts } from "./counter.ts";
@@ -328,6 +329,17 @@ export const consistencyNames: ReadonlyMap<string, ConsistencyModel> = new Map([
   ...CONSISTENCY_ALIASES,
 ]);
 
+const OPTION_KEYS = {
+  init: 0,
+  steps: 0,
+  consistency: 0,
+  total: 0,
+  negativeBalances: 0,
+  linearizable: 0,
+  groupSize: 0,
+  results: 0,
+};
+
 /**
  * Checks a history against a model.
  *
@@ -340,6 +352,7 @@ export function judge(
   operations: readonly Operation[],
   options: CheckOptions = {},
 ): CountedCheckResult {
+  checkKeys("judge", options, OPTION_KEYS, { synonyms: { model: "consistency" } });
   const known = withNamesOf(model, model.functions.includes("txn") ? asTransactions(operations) : operations);
   const foreign = known.find(({ f }) => !model.functions.includes(f));
   if (foreign !== undefined) throw new HistoryError(foreign.start, unsupported(model, foreign.f, known));

@@ -26,7 +26,7 @@ export function checkCounter(
       };
       return count === undefined ? change : { ...change, countAfter: countAfter(count, change) };
     });
-    return checkLinearizable(changes, "counter", options);
+    return checkLinearizable(changes, "counter", { init: options.init, steps: options.steps, bytes: options.bytes });
   };
   const result = check((count) => count);
   if (result.verdict !== "invalid" || !haveCounts) return result;

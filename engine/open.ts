@@ -102,8 +102,8 @@ function contextOf(settings: DatabaseSettings, more: readonly unknown[] = []): D
         `not in this place; write { ...onDisk(path), options: { ${misplaced}: … } }`,
       );
     }
-    checkOptionNames(settings, SETTINGS);
   }
+  checkOptionNames(settings, SETTINGS);
   const resolved = resolveOptions(options, standalone ? STANDALONE_OPTIONS : DEFAULT_OPTIONS);
   return new DatabaseContext(parts, host, fs, directory, resolved, settings);
 }

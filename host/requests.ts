@@ -1,3 +1,4 @@
+import { checkKeys } from "./check-keys.ts";
 import type { Timer } from "./clock.ts";
 import type { LocalHost } from "./host.ts";
 import { isNetworkError, NetworkError, type NetworkErrorCode } from "./network-error.ts";
@@ -45,6 +46,11 @@ export class Requests {
 
   /** @throws NetworkError see {@link Network.request}; RangeError if the deadline is not a valid duration */
   request(to: Endpoint, request: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
+    // The only option is required, so a misspelling leaves it out. Other calls need not pay for the check.
+    if (typeof (options as Partial<RequestOptions> | undefined)?.deadline !== "number") {
+      checkKeys("net.request", options, ["deadline"], { synonyms: { timeout: "deadline" }, strict: true });
+      throw new TypeError("net.request needs the option 'deadline': how many nanoseconds to wait for the reply");
+    }
     let channel = this.channels.find((other) => other.to.host === to.host && other.to.port === to.port);
     if (channel === undefined) {
       const created = new Channel(this.node, this.transport, { host: to.host, port: to.port }, this.frames, () => {

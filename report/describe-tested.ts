@@ -31,6 +31,8 @@ export function gapMessage(gap: Gap): Message {
       return message(gap.promises === 0 ? "gap-no-promises" : "gap-nothing-judged");
     case "never-verified":
       return message("gap-never-verified");
+    case "never-stored":
+      return message("gap-never-stored");
     case "fault-never-fired":
       return message(gap.reason === undefined ? "problem-fault-never-fired" : `gap-fault-${gap.reason}`);
   }
@@ -120,12 +122,15 @@ function faultsLine({ faults, tested }: TestedCounts, words: Words, brief: boole
   const { say, list, language } = words;
   const name = (fault: { readonly class: string }): string => faultName(fault.class, language);
   const struck = faults.filter(({ fired }) => fired > 0);
+  const hasStruck = (miss: { readonly class: string }): boolean => struck.some((fault) => fault.class === miss.class);
   const never =
     tested === undefined
       ? faults.filter(({ fired }) => fired === 0).map((fault) => [name(fault), ""] as const)
-      : missesByClass(tested.missedFaults)
-          .filter((miss) => !struck.some((fault) => fault.class === miss.class))
-          .map((miss) => [name(miss), say(`tested-miss-${miss.reason}`, { lacks: miss.lacks })] as const);
+      : [
+          ...missesByClass(tested.missedFaults.filter((miss) => !hasStruck(miss))),
+          // That the same class struck others says nothing about a role or an action that the design lacks.
+          ...tested.missedFaults.filter((miss) => !brief && hasStruck(miss) && miss.lacks !== ""),
+        ].map((miss) => [name(miss), say(`tested-miss-${miss.reason}`, { lacks: miss.lacks })] as const);
   const line = { title: say("run-title-faults"), count: total(struck, ({ fired }) => fired) };
   const count = struck.length + never.length;
   if (count === 0) return { ...line, text: say("tested-no-faults") };

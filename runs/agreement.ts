@@ -60,7 +60,7 @@ const EXCUSED_SHARE = 0.05;
  * The number of planned faults of which at least one should strike. Even if only one in ten strikes, at least one of
  * thirty does with a probability of 96 %.
  */
-const ENOUGH_PLANNED = 30;
+export const ENOUGH_PLANNED = 30;
 
 /**
  * Compares the counts of many seeds with the expectation. A mode that is expected to hold is missed only if a run

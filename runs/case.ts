@@ -21,7 +21,7 @@ export interface Case {
   readonly plan: Plan;
 }
 
-const caseSchema = v.strictObject({
+export const caseSchema = v.strictObject({
   schema: v.literal(CASE_SCHEMA),
   build: v.pipe(v.string(), v.maxLength(100)),
   shows: v.strictObject({
@@ -38,7 +38,8 @@ export function parseCase(input: unknown): Case {
   if (typeof input === "object" && input !== null && "plan" in input) checkVersion("case", input, CASE_SCHEMA);
   const result = v.safeParse(caseSchema, input);
   if (!result.success) {
-    const [issue] = result.issues;
+    // A mistyped name also makes the right one missing, which says less.
+    const issue = result.issues.find(({ expected }) => expected === "never") ?? result.issues[0];
     throw new PlanShapeError(`not a case: ${describeIssue(issue)}`, mismatchOf(issue));
   }
   return { ...result.output, plan: parsePlan(result.output.plan) };

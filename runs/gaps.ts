@@ -22,6 +22,8 @@ export type Gap =
   | { readonly kind: "nothing-judged"; readonly promises: number }
   /** The plans provide for judging a promise at the end, but no run came so far. */
   | { readonly kind: "never-verified"; readonly property: string }
+  /** A promise of durability held, but no node wrote to a disk: the data must be in a variable that crashes do not erase. */
+  | { readonly kind: "never-stored"; readonly property: string }
   /** No fault of any class struck. There is one such gap for each class. Older reports give no reason. */
   | {
       readonly kind: "fault-never-fired";
@@ -35,6 +37,7 @@ const GAP_KINDS: ReadonlySet<string> = new Set<Gap["kind"]>([
   "nothing-succeeded",
   "nothing-judged",
   "never-verified",
+  "never-stored",
   "fault-never-fired",
 ]);
 
@@ -81,6 +84,8 @@ function operationGaps({ operations }: Tested): Gap[] {
 
 function promiseGaps({ promises }: Tested): Gap[] {
   const judged = new Set(promises.flatMap(({ property, status }) => (status === "judged" ? [property] : [])));
+  const unstored = promises.filter(({ property, status }) => status === "not-stored" && !judged.has(property));
+  if (unstored.length > 0) return unstored.map(({ property }) => ({ kind: "never-stored", property }));
   const unverified = promises.filter(({ property, status }) => status === "no-final-reads" && !judged.has(property));
   if (unverified.length > 0) return unverified.map(({ property }) => ({ kind: "never-verified", property }));
   if (judged.size > 0) return [];

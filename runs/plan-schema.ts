@@ -241,7 +241,9 @@ export interface Mismatch {
 
 /** Checks a plan that comes from a file. @throws PlanShapeError */
 export function parsePlan(input: unknown): Plan {
-  const [problem] = planProblems(input);
+  const problems = planProblems(input);
+  // A mistyped name also makes the right one missing, which says less.
+  const problem = problems.find(({ mismatch }) => mismatch?.expected === "never") ?? problems[0];
   if (problem !== undefined) throw problem;
   return input as Plan;
 }

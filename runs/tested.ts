@@ -14,8 +14,9 @@ import { unsupportedSteps } from "./supported-operations.ts";
  * - `no-occasion`: nothing happened that it covers, such as a scan for "reads-whole", or a healing for "progress".
  * - `beyond-model`: faults went beyond the fault model, so the design promised only never to return foreign values.
  * - `no-final-reads`: it is judged by reading all data after the healing, and the cluster did not answer.
+ * - `not-stored`: it says that data survives crashes, and the data did although no node wrote it to a disk.
  */
-export const PROMISE_STATUSES = ["judged", "no-occasion", "beyond-model", "no-final-reads"] as const;
+export const PROMISE_STATUSES = ["judged", "no-occasion", "beyond-model", "no-final-reads", "not-stored"] as const;
 
 export type PromiseStatus = (typeof PROMISE_STATUSES)[number];
 
@@ -105,10 +106,23 @@ export interface JudgedRun {
   readonly faults: readonly FaultReport[];
   /** The kinds of messages that were sent before the healing, if they were counted. */
   readonly sentKinds?: ReadonlySet<string> | undefined;
+  /** Whether the data had a way to survive a crash; see storage-watch.ts. Default true. */
+  readonly hasStored?: boolean;
 }
 
+/** The promises that data survives crashes. */
+const OF_STORAGE: ReadonlySet<string> = new Set(["durable", "loss-bounded"]);
+
 /** Collects what one run tested. */
-export function testedBy({ topology, plan, promises, operations, faults, sentKinds }: JudgedRun): Tested {
+export function testedBy({
+  topology,
+  plan,
+  promises,
+  operations,
+  faults,
+  sentKinds,
+  hasStored = true,
+}: JudgedRun): Tested {
   const [reads, changes] = [new Map<string, Attempts>(), new Map<string, Attempts>()];
   const errors = new Map<string, number>();
   for (const { by, op, readOnly, outcome, error } of operations) {
@@ -121,7 +135,9 @@ export function testedBy({ topology, plan, promises, operations, faults, sentKin
     else if (error !== undefined) errors.set(error, (errors.get(error) ?? 0) + 1);
   }
   return addTested(NOTHING_TESTED, {
-    promises,
+    promises: promises.map((row) =>
+      !hasStored && row.status === "judged" && OF_STORAGE.has(row.property) ? { ...row, status: "not-stored" } : row,
+    ),
     invariants: faults.some(({ beyond }) => beyond) ? 0 : topology.invariants.length,
     operations: [
       ...[...reads].map(([op, attempts]) => ({ op, readOnly: true, ...attempts, skipped: 0 })),

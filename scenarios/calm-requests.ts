@@ -24,12 +24,8 @@ export const calmRequests: Scenario = {
   plan(random) {
     const limits = random("limits");
     // With long pauses, a replica has heard nothing for longer than its client allows, and must ask the primary first.
-    const common = {
-      keys: 4,
-      steps: 12,
-      bytes: [8, 100],
-      pause: [0, limits.pick([5, 100, 400]) * MILLISECOND],
-    } as const;
+    const paced = { keys: 4, steps: 12, pause: [0, limits.pick([5, 100, 400]) * MILLISECOND] } as const;
+    const common = { ...paced, bytes: [8, 100] } as const;
     const targets = (["primary", "replica"] as const).flatMap((role): ReadRole[] => [
       role,
       { role, fresh: "session" },
@@ -40,7 +36,7 @@ export const calmRequests: Scenario = {
       ...drawCluster(limits),
       clients: [
         ...targets.flatMap((readFrom, at) => registers(`register${at + 1}`, 1, 4, readFrom)),
-        ...scanClients(random("scan"), { ...common, clients: 1, limit: [1, 5], readFrom: limits.pick(targets) }),
+        ...scanClients(random("scan"), { ...paced, clients: 1, limit: [1, 5], readFrom: limits.pick(targets) }),
         ...dependentClients({ random, limits }, common, 1),
       ],
       limit: 100 * SECOND,

@@ -17,7 +17,10 @@ export interface ScenarioFile {
   readonly name?: string;
   readonly summary?: string;
   readonly claims?: readonly string[];
-  /** What is expected of which topologies; of a list, that all hold. Default: one careful mode of each design holds. */
+  /**
+   * What is expected of which topologies; of a list, that all hold. Your own design is named by its path from the
+   * scenario's file. Default: one careful mode of each design holds.
+   */
   readonly expectations?:
     readonly string[] | ReadonlyMap<string, ExpectationDraft> | Readonly<Record<string, ExpectationDraft>>;
   /** What a run does: the same for every seed, or drawn from its random streams. */

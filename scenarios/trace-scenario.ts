@@ -1,3 +1,4 @@
+import { checkKeys } from "../host/check-keys.ts";
 import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import type { EngineOptions } from "../engine/base/options.ts";
 import { machines } from "./machines.ts";
@@ -42,6 +43,17 @@ const TIMEOUT = 100 * MILLISECOND;
  * @throws OperationTraceError if the trace cannot be read
  */
 export function traceScenario(name: string, text: string, options: TraceScenarioOptions = {}): TraceScenario {
+  checkKeys("traceScenario", options, {
+    unit: 0,
+    columns: 0,
+    most: 0,
+    speedUp: 0,
+    clients: 0,
+    readFrom: 0,
+    replicas: 0,
+    engine: 0,
+    expectations: 0,
+  });
   return replayOf(name, readOperationTrace(text, options), options);
 }
 

@@ -59,8 +59,15 @@ const ROLES: readonly RoleRule[] = [
   { role: "primary", holders: inCharge, whenVacant: "nobody" },
   { role: "leader", holders: inCharge, whenVacant: "nobody" },
   { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "primary" },
-  { role: "disk", holders: () => [], whenVacant: "primary" },
+  { role: "disk", holders: (nodes) => holding(nodes, "disk"), whenVacant: "primary" },
 ];
+
+/** Only a node that reports its own state can have this role. */
+const COORDINATOR: RoleRule = {
+  role: "coordinator",
+  holders: (nodes) => holding(nodes, "coordinator"),
+  whenVacant: "nobody",
+};
 
 /**
  * Gives every missing field of a design its default. The design itself is not changed.
@@ -76,7 +83,7 @@ export function completeTopology(design: Design): Topology {
     id: "design",
     summary: "",
     faultModel: tolerates(...COMMON_FAULTS),
-    roles: ROLES,
+    roles: design.startNode === undefined ? ROLES : [...ROLES, COORDINATOR],
     invariants: [],
     actions: [],
     place: (config) => onLocalDisks(nodeNames(config)),

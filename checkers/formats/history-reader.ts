@@ -1,3 +1,4 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { OperationStore } from "../history.ts";
 import { assumedColumns } from "./assumed-columns.ts";
 import { csvHeader, CsvEntries, usualName, type ColumnNames } from "./csv-entries.ts";
@@ -77,6 +78,7 @@ export class HistoryReader {
 
   /** @param newStore creates the store for the operations. Default: plain objects */
   constructor(options: ReadOptions = {}, newStore?: () => OperationStore) {
+    checkKeys("the reader of histories", options, { keyed: 0, skip: 0, nilUnknown: 0, columns: 0 });
     this.newEntries = () => new EntryCollector(options, newStore);
     this.entries = this.newEntries();
     this.names = new EdnNames(options.keyed === true);

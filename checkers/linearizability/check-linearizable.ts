@@ -1,3 +1,4 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import { operationsOf, type HistoryEntry, type HistoryValue, type Operation } from "../history.ts";
 import type { Message } from "../message.ts";
 import type { CheckResult, Violation } from "../verdict.ts";
@@ -71,6 +72,7 @@ export function checkLinearizable(
   model: LinearizabilityModel,
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
+  checkKeys("checkLinearizable", options, { init: 0, steps: 0, bytes: 0 });
   const operations = isEntries(history) ? operationsOf(history) : history;
   return checkAgainst(MODELS[model](options.init), operations, options);
 }

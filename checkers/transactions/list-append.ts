@@ -1,3 +1,4 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { Operation } from "../history.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "../violation-log.ts";
 import { brokenBy, forbiddenAnomalies, forbidsVariant, type ConsistencyModel } from "./consistency-model.ts";
@@ -36,6 +37,7 @@ export interface ListAppendResult extends CountedResult {
  * @throws BoundError if the history is too large
  */
 export function checkListAppend(operations: readonly Operation[], options: ListAppendOptions = {}): ListAppendResult {
+  checkKeys("checkListAppend", options, { model: 0, keep: 0 }, { synonyms: { consistency: "model" } });
   const model = options.model ?? "strict-serializable";
   const forbidden = forbiddenAnomalies(model);
   const log = new ViolationLog(options);

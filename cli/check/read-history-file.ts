@@ -25,10 +25,10 @@ const MAX_HISTORY_MEBIBYTES = 4_096;
  */
 export async function readHistoryFile(
   file: string,
-  options: ReadOptions,
+  { keyed = false, skip = [], nilUnknown = false, columns = {} }: ReadOptions,
   onProgress: (operations: number) => void,
 ): Promise<ParsedHistory> {
-  const reader = new HistoryReader(options, () => new OperationTable());
+  const reader = new HistoryReader({ keyed, skip, nilUnknown, columns }, () => new OperationTable());
   const decoder = new UserTextDecoder();
   let source: Readable | undefined;
   let size = 0;

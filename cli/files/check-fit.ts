@@ -1,14 +1,18 @@
 /** Refuses plans that cannot do on a design what they say, before a run shows nothing and seems to hold. */
 
+import { allSettings } from "../../evaluation/choice/design-settings.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { shapeProblems } from "../../runs/plan-schema.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { missingOperations } from "../../runs/supported-operations.ts";
 import { total } from "../../runs/tested.ts";
+import { topologies } from "../../scenarios/catalogue.ts";
+import { toleratedAs } from "../../topologies/fault-model.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
+import { misspeltFields } from "./misspelt-fields.ts";
 import { planProblemText } from "./plan-problem.ts";
 
 /** A mistake may hide in a branch that few seeds take. These limits keep the search for it below a tenth of a second. */
@@ -36,10 +40,15 @@ function* firstPlans(scenario: Scenario, topology: string): Generator<Plan> {
  * @throws UsageError for an unknown field or value, or an operator's action that none of the designs has
  */
 export function checkPlans(path: string, scenario: Scenario, designs: readonly Topology[]): void {
+  // A user's design may read settings of any name.
+  const settings = designs.length > 0 && designs.every(isOurs) ? allSettings() : undefined;
   for (const plan of firstPlans(scenario, designs[0]?.id ?? "single")) {
-    const [problem] = shapeProblems(plan);
+    const [problem] = [
+      ...shapeProblems(plan).map(planProblemText),
+      ...(settings === undefined ? [] : misspeltFields(`${path}: cluster.settings`, plan.cluster.settings, settings)),
+    ];
     if (problem !== undefined) {
-      const reason = text("error-plan-of-seed", { seed: plan.seed }, { reason: planProblemText(problem) });
+      const reason = text("error-plan-of-seed", { seed: plan.seed }, { reason: problem });
       throw new UsageError(text("scenario-file", { path }, { reason }));
     }
     if (designs.length > 0) checkActions(path, plan, designs);
@@ -72,6 +81,10 @@ export function checkActions(
   }
 }
 
+function isOurs({ id }: Topology): boolean {
+  return topologies.has(id);
+}
+
 function actionsOf({ actions }: Topology): string[] {
   return actions.map(({ name }) => name);
 }
@@ -88,6 +101,22 @@ export function canRun(scenario: Scenario, design: Topology): boolean {
     plans.some((plan) => missingOperations(plan, design).length === 0) &&
     (faults.length === 0 || faults.some(isPossible))
   );
+}
+
+/**
+ * Whether every plan of a scenario goes beyond a design's fault model: it insists on a fault that excuses the run, or all
+ * its faults would be withheld. Plans without faults test nothing that the scenario is about, and do not count.
+ */
+export function isBeyondModel(scenario: Scenario, { id, faultModel }: Topology): boolean {
+  const isBeyond = ({ fault: { kind } }: Plan["faults"][number]): boolean =>
+    kind !== "operator" && !faultModel.within.has(toleratedAs(kind));
+  let hasFaults = false;
+  for (const { faults, unbounded } of firstPlans(scenario, id)) {
+    if (faults.length === 0) continue;
+    if (!(unbounded === true ? faults.some(isBeyond) : faults.every(isBeyond))) return false;
+    hasFaults = true;
+  }
+  return hasFaults;
 }
 
 /** @throws UsageError if the design declares its operations, and nothing of the scenario's first plans can run with those */

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { CAREFUL_MODES } from "../../scenarios/sweep/suite.ts";
 import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
@@ -8,8 +9,8 @@ import { seedReplay } from "../../report/replay-command.ts";
 import { build } from "../build.ts";
 import { checkDeterminism } from "../run/check-determinism.ts";
 import { checkOperations, checkPlans } from "./check-fit.ts";
-import { findTopology } from "./find-topology.ts";
-import { loadTopology } from "./load-topology.ts";
+import { findTopology, isSameTopology } from "./find-topology.ts";
+import { isTopologyFile, loadTopology } from "./load-topology.ts";
 import { loadScenario } from "./load-scenario.ts";
 import { isDataFile, isScenarioModule } from "./scenario-word.ts";
 import { TRACE_OPTIONS, withTraceOptions } from "./trace-options.ts";
@@ -71,7 +72,11 @@ export async function chooseAll(
   const [first = "", ...others] = given.length === 0 ? scenario.expectations.keys() : given;
   const chosen = [first, ...others];
   if (isScenarioModule(word)) {
-    checkPlans(word, scenario, [...new Set([...chosen, ...scenario.expectations.keys()])].map(findTopology));
+    // A design that is not asked for need not be on this machine.
+    const listed = [...scenario.expectations.keys()].filter((each) => !isTopologyFile(each) || existsSync(each));
+    const designs = [...new Set([...chosen, ...listed])];
+    for (const topology of designs) await loadTopology(topology);
+    checkPlans(word, scenario, designs.map(findTopology));
   }
   return [chooseTopology(scenario, word, first), ...others.map((each) => chooseTopology(scenario, word, each))];
 }
@@ -98,7 +103,9 @@ function named(command: string, name: string | undefined): string {
 function chooseTopology(scenario: Scenario, word: string, topology: string): Choice {
   checkOperations(word, scenario, findTopology(topology));
   // Without an expectation of the scenario, a design is expected to keep its promises.
-  const expectation = scenario.expectations.get(topology) ?? { kind: "holds" };
+  const expectation = [...scenario.expectations].find(([each]) => isSameTopology(each, topology))?.[1] ?? {
+    kind: "holds",
+  };
   return { scenario, word, topology, expectation };
 }
 

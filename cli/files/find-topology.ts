@@ -1,8 +1,10 @@
+import { existsSync, realpathSync } from "node:fs";
 import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { UnknownModeError } from "../../topologies/unknown-mode.ts";
 import { didYouMean, oneOf } from "../terminal/arguments.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
+import { isTopologyFile } from "./load-topology.ts";
 
 /** Returns the topology or mode with this id. @throws UsageError if there is none */
 export function findTopology(id: string): Topology {
@@ -19,4 +21,10 @@ export function findTopology(id: string): Topology {
     );
   }
   return oneOf("topology", id, topologies);
+}
+
+/** Returns whether two words name the same design. A file has many paths: with and without "./", absolute, through a link. */
+export function isSameTopology(one: string, other: string): boolean {
+  const real = (word: string): string => (isTopologyFile(word) && existsSync(word) ? realpathSync(word) : word);
+  return one === other || real(one) === real(other);
 }

@@ -1,8 +1,9 @@
-import { realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import * as nodeModule from "node:module";
 import { resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from "node:worker_threads";
+import { refuseRepeatedKey } from "./repeated-key.ts";
 
 interface Resolved {
   readonly url: string;
@@ -87,6 +88,13 @@ export async function importModule(path: string, query = ""): Promise<Record<str
   registerResolver();
   const url = `${pathToFileURL(resolve(path)).href}${query}`;
   return (await import(/* @vite-ignore */ url)) as Record<string, unknown>;
+}
+
+/** Imports a scenario, a design or a suite. @throws UsageError for a repeated key, and what the module throws */
+export async function importSettings(path: string): Promise<Record<string, unknown>> {
+  const module = await importModule(path);
+  refuseRepeatedKey(readFileSync(path, "utf8"));
+  return module;
 }
 
 /** Returns the real paths of a module that {@link importModule} has loaded, and of all files that it imports, directly or not. */

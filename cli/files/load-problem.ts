@@ -1,13 +1,22 @@
 import { spawnSync } from "node:child_process";
 import { thrownAt } from "./thrown-at.ts";
-import { text, type Sentence } from "../terminal/usage-error.ts";
+import { MessageError, text, type Sentence } from "../terminal/usage-error.ts";
 
 /** Milliseconds that Node may take to check a file. */
 const TIMEOUT = 10_000;
 
 /** Says why a user's module could not be imported, and at which line if that is known. */
 export function loadProblem(path: string, error: unknown): Sentence {
+  if (error instanceof MessageError) return error.said;
   const message = error instanceof Error ? error.message : "";
+  const { code } = error instanceof Error ? (error as NodeJS.ErrnoException) : { code: undefined };
+  if (code === "ERR_UNKNOWN_FILE_EXTENSION" && /\.[cm]?tsx?\b/.test(message)) {
+    const problem = text("scenario-typescript", { version: process.versions.node });
+    return text("scenario-remedy", {}, { problem, remedy: text("scenario-javascript") });
+  }
+  // In a checkout, the modules that users import exist only after a build.
+  if (code === "ERR_MODULE_NOT_FOUND" && /[\\/]dist[\\/]lib[\\/]\w+\.js'/.test(message))
+    return text("scenario-unbuilt");
   const [reason = ""] = (message === "" ? String(error) : message).split("\n");
   // Under Vitest, the parser names the place in its message, and the stack has only the parser's own files.
   const [, parsedAt] = /^At file: (.+)$/m.exec(message) ?? [];

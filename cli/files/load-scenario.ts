@@ -12,7 +12,8 @@ import { OperationTraceError, readOperationTrace } from "../../scenarios/traces/
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import { oneOf } from "../terminal/arguments.ts";
 import { fileError, readTextFile } from "./read-text-file.ts";
-import { importModule } from "./import-module.ts";
+import { importSettings } from "./import-module.ts";
+import { isTopologyFile } from "./load-topology.ts";
 import { planProblemText } from "./plan-problem.ts";
 import { problemsOf } from "./scenario-schema.ts";
 import { loadProblem } from "./load-problem.ts";
@@ -20,7 +21,7 @@ import { isDataFile, isScenarioFile, looksLikePlan } from "./scenario-word.ts";
 import { thrownAt } from "./thrown-at.ts";
 import { parseTraceOptions, splitTraceOptions } from "./trace-options.ts";
 import { MessageError, text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
-import { readablePath } from "./user-file.ts";
+import { pathBeside, readablePath } from "./user-file.ts";
 
 /**
  * Returns the name by which worker threads load the scenario. Paths become absolute, because a thread may have another
@@ -55,13 +56,16 @@ export async function loadScenario(nameOrPath: string): Promise<Scenario> {
   const name = basename(nameOrPath)
     .replace(/\.[cm]?[jt]sx?$/i, "")
     .replaceAll(/[^\w.-]/g, "-");
-  return completeScenario(checkedScenario(nameOrPath, exported), name);
+  const scenario = completeScenario(checkedScenario(nameOrPath, exported), name);
+  const expectations = [...scenario.expectations].map(
+    ([word, expected]) => [isTopologyFile(word) ? pathBeside(nameOrPath, word) : word, expected] as const,
+  );
+  return { ...scenario, expectations: new Map(expectations) };
 }
 
 /** @param nameOrPath what errors call it @throws UsageError if the value is not a scenario */
 export function checkedScenario(nameOrPath: string, exported: unknown): ScenarioFile {
-  const problems = problemsOf(exported);
-  if (typeof exported !== "object" || exported === null) throw notAScenario(nameOrPath, problems);
+  if (typeof exported !== "object" || exported === null) throw notAScenario(nameOrPath, [text("scenario-export")]);
   // Every field has a default, so anything else would run as a scenario without faults.
   if (Array.isArray(exported)) throw notAScenario(nameOrPath, [text("scenario-export")]);
   if (exported instanceof Promise)
@@ -74,7 +78,7 @@ export function checkedScenario(nameOrPath: string, exported: unknown): Scenario
   const planAlone: ScenarioFile = {
     plan: (random) => awaitedAlready(typeof plan === "function" ? plan.call(file, random) : (plan ?? {})),
   };
-  const wrong = [...problems, ...problemsOfPlan(completeScenario(planAlone))];
+  const wrong = [...problemsOf(exported, nameOrPath), ...problemsOfPlan(completeScenario(planAlone))];
   if (wrong.length > 0) throw notAScenario(nameOrPath, wrong);
   return file;
 }
@@ -119,28 +123,15 @@ async function importDefault(word: string): Promise<unknown> {
   if (!found.isFile()) throw scenarioError(word, text("scenario-not-file"));
   let module: Record<string, unknown>;
   try {
-    module = await importModule(path);
+    module = await importSettings(path);
   } catch (error) {
-    throw cannotLoad(word, path, error);
+    throw scenarioError(word, loadProblem(path, error), text("scenario-module"));
   }
   if (module["default"] === undefined) {
     const names = Object.keys(module).join(", ") || "none";
     throw notAScenario(word, [text("scenario-no-default", { names })]);
   }
   return module["default"];
-}
-
-function cannotLoad(word: string, path: string, error: unknown): UsageError {
-  const { code, message } = error instanceof Error ? (error as NodeJS.ErrnoException) : { code: "", message: "" };
-  if (code === "ERR_UNKNOWN_FILE_EXTENSION") {
-    const { node: version } = process.versions;
-    return scenarioError(word, text("scenario-typescript", { version }), text("scenario-javascript"));
-  }
-  // In a checkout, the modules that users import exist only after a build.
-  if (code === "ERR_MODULE_NOT_FOUND" && /[\\/]dist[\\/]lib[\\/]\w+\.js'/.test(message)) {
-    return scenarioError(word, text("scenario-unbuilt"));
-  }
-  return scenarioError(word, loadProblem(path, error), text("scenario-module"));
 }
 
 /** The number of problems to print. More would hide the first ones. */

@@ -1,14 +1,15 @@
 import { existsSync } from "node:fs";
-import { dirname, isAbsolute, join, resolve } from "node:path";
+import { resolve } from "node:path";
 import JSON5 from "json5";
 import * as v from "valibot";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text } from "../terminal/usage-error.ts";
-import { importModule } from "./import-module.ts";
+import { importSettings } from "./import-module.ts";
 import { loadProblem } from "./load-problem.ts";
 import { isTopologyFile } from "./load-topology.ts";
 import { fileError, readTextFile } from "./read-text-file.ts";
 import { isScenarioFile } from "./scenario-word.ts";
+import { pathBeside } from "./user-file.ts";
 
 /** A scenario of a user's suite, and how to run it. Paths are relative to the working directory. */
 export interface OwnEntry {
@@ -69,10 +70,7 @@ export async function loadSuite(path: string): Promise<OwnEntry[]> {
     );
   }
   const { scenarios, topologies = [], seeds } = parsed.output;
-  const near = (word: string): string => {
-    const joined = isAbsolute(word) ? word : join(dirname(path), word);
-    return isAbsolute(joined) || joined.startsWith(".") ? joined : `./${joined}`;
-  };
+  const near = (word: string): string => pathBeside(path, word);
   return scenarios.map((entry) => ({
     scenario: isScenarioFile(entry.scenario) ? near(entry.scenario) : entry.scenario,
     topologies: (entry.topologies ?? topologies).map((word) => (isTopologyFile(word) ? near(word) : word)),
@@ -83,7 +81,7 @@ export async function loadSuite(path: string): Promise<OwnEntry[]> {
 async function contentOf(path: string): Promise<unknown> {
   if (/\.[cm]?[jt]s$/i.test(path) && existsSync(path)) {
     try {
-      return (await importModule(resolve(path)))["default"];
+      return (await importSettings(resolve(path)))["default"];
     } catch (error) {
       throw fileError("suite", path, loadProblem(resolve(path), error));
     }

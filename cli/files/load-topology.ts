@@ -1,17 +1,19 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import * as v from "valibot";
+import { similarNames } from "../../host/similar-names.ts";
 import { supportedWorkloads } from "../../runs/supported-operations.ts";
 import { ownTopologies } from "../../scenarios/own-topologies.ts";
 import { completeTopology, type Design } from "../../topologies/design.ts";
 import { FAULT_KINDS } from "../../topologies/fault-model.ts";
 import { OPERATION_NAMES } from "../../topologies/operation.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { OperatorAction, Topology } from "../../topologies/topology.ts";
 import { isMessageId, type MessageId } from "../../report/messages/english.ts";
 import { didYouMean } from "../terminal/arguments.ts";
-import { importModule } from "./import-module.ts";
+import { importSettings } from "./import-module.ts";
 import { loadProblem } from "./load-problem.ts";
+import { misspeltFields } from "./misspelt-fields.ts";
 import { text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
 
 /** The modules that this thread has loaded, by their path as typed. */
@@ -44,7 +46,7 @@ async function load(word: string): Promise<void> {
   }
   let exported: unknown;
   try {
-    exported = (await importModule(path))["default"];
+    exported = (await importSettings(path))["default"];
   } catch (error) {
     throw refused(word, loadProblem(path, error), HINT);
   }
@@ -62,7 +64,7 @@ export function checkedTopology(word: string, exported: unknown): Topology {
   if (!parsed.success) {
     throw refused(word, parsed.issues.map(problemOf).reduce(both), HINT);
   }
-  const mistyped = mistypedFields(parsed.output.promises ?? [], exported as object);
+  const mistyped = mistypedFields(word, parsed.output, exported as object);
   if (mistyped.length > 0) throw refused(word, mistyped.reduce(both), HINT);
   const design = exported as Design;
   if (design.startNode === undefined && typeof design.serve !== "function") {
@@ -84,44 +86,66 @@ function both(first: Sentence, second: Sentence): Sentence {
   return text("two-problems", {}, { first, second });
 }
 
-/** Optional fields of a design whose absence no run would reveal. */
-const OPTIONAL: readonly (keyof Design)[] = ["operations", "electorates", "leftovers", "idlePackets"];
+/** All fields of a design. With a mistyped one, the default would silently take its place. */
+const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
+  id: 0,
+  summary: 0,
+  promises: 0,
+  operations: 0,
+  ordersAllWrites: 0,
+  faultModel: 0,
+  roles: 0,
+  invariants: 0,
+  tracesChanges: 0,
+  actions: 0,
+  complexity: 0,
+  place: 0,
+  copies: 0,
+  cores: 0,
+  electorates: 0,
+  takeover: 0,
+  startNode: 0,
+  serve: 0,
+  connect: 0,
+  route: 0,
+  onCall: 0,
+  survey: 0,
+  leftovers: 0,
+  idlePackets: 0,
+  nameMessage: 0,
+};
 
-/** Fields whose default would silently take the place of a mistyped one. */
-const DEFAULTED: readonly (keyof Design)[] = [
-  "promises",
-  "faultModel",
-  "roles",
-  "invariants",
-  "actions",
-  "place",
-  "cores",
-  "startNode",
-  "connect",
-];
+const ACTION_FIELDS: Readonly<Record<keyof OperatorAction, 0>> = {
+  name: 0,
+  description: 0,
+  members: 0,
+  losesData: 0,
+  effect: 0,
+  refusals: 0,
+  completedBy: 0,
+  run: 0,
+};
 
 /** The short forms of fields. A design that has the long form may use these names, and similar ones, for itself. */
-const SHORT_FORMS = [
-  ["serve", "startNode"],
-  ["route", "connect"],
-] as const;
+const SHORT_FORMS: Readonly<Record<string, string>> = { serve: "startNode", route: "connect" };
 
-/** Finds fields that would silently have no effect. Others may be the design's own. */
-function mistypedFields(
-  promises: readonly { readonly property: ModePromise["property"] }[],
-  design: object,
-): Sentence[] {
-  const among = (given: object, known: readonly string[]): Sentence[] => {
-    const absent = known.filter((field) => !(field in given));
-    return Object.keys(given).flatMap((field) => {
-      const [meant] = known.includes(field) ? [] : didYouMean(field, absent);
-      return meant === undefined ? [] : [text("scenario-no-field", { field }, { meant })];
-    });
-  };
-  const short = SHORT_FORMS.flatMap(([field, long]) => (long in design ? [] : [field]));
+/** Finds fields that would silently have no effect. */
+function mistypedFields(word: string, parsed: v.InferOutput<typeof topologySchema>, design: object): Sentence[] {
+  const { promises = [], roles = [], actions = [], faultModel } = parsed;
+  // A name that resembles a field which is there too, such as `placement` beside `place`, is the design's own.
+  const isOwn = (field: string): boolean =>
+    similarNames(field, Object.keys(DESIGN_FIELDS)).some(
+      (meant) => (SHORT_FORMS[meant] ?? meant) in design || meant in design,
+    );
+  const others = Object.fromEntries(Object.keys(design).flatMap((field) => (isOwn(field) ? [] : [[field, 0]])));
   return [
-    ...among(design, [...OPTIONAL, ...DEFAULTED, ...short]),
-    ...promises.flatMap((each) => among(each, Object.keys(FIELDS[each.property]))),
+    ...misspeltFields(word, others, DESIGN_FIELDS, { synonyms: { faults: "faultModel", guarantees: "promises" } }),
+    ...promises.flatMap((each) =>
+      misspeltFields(`${word}: promises`, each, ["property", ...Object.keys(FIELDS[each.property])]),
+    ),
+    ...roles.flatMap((each) => misspeltFields(`${word}: roles`, each, ["role", "holders", "whenVacant"])),
+    ...actions.flatMap((each) => misspeltFields(`${word}: actions`, each, ACTION_FIELDS)),
+    ...misspeltFields(`${word}: faultModel`, faultModel, ["within"]),
   ];
 }
 

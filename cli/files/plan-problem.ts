@@ -1,4 +1,5 @@
 import type { MessageId } from "../../report/messages/english.ts";
+import { caseSchema } from "../../runs/case.ts";
 import { planSchema, type PlanShapeError } from "../../runs/plan-schema.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, type Sentence, type Text } from "../terminal/usage-error.ts";
@@ -21,13 +22,43 @@ export function planProblemText({ said: sentence, mismatch }: PlanShapeError): T
   // A strict object expects no other fields than its own.
   if (expected === "never") {
     const problem = text("plan-no-field", { place });
-    return mistyped(problem, place, Object.keys(planSchema.entries)) ?? problem;
+    const path = place.replaceAll(/\[\d+\]/g, "").split(".");
+    const name = path.pop() ?? "";
+    return (
+      mistyped(
+        problem,
+        name,
+        fieldsAt(path).filter((field) => field !== name),
+      ) ?? problem
+    );
   }
   if (received === "undefined") return text("scenario-missing", { place });
   const names = [...expected.matchAll(/"([^"]+)"/g)].map(([, name = ""]) => name);
   const unknown = mistyped(text("plan-unknown", { place, received }), received.replaceAll('"', ""), names);
   if (unknown !== undefined) return unknown;
   return text("plan-must-be", { place }, { expected: typeText(expected), received: typeText(received) });
+}
+
+/** What the schemas of Valibot have in common, as far as they contain others. */
+interface Schema {
+  readonly entries?: Readonly<Record<string, Schema>>;
+  readonly item?: Schema;
+  readonly wrapped?: Schema;
+  readonly options?: readonly (Schema | string)[];
+  readonly getter?: (input: object) => Schema;
+}
+
+/** Returns the fields that an object of a plan or case may have. @param path without the indices of lists */
+function fieldsAt(path: readonly string[]): string[] {
+  let objects = [planSchema, caseSchema].flatMap((schema) => objectsIn(schema as Schema));
+  for (const field of path) objects = objects.flatMap((entries) => objectsIn(entries[field]));
+  return [...new Set(objects.flatMap((entries) => Object.keys(entries)))];
+}
+
+function objectsIn(schema: Schema | string | undefined): Readonly<Record<string, Schema>>[] {
+  if (typeof schema !== "object") return [];
+  const { entries, item, wrapped, options = [], getter } = schema;
+  return entries === undefined ? [item, wrapped, getter?.({}), ...options].flatMap(objectsIn) : [entries];
 }
 
 function typeText(type: string): Text {

@@ -5,6 +5,8 @@ import { FINDING_KINDS } from "../../runs/scenario.ts";
 import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, type Sentence } from "../terminal/usage-error.ts";
+import { isTopologyFile } from "./load-topology.ts";
+import { misspeltFields } from "./misspelt-fields.ts";
 
 /** Makes a schema's issue carry the id of a message, which {@link problemsOf} renders with the place and the input. */
 const saying = (id: MessageId): string => id;
@@ -30,7 +32,7 @@ const expectation = v.lazy((given) =>
 
 const topology = v.pipe(
   v.string(),
-  v.check((id) => isTopology(id), saying("scenario-topology")),
+  v.check((id) => isTopologyFile(id) || isTopology(id), saying("scenario-topology")),
 );
 
 function isTopology(id: string): boolean {
@@ -63,13 +65,14 @@ const scenarioSchema = v.object(
 );
 
 const FIELDS = Object.keys(scenarioSchema.entries);
+const EXPECTATION_FIELDS = [...Object.keys(violation.entries), "meets"];
 /** The fields of a plan that a scenario decides. */
 const PLAN_FIELDS = Object.keys(v.omit(planSchema, ["schema", "scenario", "topology", "seed"]).entries);
 
-/** Lists everything that keeps a module's default export from being a scenario. */
-export function problemsOf(exported: unknown): Sentence[] {
+/** Lists everything that keeps a module's default export from being a scenario. @param where what warnings call it */
+export function problemsOf(exported: object, where: string): Sentence[] {
   const parsed = v.safeParse(scenarioSchema, exported);
-  return [...(parsed.issues ?? []).flatMap(describeIssue), ...mistypedFields(exported)];
+  return [...(parsed.issues ?? []).flatMap(describeIssue), ...mistypedFields(exported, where)];
 }
 
 function describeIssue(issue: v.BaseIssue<unknown>): Sentence[] {
@@ -87,16 +90,26 @@ function describeIssue(issue: v.BaseIssue<unknown>): Sentence[] {
   return [text("scenario-remedy", {}, { problem, remedy })];
 }
 
-/** Finds fields that would silently have no effect. Others may be the scenario's own. */
-function mistypedFields(exported: unknown): Sentence[] {
-  if (typeof exported !== "object" || exported === null) return [];
+/** With one of these, our designs would be tested in the place of the user's, or without the faults. */
+const SYNONYMS = Object.fromEntries([
+  ...["topology", "topologies", "design", "designs"].map((word) => [word, "expectations"] as const),
+  ["scenario", "plan"] as const,
+]);
+
+/** Finds fields that would silently have no effect. */
+function mistypedFields(exported: object, where: string): Sentence[] {
+  if ("default" in exported) return [text("scenario-whole-module")];
+  const { plan, expectations } = exported as { readonly plan?: unknown; readonly expectations?: unknown };
   // A function may read fields of any name from the object.
-  const isDrawn = "plan" in exported && typeof exported.plan === "function";
-  return Object.keys(exported)
-    .filter((field) => !FIELDS.includes(field))
-    .flatMap((field) => {
-      if (!isDrawn && PLAN_FIELDS.includes(field)) return [text("scenario-outside-plan", { field })];
-      const [meant] = didYouMean(field, FIELDS);
-      return meant === undefined ? [] : [text("scenario-no-field", { field }, { meant })];
-    });
+  const isRead = (field: string): boolean =>
+    typeof plan === "function" && new RegExp(`this|\\.${field}\\b`).test(String(plan));
+  const outside = PLAN_FIELDS.filter((field) => field in exported && !isRead(field));
+  const others = Object.fromEntries(Object.entries(exported).filter(([field]) => !PLAN_FIELDS.includes(field)));
+  const expected: unknown[] =
+    expectations instanceof Map ? [...expectations.values()] : Object.values(expectations ?? {});
+  return [
+    ...outside.map((field) => text("scenario-outside-plan", { field })),
+    ...misspeltFields(where, others, FIELDS, { synonyms: SYNONYMS }),
+    ...expected.flatMap((each) => misspeltFields(`${where}: expectations`, each, EXPECTATION_FIELDS)),
+  ];
 }

@@ -1,6 +1,6 @@
 import { closeSync, mkdtempSync, openSync, readSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, isAbsolute, join, resolve } from "node:path";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
 export const MEBIBYTE = 1_048_576;
@@ -29,6 +29,12 @@ export function readablePath(word: string): string {
   writeFileSync(copy, bytes);
   copies.set(word, copy);
   return copy;
+}
+
+/** Returns the way from the working directory to a path that a file gives relative to itself. */
+export function pathBeside(file: string, word: string): string {
+  const joined = isAbsolute(word) ? word : join(dirname(file), word);
+  return isAbsolute(joined) || /^\.\.[/\\]/.test(joined) ? joined : `./${joined}`;
 }
 
 function isPipe(path: string): boolean {

@@ -185,7 +185,8 @@ function printPlan(out: Terminal, plan: Plan, lanes: readonly string[]): void {
 
 const EXIT_CODES: Readonly<Record<Verdict, number>> = {
   holds: ExitCode.AS_EXPECTED,
-  excused: ExitCode.AS_EXPECTED,
+  // Its faults went beyond the fault model, so it has not shown that the design holds.
+  excused: ExitCode.UNKNOWN,
   violated: ExitCode.VIOLATION,
   unknown: ExitCode.UNKNOWN,
   failed: ExitCode.INTERNAL,

@@ -21,6 +21,7 @@ import {
   findingTitle,
   markedState,
   markProblems,
+  outOfTimeTexts,
   problemText,
   replayOf,
   untestedTexts,
@@ -187,7 +188,7 @@ function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal
       const cells = [
         entryName(entry),
         dataTexts(entry, language).join("\n"),
-        agreementText(entry, language),
+        [agreementText(entry, language), ...outOfTimeTexts(report, [entry], language)].join("\n"),
         String(entry.counts.seeds),
         found.join("; "),
         testedText(entry.counts, language).join("\n"),

@@ -16,6 +16,7 @@ import {
   expectationText,
   findingTitle,
   markProblems,
+  outOfTimeTexts,
   problemText,
   replayOf,
   worstSeed,
@@ -59,7 +60,12 @@ function modeCase(report: SuiteReport, entry: SuiteReportEntry, time: number): T
   const seed = worstSeed(entry);
   const { scenario, topology, case: file, counts } = entry;
   const replay = seed === undefined ? [] : [replayOf(report, entry, seed)];
-  const output = [...dataTexts(entry, "en").map((text) => `data: ${text}`), ...replay, ...testedText(counts, "en")];
+  const output = [
+    ...dataTexts(entry, "en").map((text) => `data: ${text}`),
+    ...outOfTimeTexts(report, [entry]),
+    ...replay,
+    ...testedText(counts, "en"),
+  ];
   return {
     classname: topology,
     name: file === null ? scenario : `${scenario} case ${file}`,

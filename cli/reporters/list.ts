@@ -22,6 +22,7 @@ import {
   markedState,
   markProblems,
   nextCommand,
+  outOfTimeTexts,
   problemText,
   untestedTexts,
   verdictText,
@@ -255,7 +256,8 @@ export class ListReporter implements Reporter {
     if (report.ended === "interrupted") return this.interruption(report);
     const bailed: Part[] = report.ended === "bail" ? [[out.say("run-bailed"), out.yellow]] : [];
     const drifting: Part[] = entry.nondeterministic.length > 0 ? [[out.say("run-nondeterministic"), out.red]] : [];
-    return this.headline(entry, [...drifting, ...bailed], out.width - SPEED_WIDTH);
+    const cut = outOfTimeTexts(report, [entry], out.language).map((text): Part => [text, out.yellow]);
+    return this.headline(entry, [...drifting, ...bailed, ...cut], out.width - SPEED_WIDTH);
   }
 
   /**
@@ -285,7 +287,8 @@ export class ListReporter implements Reporter {
     const met = report.entries.filter(({ agreement }) => agreement === "met").length;
     const paint = { "as-expected": out.bold, undecided: out.yellow, unexpected: out.red, failed: out.red };
     const bailed = report.ended === "bail" ? [out.say("run-bailed")] : [];
-    const verdict = paint[report.verdict]([...bailed, verdictText(report, out.language)].join(" · "));
+    const cut = outOfTimeTexts(report, report.entries, out.language);
+    const verdict = paint[report.verdict]([...bailed, ...cut, verdictText(report, out.language)].join(" · "));
     return `${verdict} · ${out.say("run-met", { met, all: report.entries.length })}`;
   }
 

@@ -11,6 +11,7 @@ import type { DataState } from "../../runs/judge/data-outcome.ts";
 import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { worstFinding } from "../../runs/tally.ts";
+import { total } from "../../runs/tested.ts";
 import { build } from "../build.ts";
 import { replayCommand } from "../files/choose.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -95,6 +96,7 @@ export function problemText(problem: Problem, language: Language = "en"): string
     case "nothing-succeeded":
     case "nothing-judged":
     case "never-verified":
+    case "never-stored":
     case "fault-never-fired":
       return render(gapMessage(problem), language);
     case "situation-missing":
@@ -190,6 +192,18 @@ export function nextCommand(report: SuiteReport): string | undefined {
     if (seed !== undefined) return replayOf(report, entry, seed);
   }
   return undefined;
+}
+
+/** Says that the time was up before these entries had the seeds that were asked for; nothing if they had them. */
+export function outOfTimeTexts(
+  { ended, shard }: SuiteReport,
+  entries: readonly SuiteReportEntry[],
+  language: Language = "en",
+): string[] {
+  const done = total(entries, ({ counts }) => counts.seeds);
+  // Without --seeds, only cases are planned: the time limit is the end that was asked for.
+  const all = Math.floor(total(entries, ({ planned }) => planned ?? Infinity) / (shard?.of ?? 1));
+  return ended === "time" && all < Infinity && done < all ? [say("run-out-of-time", { done, all }, language)] : [];
 }
 
 /** Returns the verdict of the whole report in words. */

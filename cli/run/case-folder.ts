@@ -4,7 +4,9 @@ import type { SuiteReport, UnexpectedRun } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { SuiteCase } from "../../runs/suite.ts";
 import { caseFileName, writeCase } from "../files/case-file.ts";
+import { isSameTopology } from "../files/find-topology.ts";
 import { readSubject } from "../files/read-case.ts";
+import { text, type Sentence } from "../terminal/usage-error.ts";
 import type { RequestedMode } from "./suite-runner.ts";
 
 type Modes = readonly RequestedMode[];
@@ -13,16 +15,27 @@ type Modes = readonly RequestedMode[];
  * Reads the failing plans that earlier runs saved in a folder, as far as they belong to these modes. They are expected to hold
  * now. A folder that does not exist yet has none.
  *
+ * @param note is told of a missing folder, and of the cases that will not run
  * @throws UsageError for a file that is not a case
  */
-export async function readCases(folder: string, modes: Modes): Promise<SuiteCase[]> {
-  if (!existsSync(folder)) return [];
+export async function readCases(folder: string, modes: Modes, note: (said: Sentence) => void): Promise<SuiteCase[]> {
+  if (!existsSync(folder)) {
+    note(text("run-no-cases", { folder }));
+    return [];
+  }
   const names = readdirSync(folder).filter((name) => name.endsWith(".json"));
-  const cases = [];
+  const cases: SuiteCase[] = [];
+  const skipped = [];
   for (const name of names.sort()) {
     const source = join(folder, name);
     const { plan } = await readSubject(source);
-    if (modeOf(modes, plan) !== undefined) cases.push({ source, plan, expectation: { kind: "holds" } as const });
+    const mode = modeOf(modes, plan);
+    if (mode === undefined) skipped.push(`${plan.scenario} · ${plan.topology}`);
+    else cases.push({ source, plan: { ...plan, topology: mode.topology }, expectation: { kind: "holds" } });
+  }
+  if (skipped.length > 0) {
+    const entries = [...new Set(skipped)].join(", ");
+    note(text("run-cases-skipped", { folder, skipped: skipped.length, all: names.length, entries }));
   }
   return cases;
 }
@@ -36,7 +49,10 @@ export async function readCases(folder: string, modes: Modes): Promise<SuiteCase
 export function saveFailures(folder: string, report: SuiteReport, modes: Modes): string[] {
   const saved: string[] = [];
   for (const entry of report.entries) {
-    const mode = modeOf(modes, entry);
+    const mode = modeOf(
+      modes.filter(({ topology }) => topology === entry.topology),
+      entry,
+    );
     if (mode === undefined || entry.case !== null) continue;
     for (const run of firstOfEach(entry.unexpected)) {
       const plan = drawPlan(mode.scenario, mode.topology, run.seed);
@@ -54,7 +70,7 @@ export function saveFailures(folder: string, report: SuiteReport, modes: Modes):
 function modeOf(modes: Modes, of: { readonly scenario: string; readonly topology: string }): RequestedMode | undefined {
   return modes.find(
     ({ scenario, topology, expectation }) =>
-      expectation.kind === "holds" && scenario.name === of.scenario && topology === of.topology,
+      expectation.kind === "holds" && scenario.name === of.scenario && isSameTopology(topology, of.topology),
   );
 }
 

@@ -1,18 +1,18 @@
 import { availableParallelism } from "node:os";
 import { familyOf } from "../../report/designs/family.ts";
+import type { MessageId } from "../../report/messages/english.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import type { Shard, Suite } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { stoppedClock } from "../../scenarios/stopped-clock.ts";
 import { Sweep } from "../../scenarios/sweep/sweep.ts";
-import { canRun } from "../files/check-fit.ts";
+import { canRun, isBeyondModel } from "../files/check-fit.ts";
 import { chooseAll, type Choice } from "../files/choose.ts";
 import { findTopology } from "../files/find-topology.ts";
 import { scenarioReference } from "../files/load-scenario.ts";
 import type { OwnEntry } from "../files/load-suite.ts";
 import { loadTopology } from "../files/load-topology.ts";
 import { isScenarioFile } from "../files/scenario-word.ts";
-import { text, UsageError } from "../terminal/usage-error.ts";
+import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 import { sourcesOf } from "./sources.ts";
 import type { RequestedMode, SuiteRequest } from "./suite-runner.ts";
 
@@ -73,11 +73,17 @@ export async function requestOwnSuite(
 const GENERAL = 3;
 
 /**
- * Returns the entries of one of our suites for a user's design: its general scenarios, as far as the design has their operations.
+ * Returns the entries of one of our suites for a user's design: its general scenarios, as far as the design has their operations
+ * and tolerates their faults. Any other would be undecided even for a correct design.
  *
+ * @param note is told which scenarios are left out, and why
  * @throws UsageError if there are none
  */
-export async function generalEntries(suite: Suite, topology: string): Promise<OwnEntry[]> {
+export async function generalEntries(
+  suite: Suite,
+  topology: string,
+  note: (said: Sentence) => void,
+): Promise<OwnEntry[]> {
   await loadTopology(topology);
   const seeds = new Map<Scenario, number>();
   for (const entry of suite.entries) {
@@ -86,11 +92,14 @@ export async function generalEntries(suite: Suite, topology: string): Promise<Ow
       seeds.set(scenario, Math.max(entry.seeds, seeds.get(scenario) ?? 0));
   }
   const design = findTopology(topology);
-  // Every run of that scenario would go beyond the fault model, so the suite would be undecided for a correct design.
-  if (!design.faultModel.within.has("suspend")) seeds.delete(stoppedClock);
-  const entries = [...seeds].flatMap(([scenario, count]) =>
-    canRun(scenario, design) ? { scenario: scenario.name, topologies: [topology], seeds: count } : [],
-  );
+  const leaveOut = (id: MessageId, isUnfit: (scenario: Scenario) => boolean): void => {
+    const unfit = [...seeds.keys()].filter(isUnfit);
+    for (const scenario of unfit) seeds.delete(scenario);
+    if (unfit.length > 0) note(text(id, { topology, names: unfit.map(({ name }) => name).join(", ") }));
+  };
+  leaveOut("run-not-possible", (scenario) => !canRun(scenario, design));
+  leaveOut("run-beyond-model", (scenario) => isBeyondModel(scenario, design));
+  const entries = [...seeds].map(([{ name }, count]) => ({ scenario: name, topologies: [topology], seeds: count }));
   if (entries.length > 0) return entries;
   throw new UsageError(text("error-no-general", { suite: suite.name, topology }), text("error-try-suite-ci"));
 }

@@ -19,7 +19,7 @@ import { parseRunOptions } from "./run-options.ts";
 import { RunFile } from "./saved-run.ts";
 import { surveyFailedSweeps } from "./sweep-modes.ts";
 import { seedsToRun, SuiteRun, type SuiteRequest, type SuiteRunOptions } from "./suite-runner.ts";
-import { labelled, type Terminal } from "../terminal/terminal.ts";
+import { labelled, wrap, type Terminal } from "../terminal/terminal.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
 import type { SeedThread } from "../workers/worker-pool.ts";
 import { workerProgram } from "../workers/worker-program.ts";
@@ -36,7 +36,10 @@ export async function runAsAsked(
   context: CommandContext,
   started: SeedThread | undefined,
 ): Promise<number> {
-  const { request, reporters: names, blob, cases, resume } = await parseRunOptions(parsed);
+  const { request, reporters: names, blob, cases, resume, notes } = await parseRunOptions(parsed);
+  const { err } = context;
+  for (const note of notes)
+    err.write(`${wrap(wordsOf(note, err.language), err.width, "  ").map(err.yellow).join("\n")}\n`);
   const reporters = new ReporterSet(names, context.out);
   const file = resume === undefined ? undefined : new RunFile(resume);
   if (blob !== undefined) checkOutput(blob);
@@ -46,7 +49,7 @@ export async function runAsAsked(
   const report = await runSuite({ ...request, unmeasured }, reporters, context, file, started);
   const errors = reporters.end(report, await extrasFor(report, reporters, context));
   if (resume !== undefined && (report.ended === "interrupted" || report.ended === "time")) {
-    context.err.write(`${context.err.say("console-resumable", { path: resume })}\n`);
+    err.write(`${err.say("console-resumable", { path: resume })}\n`);
   }
   if (blob !== undefined) errors.push(...tried(() => writeBlob(blob, report)));
   if (file?.problem !== undefined) errors.push(file.problem);

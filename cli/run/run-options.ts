@@ -20,7 +20,7 @@ import { sweepModes } from "./sweep-modes.ts";
 import { sourcesOf } from "./sources.ts";
 import { seedsToRun, type SuiteRequest } from "./suite-runner.ts";
 import { TRACE_OPTIONS } from "../files/trace-options.ts";
-import { text, UsageError } from "../terminal/usage-error.ts";
+import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 
 /** The maximum number of seeds per mode in one run. */
 export const MAX_SEEDS = 1_000_000_000;
@@ -38,6 +38,8 @@ export interface RunOptions {
   readonly cases: string | undefined;
   /** The file from which the run resumes and to which it saves its progress. */
   readonly resume: string | undefined;
+  /** What will not run although the user may count on it. */
+  readonly notes: readonly Sentence[];
 }
 
 /** Checks the arguments of `faultline run`. @throws UsageError */
@@ -75,17 +77,19 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
   const options = { ...seedOptions(values), bail: bail === true, topology: chosen.join(TOPOLOGY_SEPARATOR) || null };
   const part = shard === undefined ? undefined : parseShard(shard, process.env);
   const listed = parsed.words.map((word) => ({ scenario: word, topologies: chosen }));
+  const notes: Sentence[] = [];
+  const note = (said: Sentence): void => void notes.push(said);
   const request =
     suite !== undefined
-      ? await requestNamed(suite, options, part, chosen)
+      ? await requestNamed(suite, options, part, chosen, note)
       : listed.length > 1
         ? await requestOwnSuite(parsed.words.join(" "), listed, options, part)
         : await requestScenario(await chooseAll("run", scenario, chosen, values), options, part);
   const lanes = numberOfWorkers(values.workers);
-  const kept = cases === undefined ? [] : await readCases(cases, request.modes);
+  const kept = cases === undefined ? [] : await readCases(cases, request.modes, note);
   const all = { ...request, cases: [...kept, ...request.cases] };
   const workers = Math.max(1, Math.min(lanes, seedsToRun(all)));
-  return { request: { ...all, workers }, reporters: parsed.lists.reporter, blob, cases, resume };
+  return { request: { ...all, workers }, reporters: parsed.lists.reporter, blob, cases, resume, notes };
 }
 
 type SharedOptions = Omit<SuiteReport["options"], "scenario" | "scenarioHash">;
@@ -135,6 +139,7 @@ async function requestNamed(
   options: SharedOptions,
   shard: Shard | undefined,
   chosen: readonly string[],
+  note: (said: Sentence) => void,
 ): Promise<SuiteRequest> {
   if (isScenarioFile(word)) {
     const entries = (await loadSuite(word)).map((entry) =>
@@ -148,7 +153,7 @@ async function requestNamed(
     return { ...requestSuite(suite, options, shard), modes, scenarioFiles: {}, sources: sourcesOf([], chosen) };
   }
   const request = chosen.some(isTopologyFile)
-    ? await requestGeneral(suite, options, shard, chosen)
+    ? await requestGeneral(suite, options, shard, chosen, note)
     : requestSuite(suite, options, shard, chosen);
   return { ...request, modes: [...request.modes, ...(await sweepModes(suite, chosen))] };
 }
@@ -159,9 +164,10 @@ async function requestGeneral(
   options: SharedOptions,
   shard: Shard | undefined,
   chosen: readonly string[],
+  note: (said: Sentence) => void,
 ): Promise<SuiteRequest> {
   const entries: OwnEntry[] = [];
-  for (const topology of chosen) entries.push(...(await generalEntries(suite, topology)));
+  for (const topology of chosen) entries.push(...(await generalEntries(suite, topology, note)));
   return requestOwnSuite(suite.name, entries, options, shard);
 }
 

@@ -90,6 +90,13 @@ function plannedSeeds({ seeds, fixed = false }: SuiteMode, options: SuiteReport[
   return options.time === null ? seeds : undefined;
 }
 
+/** An entry that is still undecided after so many seeds is not so by chance, and must not take the time of the others. */
+const SEEDS_TO_DECIDE = 30;
+
+function seedsToDecide({ expectation }: SuiteMode, shard: Shard | undefined): number {
+  return expectation.kind === "violates" ? expectation.withinSeeds : SEEDS_TO_DECIDE * (shard?.of ?? 1);
+}
+
 /** Runs a request and summarises it. Seeds with unexpected results run twice to check that they are reproducible. */
 export class SuiteRun {
   private readonly request: SuiteRequest;
@@ -100,6 +107,8 @@ export class SuiteRun {
   private readonly again: SuiteJob[] = [];
   /** For each entry, the smallest seed that no job has had yet. */
   private readonly next: number[];
+  /** The entries that more seeds may decide. Kept only under a time limit. */
+  private readonly undecided = new Set<number>();
   /** The jobs without a result. An interrupted run leaves some. */
   private readonly open = new Set<SuiteJob>();
   /** When the run began, and how long it had taken before it was continued. */
@@ -120,6 +129,7 @@ export class SuiteRun {
     const { saved } = options;
     this.past = saved?.report.timings ?? { startedAt: new Date().toISOString(), seconds: 0 };
     if (saved !== undefined) this.restore(saved, subjects);
+    for (const entry of subjects.keys()) this.reconsider(entry);
     this.fresh = this.draw();
   }
 
@@ -209,9 +219,39 @@ export class SuiteRun {
     }
     const counts = modes.map((mode) => plannedSeeds(mode, options) ?? Infinity);
     for (const { mode, seed } of drawSeeds(counts, options.firstSeed, shard)) {
+      // Every entry has its first seed before any has a second.
+      if (seed >= options.firstSeed + (shard?.of ?? 1)) yield* this.drawForUndecided(counts);
       yield* this.begin(cases.length + mode, seed);
     }
     return undefined;
+  }
+
+  /** Lets undecided entries go first, the one with the fewest seeds first, so that time is not up before they had a chance. */
+  private *drawForUndecided(counts: readonly number[]): Generator<SuiteJob, undefined> {
+    const { cases, modes, options, shard } = this.request;
+    const begun = (entry: number): number => Math.max(0, (this.next[entry] ?? 0) - options.firstSeed);
+    while (this.undecided.size > 0) {
+      const entry = [...this.undecided].reduce((one, other) => (begun(other) < begun(one) ? other : one));
+      const mode = entry - cases.length;
+      let round = begun(entry);
+      while (!belongsTo(shard, round + mode)) round++;
+      const limit = Math.min(counts[mode] ?? 0, seedsToDecide(modes[mode] as RequestedMode, shard));
+      // One seed at a time: its result tells whether the entry needs another.
+      this.undecided.delete(entry);
+      if (round < limit) yield* this.begin(entry, options.firstSeed + round);
+    }
+    return undefined;
+  }
+
+  /** Notes whether an entry is undecided with the results that it has. */
+  private reconsider(entry: number): void {
+    const { cases, modes, options, shard } = this.request;
+    const mode = modes[entry - cases.length];
+    if (options.time === null || mode === undefined) return;
+    const isEarly = (this.next[entry] ?? 0) - options.firstSeed < seedsToDecide(mode, shard);
+    const soFar = isEarly ? this.records[entry]?.finish(true) : undefined;
+    if (soFar?.agreement === "undecided" && soFar.counts.seeds > 0) this.undecided.add(entry);
+    else this.undecided.delete(entry);
   }
 
   /** Returns the next job. After undefined, there may be another one, because of a result that arrives later. */
@@ -240,6 +280,7 @@ export class SuiteRun {
       return;
     }
     const unexpected = record.add(result);
+    this.reconsider(job.entry);
     if (unexpected && this.request.options.bail && this.ended === "complete") this.ended = "bail";
     if (unexpected && result.repeated !== true) this.again.push({ ...job, before: outcomeOf(result) });
     this.options.onResult?.(result, unexpected);

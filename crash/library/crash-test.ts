@@ -12,6 +12,7 @@
  *
  * Unlike the rest of crash/, this folder needs Node, and uses the machine's clock.
  */
+import { requireAwait } from "../../host/nodejs/require-await.ts";
 import { formatMessage, msg, type Translatable } from "../../checkers/translatable.ts";
 import { Baseline } from "./baseline.ts";
 import { caseCode, parseCase } from "./case-code.ts";
@@ -67,7 +68,7 @@ export async function crashTest<T>(options: CrashTestOptions<T>): Promise<CrashT
   const caller = new Error("for its stack");
   Error.captureStackTrace(caller, crashTest);
   try {
-    const { report } = await runTest(options);
+    const { report } = await requireAwait("crashTest", runTest(options));
     // Few tests look at the report.
     if (report.escapes.length > 0) {
       const text = `crashTest passed, but did not see all that the library does: ${report.escapes.join("; ")}`;

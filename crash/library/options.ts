@@ -1,4 +1,5 @@
 import { msg } from "../../checkers/translatable.ts";
+import { refusedKeys } from "../../host/check-keys.ts";
 import { OptionError } from "./crash-test-error.ts";
 
 /** What a workload gets. */
@@ -107,13 +108,14 @@ export const OPTION_NAMES: ReadonlySet<string> = new Set<keyof CrashTestOptions<
 /** Checks what a program in JavaScript may get wrong. @throws TypeError that names the option */
 export function settingsOf<T>(options: CrashTestOptions<T>): Settings {
   const given = options as unknown as Readonly<Record<string, unknown>> | undefined;
+  // A misspelt name also makes the right one missing, which says less.
+  for (const { key, meant } of refusedKeys("crashTest", given ?? {}, [...OPTION_NAMES], { strict: true })) {
+    if (meant !== undefined) throw new OptionError(msg`unknown option '${key}'; did you mean '${meant}'?`);
+    throw new OptionError(msg`unknown option '${key}'; valid: ${[...OPTION_NAMES].join(", ")}`);
+  }
   const optional = ["setup", "onProgress"].filter((name) => given?.[name] !== undefined);
   for (const name of ["workload", "check", ...optional]) {
     if (typeof given?.[name] !== "function") throw new OptionError(msg`'${name}' must be a function`);
-  }
-  for (const name of Object.keys(options)) {
-    if (!OPTION_NAMES.has(name))
-      throw new OptionError(msg`unknown option '${name}'; valid: ${[...OPTION_NAMES].join(", ")}`);
   }
   for (const [name, valid] of Object.entries(CHOICES)) {
     const value = given?.[name];

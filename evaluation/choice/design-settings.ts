@@ -27,3 +27,9 @@ export function knownSettings(design: string): string[] {
   const settings = SETTINGS.get(design)?.() ?? {};
   return Object.entries(settings).flatMap(([name, value]) => (typeof value === "number" ? [name] : []));
 }
+
+/** Returns the names of the settings of all designs, of any type. */
+export function allSettings(): string[] {
+  // Every design's timeouts follow the round trip; see timeoutFor.
+  return [...new Set(["roundTrip", ...[...SETTINGS.values()].flatMap((settings) => Object.keys(settings()))])];
+}

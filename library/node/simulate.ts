@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { runInThisContext } from "node:vm";
 import type { HistoryEntry } from "../../checkers/history.ts";
+import { requireAwait } from "../../host/nodejs/require-await.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { SimulateOptions, SimulationReport, Sim } from "./api.ts";
 import { describeDifference, describeFailure } from "./failure/describe.ts";
@@ -56,7 +57,7 @@ export async function simulate(options: SimulateOptions, test: (sim: Sim) => unk
   });
   previous = result.catch(() => undefined);
   try {
-    return await result;
+    return await requireAwait("simulate", result);
   } catch (error) {
     // Test runners show the line of the first stack frame: that of the test, not one in here.
     if (error instanceof SimulationError) error.stack = (caller.stack ?? "").replace(/^.*$/m, () => String(error));

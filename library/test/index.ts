@@ -1,26 +1,31 @@
 /** The public module "faultline/test": runs scenarios and plans from a test of vitest, node:test or jest. */
 import * as fc from "fast-check";
+import { checkKeys, type KnownKeys } from "../../host/check-keys.ts";
+import { requireAwait } from "../../host/nodejs/require-await.ts";
 import { dataResult, type DataResult } from "../../report/data-result.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { render } from "../../report/messages/render.ts";
-import { judgeCounts } from "../../runs/agreement.ts";
+import { ENOUGH_PLANNED, judgeCounts } from "../../runs/agreement.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { activationsOf, type FaultActivation } from "../../runs/faults/fault-report.ts";
-import { conclusionOf } from "../../runs/gaps.ts";
+import { conclusionOf, type Gap } from "../../runs/gaps.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
-import { parsePlan } from "../../runs/plan-schema.ts";
-import type { Verdict } from "../../runs/run.ts";
+import { parsePlan, PlanShapeError } from "../../runs/plan-schema.ts";
+import type { RunReport, Verdict } from "../../runs/run.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 import { planArbitrary as plansOf } from "../../runs/shrink/plan-arbitrary.ts";
 import { Tally } from "../../runs/tally.ts";
 import type { ScenarioFile } from "../../scenarios/complete-scenario.ts";
 import type { Design } from "../../topologies/design.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import { checkOperations, checkPlans } from "../../cli/files/check-fit.ts";
+import { planProblemText } from "../../cli/files/plan-problem.ts";
+import { isScenarioModule } from "../../cli/files/scenario-word.ts";
 import { problemText } from "../../cli/reporters/wording.ts";
 import { UsageError, wordsOf } from "../../cli/terminal/usage-error.ts";
 import { describeBriefly, describeFailure, runQuickly, type FailureOptions } from "./failure.ts";
-import { KnownPlans, originOf } from "./known-plans.ts";
+import { KnownPlans, originOf, type PlanOrigin } from "./known-plans.ts";
 import { designNamed, registered, scenarioOf, scenarioAtOnce } from "./subjects.ts";
 
 export type { DataResult, HarmResult } from "../../report/data-result.ts";
@@ -40,6 +45,8 @@ export type DesignGiven = string | Design;
 export interface AssertOptions extends FailureOptions {
   /** Default: all of which the scenario expects that they hold. */
   readonly topology?: DesignGiven;
+  /** Another name for `topology`. */
+  readonly design?: DesignGiven;
   /** The number of seeds. Default: 100. */
   readonly seeds?: number;
   /** Default: 1. */
@@ -57,7 +64,7 @@ export class FaultlineError extends Error {
  * @throws FaultlineError at the first seed that breaks one, with the story of its shrunk plan; also if the runs tested nothing
  */
 export function assertHolds(given: ScenarioGiven, options: AssertOptions = {}): Promise<void> {
-  return assertSeeds(given, options).catch(withHints);
+  return requireAwait("assertHolds", assertSeeds(given, options).catch(withHints));
 }
 
 /** A test runner prints only the message of an error, so that must contain the remedies. */
@@ -67,7 +74,15 @@ function withHints(error: unknown): never {
 }
 
 async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promise<void> {
-  const { seeds = 100, firstSeed = 1, topology } = options;
+  const topology = designIn("assertHolds", options, {
+    topology: 0,
+    design: 0,
+    seeds: 0,
+    firstSeed: 0,
+    tries: 0,
+    cases: 0,
+  });
+  const { seeds = 100, firstSeed = 1 } = options;
   checkCount("seeds", seeds, 1);
   checkCount("firstSeed", firstSeed, 0);
   const own = topology === undefined ? undefined : registered(topology);
@@ -76,9 +91,10 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
   const ids = own === undefined ? holding : [own];
   if (ids.length === 0)
     throw new FaultlineError(`${scenario.name} expects no design to hold; name one as \`topology\``);
-  for (const id of ids) {
-    const design = await designNamed(id);
-    if (typeof given !== "string") checkPlans(scenario.name, scenario, [design]);
+  const designs = new Map<string, Topology>();
+  for (const id of ids) designs.set(id, await designNamed(id));
+  if (typeof given !== "string" || isScenarioModule(given)) checkPlans(scenario.name, scenario, [...designs.values()]);
+  for (const [id, design] of designs) {
     checkOperations(scenario.name, scenario, design);
     const tally = new Tally();
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
@@ -95,16 +111,54 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
   }
 }
 
+/** Checks the options, and returns the design that they name. Any slip here would test another design than the user's. */
+function designIn<Options extends PlanOptions>(
+  where: string,
+  options: Options,
+  known: KnownKeys<NoInfer<Options>>,
+): DesignGiven | undefined {
+  if (typeof (options as unknown) === "string" || isDesign(options))
+    throw new TypeError(`${where} takes the design as an option: write { design }`);
+  checkKeys(where, options, known, {
+    synonyms: { mode: "topology", runs: "seeds", numRuns: "seeds", seed: "firstSeed" },
+  });
+  const [key, second] = (["topology", "design"] as const).filter((each) => each in options);
+  if (key === undefined) {
+    // No name is too far off to be the design's, as in { chain }.
+    const [misplaced] = Object.entries(options).find(([, value]) => isDesign(value)) ?? [];
+    if (misplaced === undefined) return undefined;
+    throw new TypeError(`${where} has no option '${misplaced}'; did you mean 'design'?`);
+  }
+  if (second !== undefined) throw new TypeError(`${where} takes either '${key}' or '${second}', which mean the same`);
+  if (options[key] === undefined)
+    throw new TypeError(`${where}: '${key}' is undefined; check its import, or leave the option out`);
+  return options[key];
+}
+
+/** Also true of a module that exports one. */
+function isDesign(value: unknown): boolean {
+  return (
+    typeof value === "object" && value !== null && ["serve", "startNode", "default"].some((field) => field in value)
+  );
+}
+
 function checkCount(name: string, value: number, min: number): void {
   if (!Number.isSafeInteger(value) || value < min)
     throw new RangeError(`${name} must be a whole number of at least ${min}, got ${String(value)}`);
+}
+
+export interface PlanOptions {
+  /** A design to run instead of the one that the plan names. */
+  readonly topology?: DesignGiven;
+  /** Another name for `topology`. */
+  readonly design?: DesignGiven;
 }
 
 /** How one run went. */
 export interface PlanResult {
   /** What happened to the data. A run that holds may still have lost writes, if its design allows that. */
   readonly data: DataResult;
-  /** "unknown" also if no operation succeeded or no promise applied. "failed": the run could not be judged. */
+  /** "unknown" also if the run tested nothing. "failed": the run could not be judged. */
   readonly verdict: Verdict;
   readonly findings: readonly { readonly kind: FindingKind; readonly text: string }[];
   /** Why the run proves less than it was meant to, for example because none of its faults struck. */
@@ -118,16 +172,26 @@ export interface PlanResult {
   readonly fingerprint: string;
 }
 
-/**
- * Runs one plan and judges it.
- *
- * @param options.topology a design to run instead of the one that the plan names
- */
-export async function runPlan(plan: Plan, options: { readonly topology?: DesignGiven } = {}): Promise<PlanResult> {
-  const id = options.topology === undefined ? plan.topology : registered(options.topology);
+/** Runs one plan and judges it. */
+export function runPlan(plan: Plan, options: PlanOptions = {}): Promise<PlanResult> {
+  const result = requireAwait("runPlan", judgePlan(plan, options));
+  // Without `await`, a check such as `verdict !== "violated"` would be true of every design.
+  for (const field of ["verdict", "findings", "data"]) {
+    void Object.defineProperty(result, field, {
+      get() {
+        throw new TypeError(`runPlan returns a promise; await it before you read '${field}'`);
+      },
+    });
+  }
+  return result;
+}
+
+async function judgePlan(plan: Plan, options: PlanOptions): Promise<PlanResult> {
+  const topology = designIn("runPlan", options, { topology: 0, design: 0 });
+  const id = topology === undefined ? plan.topology : registered(topology);
   const design = await designNamed(id).catch(withHints);
   const origin = originOf(plan);
-  const checked = { ...(origin === undefined ? parsePlan(plan) : plan), topology: id };
+  const checked = { ...(origin === undefined ? checkedPlan(plan) : plan), topology: id };
   const report = await runQuickly(design, checked);
   if (origin !== undefined && (report.verdict === "violated" || report.verdict === "failed")) {
     // A story costs several runs, so only the plans get one with which fast-check usually ends: the minimal one, and
@@ -141,8 +205,7 @@ export async function runPlan(plan: Plan, options: { readonly topology?: DesignG
     Object.defineProperty(plan, fc.toStringMethod, { value: () => `\n${describe()}\n`, configurable: true });
   }
   const { gaps } = conclusionOf(report);
-  // By chance, no fault strikes in some plans. And if an empty plan failed a property, every failure would shrink to it.
-  const isEmpty = (origin?.kind ?? "drawn") === "drawn" && gaps.some(({ kind }) => kind !== "fault-never-fired");
+  const isEmpty = origin === undefined ? gaps.length > 0 : hasTestedNothing(origin, gaps, report);
   const remarks = [...report.undecided, ...gaps.map(gapMessage)].map((message) => render(message));
   return {
     data: dataResult(report.data, "en"),
@@ -156,6 +219,29 @@ export async function runPlan(plan: Plan, options: { readonly topology?: DesignG
   };
 }
 
+/** @throws PlanShapeError that suggests the right name for a misspelt one */
+function checkedPlan(plan: Plan): Plan {
+  try {
+    return parsePlan(plan);
+  } catch (error) {
+    if (error instanceof PlanShapeError && error.mismatch?.expected === "never")
+      error.message = wordsOf(planProblemText(error), "en");
+    throw error;
+  }
+}
+
+/** Whether a plan of fast-check is to count as undecided. */
+function hasTestedNothing({ kind, search }: PlanOrigin, gaps: readonly Gap[], report: RunReport): boolean {
+  // If an empty plan failed a property, every failure would shrink to it.
+  if (kind !== "drawn") return false;
+  const { faults } = search;
+  faults.hasStruck ||= activationsOf(report.faults).some(({ fired }) => fired > 0);
+  for (const gap of gaps) if (gap.kind === "fault-never-fired") faults.missed += gap.planned;
+  // By chance, no fault strikes in some plans, but not in so many.
+  const isChance = faults.hasStruck || faults.missed < ENOUGH_PLANNED;
+  return gaps.some((gap) => gap.kind !== "fault-never-fired" || !isChance);
+}
+
 /**
  * Creates an arbitrary of fast-check for a scenario's plans. It shrinks by leaving out operations and faults. If
  * {@link runPlan} has found a violation in the counterexample, fast-check prints its story, with the command that replays it.
@@ -167,6 +253,7 @@ export function planArbitrary(
   topology: DesignGiven,
   options: Pick<FailureOptions, "cases"> = {},
 ): fc.Arbitrary<Plan> {
+  checkKeys("planArbitrary", options, { cases: 0 });
   try {
     const scenario = scenarioAtOnce(given);
     if (typeof given !== "string") checkPlans(scenario.name, scenario, []);

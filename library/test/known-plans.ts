@@ -7,6 +7,8 @@ import type { FailureOptions } from "./failure.ts";
 interface Search {
   readonly options: FailureOptions;
   hasFailed: boolean;
+  /** The faults of all plans that the arbitrary has drawn so far. */
+  readonly faults: { missed: number; hasStruck: boolean };
 }
 
 export interface PlanOrigin {
@@ -29,6 +31,7 @@ export function originOf(plan: Plan): PlanOrigin | undefined {
 export class KnownPlans extends fc.Arbitrary<Plan> {
   private readonly plans: fc.Arbitrary<Plan>;
   private readonly options: FailureOptions;
+  private readonly faults = { missed: 0, hasStruck: false };
 
   constructor(plans: fc.Arbitrary<Plan>, options: FailureOptions) {
     super();
@@ -56,7 +59,7 @@ export class KnownPlans extends fc.Arbitrary<Plan> {
   }
 
   private beginSearch(): Search {
-    return { options: this.options, hasFailed: false };
+    return { options: this.options, hasFailed: false, faults: this.faults };
   }
 }
 

@@ -99,6 +99,13 @@ export const consoleEnglish = {
   "run-expected": "expected: {expectation}",
   "run-expected-within": "expected: {expectation} within {seeds} seeds",
   "run-bailed": "stopped at the first unexpected seed",
+  "run-no-cases": "no saved cases run, because the folder {folder} does not exist yet",
+  "run-cases-skipped":
+    "skipped {skipped} of {all} saved cases in {folder}, because this run does not expect these entries to hold: {entries}",
+  "run-beyond-model": "left out for {topology}, because every plan goes beyond its fault model: {names}",
+  "run-not-possible":
+    "left out for {topology}, because they measure a load, or need operations or actions that it does not declare: {names}",
+  "run-out-of-time": "cut short by --time after {done} of {all} seeds",
   "run-left-out": "time is up: {left} of {all} seeds did not run",
   "run-left-out-some": "time is up: seeds run in each entry: at least {least}",
   "run-left-out-entirely": "time was too short for {names}",
@@ -309,6 +316,12 @@ export const consoleChinese: Readonly<Record<keyof typeof consoleEnglish, string
   "run-expected": "预期：{expectation}",
   "run-expected-within": "预期：{seeds} 个种子内{expectation}",
   "run-bailed": "在第一个不符合预期的种子处停止",
+  "run-no-cases": "文件夹 {folder} 还不存在，因此没有运行任何已保存的用例",
+  "run-cases-skipped":
+    "{folder} 中的 {all} 个已保存用例有 {skipped} 个被跳过，因为本次运行不包含这些条目，或不预期它们成立：{entries}",
+  "run-beyond-model": "以下场景的每个计划都超出了 {topology} 的故障模型，因此未运行：{names}",
+  "run-not-possible": "以下场景用于测量负载，或需要 {topology} 未声明的操作或运维动作，因此未运行：{names}",
+  "run-out-of-time": "因 --time 提前结束，{all} 个种子只运行了 {done} 个",
   "run-left-out": "时间已到：{all} 个种子中有 {left} 个没有运行",
   "run-left-out-some": "时间已到：每个条目至少运行了 {least} 个种子",
   "run-left-out-entirely": "时间太短，完全没有运行：{names}",

@@ -204,6 +204,7 @@ export const crashTestChinese: readonly (readonly [string, string])[] = [
     'only："{1}" 不存在：workload 共有 {2} 次调用，可能已经改变',
   ],
   ["'{1}' must be a function", "'{1}' 必须是函数"],
+  ["unknown option '{1}'; did you mean '{2}'?", "未知选项 '{1}'；是否想写 '{2}'？"],
   ["unknown option '{1}'; valid: {2}", "未知选项 '{1}'；可用的选项：{2}"],
   ["'{1}' must be {2} or {3}", "'{1}' 必须是 {2} 或 {3}"],
   ["'{1}' must be a whole number from 1", "'{1}' 必须是不小于 1 的整数"],

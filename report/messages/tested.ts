@@ -17,6 +17,7 @@ export const testedEnglish = {
   "tested-because": "{names} ({reason})",
   "tested-status-no-occasion": "nothing in the runs put it to the test",
   "tested-status-beyond-model": "faults went beyond the fault model",
+  "tested-status-not-stored": "no node wrote to a disk",
   "tested-status-no-final-reads": "the data could not be read after the healing",
   "tested-succeeded": "succeeded, of {attempted:count}",
   "tested-never-succeeded": "never: {names}",
@@ -54,6 +55,8 @@ export const testedEnglish = {
   "gap-changes": "nothing was tested: none of {attempted:count} changes succeeded",
   "gap-no-promises": "nothing was judged: the design has no promises",
   "gap-nothing-judged": "nothing was judged: no promise of the design covers what happened; add reads, or a healing",
+  "gap-never-stored":
+    "{property} was not tested: no node wrote to a disk while it served clients. Data in a variable of the design's module survives simulated crashes, and all nodes share it; create a node's state inside serve or startNode",
   "gap-never-verified": "{property} was never judged: in no run could the data be read after the healing",
   "gap-fault-vain": "no {class:fault} fault struck, of {planned} planned: it had no effect, or no node held the role",
   "gap-fault-not-due":
@@ -104,6 +107,7 @@ export const testedChinese: Readonly<Record<keyof typeof testedEnglish, string>>
   "tested-because": "{names}（{reason}）",
   "tested-status-no-occasion": "运行中没有出现相关情形",
   "tested-status-beyond-model": "故障超出了故障模型",
+  "tested-status-not-stored": "没有节点写过磁盘",
   "tested-status-no-final-reads": "故障恢复后读不到数据",
   "tested-succeeded": "次成功，共 {attempted:count} 次",
   "tested-never-succeeded": "从未成功：{names}",
@@ -141,6 +145,8 @@ export const testedChinese: Readonly<Record<keyof typeof testedEnglish, string>>
   "gap-changes": "没有测到任何内容：{attempted:count} 次写入全部失败",
   "gap-no-promises": "没有检查任何保证：该方案的 promises 为空",
   "gap-nothing-judged": "没有检查任何保证：运行内容与该方案的保证无关；请加入读操作或 healing",
+  "gap-never-stored":
+    "没有测试到 {property}：节点在为客户端服务期间都没有写过磁盘。方案模块中的变量不会因模拟的崩溃而清空，而且由所有节点共享；请在 serve 或 startNode 内部创建节点的状态",
   "gap-never-verified": "从未检查 {property}：每次运行在故障恢复后都读不到数据",
   "gap-fault-vain": "计划的 {planned} 次“{class:fault}”故障均未触发：没有产生影响，或当时没有节点担任该角色",
   "gap-fault-not-due": "计划的 {planned} 次“{class:fault}”故障均未触发：触发时机未到，运行已结束",

@@ -1,3 +1,4 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { COMMON_FAULTS, type DrawnKind } from "../../topologies/fault-model.ts";
@@ -30,6 +31,7 @@ const SHORTEST: Duration = MILLISECOND;
  * since many faults at once hide what one of them would show.
  */
 export function drawFaults(random: RandomStream, options: SwarmOptions): PlannedFault[] {
+  checkKeys("drawFaults", options, { classes: 0, roles: 0, span: 0, longest: 0 });
   if (random.chance(1, FAULTLESS_ONE_IN)) return [];
   const present = options.classes.filter(() => random.chance(1, PRESENT_ONE_IN));
   if (present.length === 0) present.push(random.pick(options.classes));

@@ -25,6 +25,7 @@ export const REASON_OF_GAP: Readonly<Record<Gap["kind"], UntestedReason>> = {
   "nothing-succeeded": "no-reads",
   "nothing-judged": "undecided",
   "never-verified": "no-final-reads",
+  "never-stored": "undecided",
   "fault-never-fired": "no-fault",
 };
 

@@ -73,7 +73,7 @@ export function busyClients(random: Streams, span: Duration, writes: number, rea
     });
   return [
     readingBack(random("read-back"), writer("writer", random("writer"), { ...paced(writes), deleteOneIn: 10 })),
-    reader("reader", random("reader"), paced(reads)),
+    reader("reader", random("reader"), { keys: KEYS, steps: reads, pause: paced(reads).pause }),
     ...mixed("session", { role: "replica", fresh: "session" }),
     ...mixed("client", "primary"),
   ];

@@ -26,7 +26,7 @@ export const movingAccounts: Scenario = {
   plan(random) {
     const limits = random("limits");
     const operator = random("operator");
-    const common = { clients: 2, steps: 25, pause: [0, 20 * MILLISECOND], readFrom: "primary", readOneIn: 3 } as const;
+    const common = { clients: 2, steps: 25, pause: [0, 20 * MILLISECOND], readFrom: "primary" } as const;
     const drawn = drawCluster(limits);
     return {
       ...drawn,
@@ -44,13 +44,14 @@ export const movingAccounts: Scenario = {
       clients: [
         ...bankClients(random("bank"), {
           ...common,
+          readOneIn: 3,
           accounts: 4,
           balance: 20,
           amount: [1, 10],
           headStart: 20 * MILLISECOND,
         }),
-        ...setClients(random("set"), { ...common, keys: 2 }),
-        ...counterClients(random("counter"), { ...common, keys: 2, delta: [1, 5] }),
+        ...setClients(random("set"), { ...common, readOneIn: 3, keys: 2 }),
+        ...counterClients(random("counter"), { ...common, readOneIn: 3, keys: 2, delta: [1, 5] }),
         ...registerClients(random("register"), {
           ...common,
           keys: 4,

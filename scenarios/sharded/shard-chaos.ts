@@ -94,7 +94,9 @@ export const shardChaos: Scenario = {
         ...registers("session", limits.between(0, 1), 3, { role: "replica", fresh: "session" }),
         ...dependentClients({ random, limits }, common, 1),
         ...scanClients(random("scan"), {
-          ...common,
+          keys,
+          steps,
+          pause,
           clients: limits.between(0, 1),
           limit: [1, 5],
           readFrom: "primary",

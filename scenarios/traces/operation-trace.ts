@@ -1,3 +1,4 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import { decodeOperation, OPERATION_LIMITS } from "../../topologies/decode-operation.ts";
 import type { OperationTraceOptions } from "./columns.ts";
 import { csvRows } from "./csv-rows.ts";
@@ -62,6 +63,7 @@ const HALF_A_DAY = 43_200;
  * @throws OperationTraceError with the line, the problem and the expected format
  */
 export function parseOperationTrace(text: string, options: OperationTraceOptions = {}): TracedOperation[] {
+  checkKeys("parseOperationTrace", options, { unit: 0, columns: 0, most: 0, speedUp: 0 });
   return [...operationsIn(readOperationTrace(text, options))];
 }
 

@@ -1,3 +1,4 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plan.ts";
 import { drawTarget, type ReadRole } from "../workloads/draw.ts";
@@ -21,8 +22,10 @@ export interface TraceClientsOptions {
 export function traceClients(
   trace: Iterable<TracedOperation>,
   random: RandomStream,
-  { clients, readFrom }: TraceClientsOptions,
+  options: TraceClientsOptions,
 ): ClientPlan[] {
+  checkKeys("traceClients", options, { clients: 0, readFrom: 0 });
+  const { clients, readFrom } = options;
   const plans = Array.from({ length: clients }, (_, index) => ({
     name: `trace-${index + 1}`,
     steps: [] as ClientStep[],

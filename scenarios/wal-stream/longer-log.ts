@@ -42,7 +42,12 @@ export const longerLog: Scenario = {
           weights: { read: 1, write: 2, delete: 0 },
         }).map((client) => ({ ...client, patience: 200 * MILLISECOND })),
         // A mode that waits for all replicas serves nobody between the cut and the healing.
-        reader("reader", random("reader"), { ...COMMON, steps: 4, pause: [0, 10 * MILLISECOND] }),
+        reader("reader", random("reader"), {
+          keys: COMMON.keys,
+          readFrom: COMMON.readFrom,
+          steps: 4,
+          pause: [0, 10 * MILLISECOND],
+        }),
       ],
       faults: [
         ...old.faults,

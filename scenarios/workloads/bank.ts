@@ -1,7 +1,8 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import type { ClientPlan } from "../../runs/plan.ts";
-import { drawn, planTogether, type ClientsOptions, type Range } from "./draw.ts";
+import { CLIENTS_KEYS, drawn, planTogether, type ClientsOptions, type Range } from "./draw.ts";
 
 export interface BankOptions extends ClientsOptions {
   /** At least two. */
@@ -21,6 +22,14 @@ export interface BankOptions extends ClientsOptions {
  * transfer before the deposit.
  */
 export function bankClients(random: RandomStream, options: BankOptions): ClientPlan[] {
+  checkKeys("bankClients", options, {
+    ...CLIENTS_KEYS,
+    accounts: 0,
+    balance: 0,
+    amount: 0,
+    readOneIn: 0,
+    headStart: 0,
+  });
   const { accounts, balance, amount, readOneIn, headStart } = options;
   const keys = Array.from({ length: accounts }, (_, index) => `a${index}`);
   const plans = planTogether("bank", "bank", random, options, () => {

@@ -1,6 +1,7 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { ClientPlan } from "../../runs/plan.ts";
-import { drawn, keyName, planTogether, type ClientsOptions, type Range } from "./draw.ts";
+import { CLIENTS_KEYS, drawn, keyName, planTogether, type ClientsOptions, type Range } from "./draw.ts";
 
 export interface CounterOptions extends ClientsOptions {
   readonly keys: number;
@@ -12,6 +13,7 @@ export interface CounterOptions extends ClientsOptions {
 
 /** Creates clients that add to a few counters and read them. */
 export function counterClients(random: RandomStream, options: CounterOptions): ClientPlan[] {
+  checkKeys("counterClients", options, { ...CLIENTS_KEYS, keys: 0, delta: 0, readOneIn: 0 });
   const { keys, delta, readOneIn } = options;
   return planTogether("counter", "counter", random, options, () => {
     const key = keyName(random.below(keys));

@@ -71,3 +71,6 @@ export function planTogether(
   }
   return plans.map((plan) => ({ ...plan, workload }));
 }
+
+/** The keys of {@link ClientsOptions}, for the check of a workload's options. */
+export const CLIENTS_KEYS = { clients: 0, name: 0, steps: 0, pause: 0, readFrom: 0 } as const;

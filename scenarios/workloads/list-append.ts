@@ -1,7 +1,8 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { TransactionStep } from "../../topologies/operation.ts";
 import type { ClientPlan } from "../../runs/plan.ts";
-import { drawn, planTogether, type ClientsOptions, type Range } from "./draw.ts";
+import { CLIENTS_KEYS, drawn, planTogether, type ClientsOptions, type Range } from "./draw.ts";
 
 export interface ListAppendOptions extends ClientsOptions {
   /** The number of lists in use at the same time. */
@@ -22,6 +23,7 @@ export interface ListAppendOptions extends ClientsOptions {
  * Alvaro, Elle, 2020). Each element is appended to its list only once, so that a list shows the order of its appends.
  */
 export function listAppendClients(random: RandomStream, options: ListAppendOptions): ClientPlan[] {
+  checkKeys("listAppendClients", options, { ...CLIENTS_KEYS, keys: 0, length: 0, readOneIn: 0, appendsPerKey: 0 });
   const { keys, length, readOneIn, appendsPerKey } = options;
   let lists = keys;
   const inUse = Array.from({ length: keys }, (_, index) => ({ name: `l${index}`, appends: 0 }));

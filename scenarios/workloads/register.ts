@@ -1,7 +1,17 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import type { ClientPlan, ClientStep } from "../../runs/plan.ts";
-import { drawn, drawTarget, keyName, planTogether, type ClientsOptions, type Range, type ReadRole } from "./draw.ts";
+import {
+  CLIENTS_KEYS,
+  drawn,
+  drawTarget,
+  keyName,
+  planTogether,
+  type ClientsOptions,
+  type Range,
+  type ReadRole,
+} from "./draw.ts";
 
 export interface WriterOptions {
   readonly keys: number;
@@ -19,6 +29,7 @@ export interface WriterOptions {
  * it returned.
  */
 export function writer(name: string, random: RandomStream, options: WriterOptions): ClientPlan {
+  checkKeys("writer", options, { keys: 0, steps: 0, pause: 0, bytes: 0, deleteOneIn: 0 });
   const steps: ClientStep[] = [];
   for (let step = 1; step <= options.steps; step++) {
     const wait = drawn(random, options.pause);
@@ -41,6 +52,7 @@ export interface ReaderOptions {
 
 /** Creates a client that reads the same keys in random order, each time from a random replica. */
 export function reader(name: string, random: RandomStream, options: ReaderOptions): ClientPlan {
+  checkKeys("reader", options, { keys: 0, steps: 0, pause: 0, readFrom: 0 });
   const { keys, pause, readFrom = "replica" } = options;
   const steps: ClientStep[] = [];
   for (let step = 0; step < options.steps; step++) {
@@ -70,6 +82,8 @@ export interface RegisterOptions extends ClientsOptions {
 
 /** Creates clients that read, overwrite and delete a few keys in random order. Every value is unique. */
 export function registerClients(random: RandomStream, options: RegisterOptions): ClientPlan[] {
+  checkKeys("registerClients", options, { ...CLIENTS_KEYS, keys: 0, bytes: 0, weights: 0 });
+  checkKeys("weights", options.weights, READS_ALONE);
   const { keys, bytes, weights } = options;
   return planTogether("register", "register", random, options, (client, step) => {
     const key = keyName(random.below(keys));

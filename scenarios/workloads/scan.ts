@@ -1,6 +1,7 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { ClientPlan } from "../../runs/plan.ts";
-import { drawn, keyName, planTogether, type ClientsOptions, type Range } from "./draw.ts";
+import { CLIENTS_KEYS, drawn, keyName, planTogether, type ClientsOptions, type Range } from "./draw.ts";
 
 export interface ScanOptions extends ClientsOptions {
   /** The number of keys at which a scan may start. They have the same names as in the other register workloads. */
@@ -13,6 +14,7 @@ export interface ScanOptions extends ClientsOptions {
  * Creates clients that read registers in key order, starting at a random key. Other clients must write these registers.
  */
 export function scanClients(random: RandomStream, options: ScanOptions): ClientPlan[] {
+  checkKeys("scanClients", options, { ...CLIENTS_KEYS, keys: 0, limit: 0 });
   const { keys, limit } = options;
   return planTogether("scan", "register", random, options, () => ({
     op: "scan",

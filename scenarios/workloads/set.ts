@@ -1,6 +1,7 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { ClientPlan } from "../../runs/plan.ts";
-import { keyName, planTogether, type ClientsOptions } from "./draw.ts";
+import { CLIENTS_KEYS, keyName, planTogether, type ClientsOptions } from "./draw.ts";
 
 export interface SetOptions extends ClientsOptions {
   readonly keys: number;
@@ -10,6 +11,7 @@ export interface SetOptions extends ClientsOptions {
 
 /** Creates clients that add elements to a few sets and read whole sets. Each element is added once, by one client. */
 export function setClients(random: RandomStream, options: SetOptions): ClientPlan[] {
+  checkKeys("setClients", options, { ...CLIENTS_KEYS, keys: 0, readOneIn: 0 });
   const { keys, readOneIn } = options;
   let element = 0;
   return planTogether("set", "set", random, options, () => {

@@ -1,6 +1,7 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plan.ts";
-import { drawn, drawTarget, planTogether, type ClientsOptions, type Range } from "./draw.ts";
+import { CLIENTS_KEYS, drawn, drawTarget, planTogether, type ClientsOptions, type Range } from "./draw.ts";
 import { keyChooser, type KeyDistribution } from "./key-chooser.ts";
 
 export type YcsbWorkload = "A" | "B" | "C" | "D" | "E" | "F";
@@ -49,6 +50,15 @@ export interface YcsbOptions extends ClientsOptions {
  * the record in between. Every value is unique.
  */
 export function ycsbClients(workload: YcsbWorkload, random: RandomStream, options: YcsbOptions): ClientPlan[] {
+  checkKeys("ycsbClients", options, {
+    ...CLIENTS_KEYS,
+    records: 0,
+    bytes: 0,
+    loadPause: 0,
+    distribution: 0,
+    theta: 0,
+    scanLength: 0,
+  });
   const { clients, steps, records, bytes, loadPause = [0, 0], scanLength = [1, 100] } = options;
   const mix = MIXES[workload];
   const max = records + (mix.insert > 0 ? clients * steps : 0);

@@ -26,6 +26,16 @@ function client(world: World, run: (host: Host) => Promise<void>) {
 }
 
 describe("requests", () => {
+  it("name the option 'deadline' to a caller that gives a timeout, or nothing", async () => {
+    const world = new World();
+    let network: Host["net"] | undefined;
+    client(world, (host) => Promise.resolve(void (network = host.net)));
+    await world.run();
+    const ask = (options: object) => () => network?.request(SERVER, bytesOf(1), options as never);
+    expect(ask({ timeout: SECOND })).toThrow("no option 'timeout'; did you mean 'deadline'?");
+    expect(ask({})).toThrow("needs the option 'deadline'");
+  });
+
   it("get their own replies over a single connection", async () => {
     const world = new World();
     let slowest = 0;

@@ -3,6 +3,7 @@
  * The rule compares that at one moment of true time, so it finds a margin that is too small, or a check that comes too
  * early, even in a run in which no client is harmed.
  */
+import { checkKeys } from "../../host/check-keys.ts";
 import type { Duration, MonotonicTime } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { compareKeys } from "../key-order.ts";
@@ -60,6 +61,16 @@ export interface Right<State = NodeState, Of extends Holding = Holding> {
 export function limitedRight<Of extends Holding, State extends NodeState = NodeState>(
   right: Right<State, Of>,
 ): StepInvariant {
+  checkKeys("limitedRight", right, {
+    name: 0,
+    held: 0,
+    exclusive: 0,
+    promised: 0,
+    driftPpm: 0,
+    checked: 0,
+    describeOverlap: 0,
+    describeUnchecked: 0,
+  });
   return {
     name: right.name,
     watch() {

@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { loadProblem } from "../../../cli/files/load-problem.ts";
 import { loadTopology } from "../../../cli/files/load-topology.ts";
-import { UsageError } from "../../../cli/terminal/usage-error.ts";
+import { UsageError, wordsOf } from "../../../cli/terminal/usage-error.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-topology-"));
@@ -32,6 +33,22 @@ test("a design needs only the program of its nodes", async () => {
   const topology = topologyNamed(path);
   expect(topology).toMatchObject({ id: path, promises: [{ property: "durable" }], invariants: [] });
   expect(topology?.cores({ replicas: 1, engine: {} }, new Map(), new Set())).toEqual([["node-1", "node-2"]]);
+});
+
+test("a fault can aim at each role that the nodes of a design report", async () => {
+  const path = moduleWith("reporting.mjs", `export default { startNode() {} };`);
+  await loadTopology(path);
+  for (const role of ["primary", "leader", "replica", "coordinator", "disk"] as const) {
+    const rule = topologyNamed(path)?.roles.find((each) => each.role === role);
+    expect(rule?.holders(new Map([["node-2", { ready: true, role, fields: {} }]]))).toEqual(["node-2"]);
+  }
+});
+
+test("a version of Node that cannot read a design in TypeScript is answered with the remedy", () => {
+  const error = Object.assign(new TypeError('Unknown file extension ".ts" for /a/design.ts'), {
+    code: "ERR_UNKNOWN_FILE_EXTENSION",
+  });
+  expect(wordsOf(loadProblem("/a/design.ts", error), "en")).toMatch(/does not read TypeScript; .*Node 22\.18/);
 });
 
 test("a frozen design that is an instance of a class keeps its methods", async () => {

@@ -1,4 +1,4 @@
-import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -60,6 +60,30 @@ describe("runs that tested nothing", () => {
   );
 });
 
+test("a field that resembles none gets a warning, and the command goes on", async () => {
+  const { code, err } = await answer(`replay ${scenario(`{ owner: "storage team" }`)} --seed 1 --plan`);
+  expect(err).toMatch(/^warning: .*'owner' is ignored/);
+  expect(code).toBe(0);
+});
+
+test("saved cases that do not belong to the run are counted aloud", { tags: ["slow"] }, async () => {
+  const words = `${scenario("{}")} --topology ${design()}`;
+  mkdirSync(at("kept"));
+  written((await answer(`replay hot-key --topology single --seed 1 --plan`)).out, "kept/other.json");
+  const { code, err } = await answer(`run ${words} --seeds 1 --workers 1 --cases ${at("kept")}`);
+  expect(err.replaceAll(/\s+/g, " ")).toMatch(/skipped 1 of 1 saved cases .*hot-key · single/);
+  expect(code).toBe(0);
+});
+
+test("a run that --time has cut short says so beside its verdict, and in JUnit", { tags: ["slow"] }, async () => {
+  const reporters = `--reporter list --reporter junit=${at("short.xml")}`;
+  const { out } = await answer(
+    `run ${scenario("{}")} --topology ${design()} --seeds 900000000 --time 1s --workers 1 ${reporters}`,
+  );
+  expect(out).toMatch(/^ +\S cut short by --time after [\d,]+ of 900,?000,?000 seeds/m);
+  expect(readFileSync(at("short.xml"), "utf8")).toMatch(/cut short by --time after/);
+});
+
 describe("what cannot run as it reads is refused:", () => {
   const step = (action: string): string => `{ faults: [{ fault: { kind: "operator", action: "${action}" } }] }`;
 
@@ -83,6 +107,20 @@ describe("what cannot run as it reads is refused:", () => {
       "a mistyped field that few seeds draw",
       `{ plan: (random) => (random("x").below(20) === 0 ? { fauls: [] } : {}) }`,
       /the plan of seed \d+: there is no field fauls/,
+    ],
+    ["a mistyped field deep in the plan", `{ plan: { faults: [{ fault: "kill", last: 5 }] } }`, /did you mean 'lasts'/],
+    ["a mistyped setting", `{ plan: { cluster: { settings: { leaseTrem: 5 } } } }`, /did you mean 'leaseTerm'/],
+    [
+      "a mistyped field of an expectation",
+      `{ expectations: { single: { kind: "violates", finding: "lost-write", withinSeed: 5 } } }`,
+      /did you mean 'withinSeeds'/,
+    ],
+    ["a design under another name", `{ topology: "./mine.mjs" }`, /did you mean 'expectations'/],
+    ["a repeated key", `{ plan: { faults: [{ fault: "kill" }], faults: [] } }`, /'faults' is given already/],
+    [
+      "faults outside a plan that is drawn",
+      `{ plan: () => ({}), faults: [{ fault: "kill" }] }`,
+      /'faults' has no effect/,
     ],
     ["faults outside the plan", `{ faults: [{ fault: "kill" }] }`, /'faults' has no effect here/],
     [

@@ -69,7 +69,10 @@ test(
     );
     const names = readSuiteReport(JSON.parse(readFileSync(json, "utf8"))).entries.map(({ scenario }) => scenario);
     expect(names, out + err).toEqual(expect.arrayContaining(["register", "hot-key", "failover"]));
-    for (const other of ["bank", "raft-chaos", "steady-load"]) expect(names).not.toContain(other);
+    for (const other of ["bank", "raft-chaos", "steady-load", "stopped-clock"]) expect(names).not.toContain(other);
+    const said = err.replaceAll(/\s+/g, " ");
+    expect(said).toMatch(/goes beyond its fault model: stopped-clock/);
+    expect(said).toMatch(/does not declare: [^:]*bank/);
   },
 );
 

@@ -344,6 +344,6 @@ describe("a scenario file", () => {
 /** A valid scenario, except for the given fields. */
 function scenario(fault: string): string {
   return `export default {
-    name: "own", summary: "a user's", claims: [], expectations: new Map([["single", { kind: "holds" }]]),
-    plan: () => ({}), ${fault} };`;
+    ...{ name: "own", summary: "a user's", claims: [], expectations: new Map([["single", { kind: "holds" }]]) },
+    ...{ plan: () => ({}) }, ${fault} };`;
 }

@@ -118,6 +118,25 @@ test(
   },
 );
 
+test("under a time limit, an entry that has tested nothing gets its seeds first, but not for ever", async () => {
+  const worker = program(
+    "unlucky",
+    `const fired = Number(job.topology === "single" || (job.topology === "raft:lease" && job.seed === 3));
+     Object.assign(result, { faults: [{ class: "kill", planned: 1, fired }], nodeDigest: job.topology });`,
+  );
+  const modes = ["single", "raft:lease", "wal-stream:semi"].flatMap((topology) =>
+    request().modes.map((mode) => ({ ...mode, topology })),
+  );
+  const { results } = await run(request({ modes, options: { ...OPTIONS, seeds: 32, time: 3_600 } }), worker);
+  const order = results.map(({ nodeDigest, seed }) => `${nodeDigest} ${seed}`);
+  const before = (one: string, other: string): boolean => order.indexOf(one) < order.indexOf(other);
+  expect(new Set(order).size).toBe(96);
+  expect(order).toHaveLength(96);
+  expect(before("raft:lease 3", "single 3")).toBe(true);
+  expect(before("wal-stream:semi 30", "raft:lease 5")).toBe(true);
+  expect(before("single 30", "wal-stream:semi 31")).toBe(true);
+});
+
 test("a seed with an unforeseen result runs again, and counts if the result is the same", async () => {
   const worker = program(
     "steady",

@@ -1,0 +1,38 @@
+import type { SimulatedNetwork } from "../sim/network/network.ts";
+import type { Cluster } from "./cluster.ts";
+
+/**
+ * Notices whether data had a way to survive a crash. All simulated nodes share one JavaScript heap, so a variable of a
+ * design's module survives every power loss, and a design that keeps its data there would seem durable.
+ */
+export class StorageWatch {
+  private readonly cluster: Cluster;
+  private calls = 0;
+  private hasWritten = false;
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+  }
+
+  /** @param host the host whose code ran. What it writes before it is ready, such as an empty database, is no client's data. */
+  stepped(host: string | undefined): void {
+    if (this.hasWritten) return;
+    const { localDisks, sharedDisk } = this.cluster;
+    let calls = sharedDisk === undefined ? 0 : sharedDisk.counters.writes + sharedDisk.counters.syncs;
+    for (const { counters } of localDisks.values()) calls += counters.writes + counters.syncs;
+    if (calls === this.calls) return;
+    this.calls = calls;
+    this.hasWritten = host === undefined || this.cluster.sample().get(host)?.ready !== false;
+  }
+
+  /** Whether a node wrote to a disk. Copies in other nodes' memory do too, if the design assumes that some never crash. */
+  hasStored(network: SimulatedNetwork): boolean {
+    if (this.hasWritten) return true;
+    const { topology, machines } = this.cluster;
+    if ((["kill", "power-loss"] as const).some((kind) => topology.faultModel.within.get(kind) === "any")) return false;
+    // Without a crash in the fault model, memory is as good as a disk.
+    if (!topology.faultModel.within.has("kill") && !topology.faultModel.within.has("power-loss")) return true;
+    const nodes = [...machines.keys()];
+    return nodes.some((from) => nodes.some((to) => from !== to && network.counters({ from, to }).sent > 0));
+  }
+}

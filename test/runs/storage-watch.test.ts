@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { openDatabase } from "../../engine/index.ts";
+import { assertHolds } from "../../library/test/index.ts";
+import type { Design, OperationHandler } from "../../topologies/design.ts";
+import { tolerates } from "../../topologies/fault-model.ts";
+
+const KILLS = { plan: { cluster: { replicas: 0 }, faults: [{ fault: "kill" as const }] } };
+
+function answerFrom(data: Map<string, string>): OperationHandler {
+  return (operation) => {
+    if (operation.op === "write") data.set(operation.key, operation.value);
+    if (operation.op === "delete") data.delete(operation.key);
+    return Promise.resolve({ ok: true, value: operation.op === "read" ? (data.get(operation.key) ?? null) : null });
+  };
+}
+
+/** Keeps its data where no crash reaches it. */
+function outliving(opensDatabase: boolean): Design {
+  const data = new Map<string, string>();
+  return {
+    operations: ["read", "write", "delete"],
+    async serve(host) {
+      if (host.incarnation === 1) data.clear();
+      if (opensDatabase) await openDatabase({ host, fs: host.fs("local"), directory: "/db" });
+      return answerFrom(data);
+    },
+  };
+}
+
+test.each([false, true])("data in a variable of the module is not durable (opens a database: %s)", async (opens) => {
+  await expect(assertHolds(KILLS, { design: outliving(opens), seeds: 2 })).rejects.toThrow(
+    "undecided: durable was not tested: no node wrote to a disk",
+  );
+});
+
+test("a design whose fault model has no crash needs no disk", async () => {
+  const design: Design = {
+    operations: ["read", "write", "delete"],
+    faultModel: tolerates("pause"),
+    serve: () => Promise.resolve(answerFrom(new Map())),
+  };
+  const pauses = { plan: { faults: [{ fault: "pause" as const }] } };
+  await expect(assertHolds(pauses, { design, seeds: 2 })).resolves.toBeUndefined();
+});
