@@ -1,0 +1,498 @@
+/**
+ * Every public way to get a verdict is given a subject that is known to be broken, first as intended and then with the
+ * slips that people make. None may pass, and each must say what is wrong. A new command or function fails the last tests
+ * until it is listed here.
+ */
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join, relative } from "node:path";
+import fc from "fast-check";
+import { afterAll, beforeAll, describe, expect, test, vi, type TestContext } from "vitest";
+import * as checkers from "../checkers/index.ts";
+import { commands } from "../cli/commands/all.ts";
+import * as crash from "../crash/library/index.ts";
+import * as node from "../library/node/index.ts";
+import * as testing from "../library/test/index.ts";
+import manifest from "../package.json" with { type: "json" };
+import * as scenarios from "../scenarios/index.ts";
+import design from "./cli/fixtures/volatile-design.mjs";
+import { answer, bundled } from "./cli/support/faultline.ts";
+import { REGISTER, script } from "./library/node/support/programs.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-slips-"));
+const at = (name: string): string => join(folder, name);
+
+function file(name: string, content: string): string {
+  writeFileSync(at(name), content);
+  return at(name);
+}
+
+/** Hides a slip from the compiler, as JavaScript does. */
+const slip = (value: unknown): never => value as never;
+
+const designWith = (fields: string): string =>
+  `import base from "./volatile.mjs"; export default { ...base, ${fields} };`;
+const kills = (more: object = {}) => ({
+  plan: { faults: [{ fault: "kill" as const, at: 150_000_000, lasts: 1_000_000, ...more }] },
+});
+const moduleOf = (name: string, exported: object): string => file(name, `export default ${JSON.stringify(exported)};`);
+const [broken, killing] = [file("broken.mjs", designWith("")), moduleOf("kills.mjs", kills())];
+const missing = moduleOf("missing.mjs", kills({ on: "coordinator" }));
+const LOSS = /promised to prevent|breaks a promise|"violated"/;
+const ONE = "--seeds 1 --workers 1";
+const SMALL = { seeds: 1, tries: 0, cases: at("unread") };
+const planOf = (scenario: object): testing.Plan =>
+  fc.sample(testing.planArbitrary(scenario, design), { numRuns: 1, seed: 1 })[0];
+
+// The broken history reads a value after it was overwritten.
+const STALE = [
+  ["write", 1],
+  ["write", 2],
+  ["read", 1],
+].flatMap(([f, value]) =>
+  ["invoke", "ok"].map((type) => ({ process: 0, type, f, value: f === "read" && type === "invoke" ? null : value })),
+);
+const linesOf = (entries: readonly object[]): string => entries.map((entry) => JSON.stringify(entry)).join("\n");
+const stale = file("stale.jsonl", linesOf(STALE));
+const operations = (): checkers.Operation[] => checkers.operationsOf(slip(STALE));
+/** An acknowledged append that a later read misses. Only a strict model forbids that. */
+const lostAppend = (): checkers.Operation[] =>
+  checkers.operationsOf(
+    slip(
+      [[["append", "x", 1]], [["r", "x", []]], [["r", "x", [1]]]].flatMap((value, process) =>
+        ["invoke", "ok"].map((type) => ({ process, type, f: "txn", value })),
+      ),
+    ),
+  );
+
+// The broken library never syncs.
+const store: crash.CrashTestOptions<string> = {
+  async workload({ folder: home, saved }) {
+    await writeFile(join(home, "a"), "one");
+    saved("one");
+  },
+  check: ({ folder: home }) => readFile(join(home, "a"), "utf8").catch(() => ""),
+};
+const storeFile = (name: string, { wait = "await", more = "" } = {}): string =>
+  file(
+    name,
+    `import { readFile, writeFile } from "node:fs/promises";
+     export default { ${more}
+       async workload({ folder, saved }) { ${wait} writeFile(folder + "/a", "one"); saved("one"); },
+       check: ({ folder }) => readFile(folder + "/a", "utf8").catch(() => "") };`,
+  );
+
+// So does the broken server.
+const server = (): node.SimulateOptions => ({
+  nodes: { db: { ...script(REGISTER), env: { CARELESS: "1" } } },
+  seeds: 5,
+  tries: 0,
+});
+const ask = async (path: string, method = "GET"): Promise<string> =>
+  (await fetch(`http://db/${path}`, { method, headers: { connection: "close" } })).text();
+async function survivesPowerLoss(sim: node.Sim, victim = "db"): Promise<void> {
+  await ask("7", "PUT");
+  sim.powerLoss(victim);
+  await sim.restart(victim);
+  if ((await ask("")) !== "7") throw new Error("the write is lost");
+}
+
+/** Resolves if the subject has passed, and otherwise throws what was said. */
+type Attempt = (context: TestContext) => unknown;
+
+const command =
+  (...lines: readonly string[]): Attempt =>
+  async () => {
+    // All but the last only prepare files.
+    for (const line of lines.slice(0, -1)) await answer(line);
+    const { code, out, err } = await answer(lines.at(-1) ?? "");
+    if (code !== 0) throw new Error(`exit code ${code}\n${out}${err}`);
+  };
+
+function demand(result: { readonly verdict: string }, good: string): void {
+  if (result.verdict !== good) throw new Error(JSON.stringify(result));
+}
+
+/** Ends the test, as far as the function can tell, right after the call. */
+const unawaited =
+  (call: () => Promise<unknown>): Attempt =>
+  async (context) => {
+    const registered = vi.spyOn(context, "onTestFinished").mockImplementation(() => undefined);
+    const running = call().catch(() => undefined);
+    // fast-check begins its first run a few microtasks later, and a real test ends later still.
+    for (let turn = 0; turn < 10; turn++) await Promise.resolve();
+    const hooks = registered.mock.calls.map(([hook]) => hook);
+    registered.mockRestore();
+    const ended = Promise.all(hooks.map(async (hook) => hook(context)));
+    await Promise.allSettled([ended, running]);
+    await ended;
+  };
+
+const property = (plans: fc.Arbitrary<testing.Plan>): Promise<void> =>
+  fc.assert(
+    fc.asyncProperty(plans, async (plan) => (await testing.runPlan(plan)).verdict === "holds"),
+    { seed: 1, endOnFailure: true },
+  );
+
+const AS_INTENDED = "no slip";
+const run = `run ${killing} --topology ${broken}`;
+const replay = `replay ${killing} --topology ${broken} --seed 1`;
+const shards = (words: string, name: string): string[] =>
+  [1, 2].map((shard) => `${words} --seeds 2 --workers 1 --shard ${shard}/2 --blob ${at(`${name}${shard}`)}`);
+const STILL_RUNNING = /still running; put 'await'/;
+
+const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, said: RegExp])[]>> = {
+  run: [
+    [AS_INTENDED, command(`${run} ${ONE}`), LOSS],
+    ["a misspelt option", command(`run ${killing} --topolgy ${broken}`), /did you mean '--topology'/],
+    [
+      "a misspelt field of the design",
+      command(`run ${killing} --topology ${file("typo.mjs", designWith("faultmodel: {}"))}`),
+      /did you mean 'faultModel'/,
+    ],
+    [
+      "a repeated key of the suite",
+      command(
+        `run --suite ${file("twice.json", `{ "scenarios": ["./kills.mjs"], "topologies": ["./broken.mjs"], "topologies": ["single"] }`)}`,
+      ),
+      /'topologies' is given already/,
+    ],
+    [
+      "no --topology for a scenario that names its design",
+      command(`run ${moduleOf("own.mjs", { ...kills(), expectations: ["./broken.mjs"] })} ${ONE}`),
+      LOSS,
+    ],
+    [
+      "another spelling of a saved case's design",
+      command(
+        `${run} ${ONE} --cases ${at("cases")}`,
+        `run ${at("calm/kills.mjs")} --topology ${relative(".", at("link.mjs"))} ${ONE} --cases ${at("cases")}`,
+      ),
+      /exit code 1[^]*cases.kills-broken-1\.json/,
+    ],
+    [
+      "a plan that comes later",
+      command(`run ${file("later.mjs", "export default { plan: async () => ({}) };")} --topology ${broken}`),
+      /must not be a promise/,
+    ],
+    ["a fault that cannot strike", command(`run ${missing} --topology ${broken} ${ONE}`), /no kill fault struck/],
+  ],
+  replay: [
+    [AS_INTENDED, command(replay), LOSS],
+    ["a misspelt option", command(replay.replace("--topology", "--toplogy")), /did you mean '--topology'/],
+    ["another spelling of the path", command(replay.replace(broken, relative(".", broken))), LOSS],
+    ["a fault that cannot strike", command(replay.replace(killing, missing)), /no kill fault struck/],
+    [
+      "a fault beyond the fault model",
+      command(
+        `replay ${moduleOf("beyond.mjs", { plan: { ...kills().plan, unbounded: true } })} --topology ${file("modest.mjs", designWith("faultModel: { within: new Map() }"))} --seed 1`,
+      ),
+      /exit code 2[^]*excused/,
+    ],
+  ],
+  merge: [
+    [AS_INTENDED, command(...shards(run, "a"), `merge ${at("a1")} ${at("a2")}`), LOSS],
+    [
+      "one shard under two spellings",
+      command(shards(run, "b")[0], `merge ${at("b1")} ${relative(".", at("b1"))}`),
+      /shard/,
+    ],
+    [
+      "a fault that cannot strike",
+      command(...shards(run.replace(killing, missing), "c"), `merge ${at("c1")} ${at("c2")}`),
+      /no kill fault struck/,
+    ],
+  ],
+  diff: [
+    [
+      AS_INTENDED,
+      command(
+        `run ${at("calm/kills.mjs")} --topology ${broken} ${ONE} --reporter json=${at("old.json")}`,
+        `${run} ${ONE} --reporter json=${at("new.json")}`,
+        `diff ${at("old.json")} ${at("new.json")}`,
+      ),
+      /exit code 1/,
+    ],
+    ["a misspelt option", command("diff old.json new.json --al"), /did you mean '--all'/],
+  ],
+  compare: [
+    [
+      AS_INTENDED,
+      async () => {
+        // It advises, so its exit code is 0 in any case.
+        const { out } = await answer(`compare --system ${file("fast.json5", `{ needs: { writeP99: "1us" } }`)}`);
+        if (out.includes("No design meets")) throw new Error(out);
+      },
+      /No design meets all needs/,
+    ],
+    [
+      "a misspelt key",
+      command(`compare --system ${file("typo.json5", `{ needs: { writeP9: "1us" } }`)}`),
+      /did you mean 'writeP99'/,
+    ],
+    [
+      "a repeated key",
+      command(`compare --system ${file("twice.json5", `{ needs: { writeP99: "1us" }, needs: {} }`)}`),
+      /'needs' is given already/,
+    ],
+  ],
+  check: [
+    [AS_INTENDED, command(`check ${stale} --model register`), /exit code 1/],
+    ["a misspelt option", command(`check ${stale} --modle register`), /did you mean '--model'/],
+    [
+      "a misspelt path beside a sound history",
+      command(`check ${file("sound.jsonl", linesOf(STALE.slice(0, 4)))} ${stale}l --model register`),
+      /stale\.jsonll/,
+    ],
+    [
+      "operations that nobody waited for",
+      command(
+        `check ${file("open.jsonl", linesOf(STALE.filter(({ type }) => type === "invoke").map((entry, process) => ({ ...entry, process }))))} --model register`,
+      ),
+      /exit code 2\n/,
+    ],
+  ],
+  crash: [
+    [AS_INTENDED, command(`crash ${storeFile("store.mjs")}`), /after a power loss/],
+    [
+      "a misspelt option",
+      command(`crash ${storeFile("store-typo.mjs", { more: `promis: "durable",` })}`),
+      /did you mean 'promise'/,
+    ],
+    ["a missing await", command(`crash ${storeFile("store-hasty.mjs", { wait: "" })}`), /exit code [12]/],
+  ],
+  assertHolds: [
+    [AS_INTENDED, () => testing.assertHolds(kills(), { design, ...SMALL }), LOSS],
+    ["a misspelt option", () => testing.assertHolds(kills(), slip({ topolgy: design })), /did you mean 'topology'/],
+    [
+      "the design under its own name",
+      () => testing.assertHolds(kills(), slip({ chain: design })),
+      /did you mean 'design'/,
+    ],
+    ["a design that is undefined", () => testing.assertHolds(kills(), slip({ topology: undefined })), /is undefined/],
+    ["the design as the options", () => testing.assertHolds(kills(), slip(design)), /write \{ design \}/],
+    ["the design in the scenario", () => testing.assertHolds(slip({ ...kills(), design })), /no field 'design'/],
+    [
+      "the whole module as the scenario",
+      () => testing.assertHolds(slip({ default: kills() }), { design }),
+      /whole module/,
+    ],
+    [
+      "a misspelt option of a workload",
+      () =>
+        testing.assertHolds(
+          {
+            plan: (random) => ({
+              clients: [
+                scenarios.reader("r", random("r"), slip({ keys: 1, steps: 1, pause: [0, 1], readfrom: "primary" })),
+              ],
+            }),
+          },
+          { design },
+        ),
+      /did you mean 'readFrom'/,
+    ],
+    [
+      "another spelling of the path",
+      () => testing.assertHolds(kills(), { design: relative(".", broken), ...SMALL }),
+      LOSS,
+    ],
+    ["a missing await", unawaited(() => testing.assertHolds(kills(), { design, ...SMALL })), STILL_RUNNING],
+    [
+      "a fault that cannot strike",
+      () => testing.assertHolds(kills({ on: "coordinator" }), { design, ...SMALL }),
+      /no kill fault struck/,
+    ],
+  ],
+  runPlan: [
+    [AS_INTENDED, async () => demand(await testing.runPlan(planOf(kills())), "holds"), LOSS],
+    [
+      "a misspelt option",
+      () => testing.runPlan({ ...planOf(kills()), topology: "single" }, slip({ desing: design })),
+      /did you mean 'design'/,
+    ],
+    [
+      "a misspelt field of the plan",
+      () => testing.runPlan(slip({ ...planOf({}), fault: [] })),
+      /did you mean 'faults'/,
+    ],
+    [
+      "a missing await",
+      async () => {
+        const result = testing.runPlan(planOf(kills()));
+        await result;
+        if (Reflect.get(result, "verdict") === "violated") throw new Error("violated");
+      },
+      /await it before you read 'verdict'/,
+    ],
+    [
+      "a fault that cannot strike",
+      async () => demand(await testing.runPlan({ ...planOf(kills({ on: "coordinator" })) }), "holds"),
+      /no kill fault struck/,
+    ],
+  ],
+  planArbitrary: [
+    [AS_INTENDED, () => property(testing.planArbitrary(kills(), design, { cases: SMALL.cases })), LOSS],
+    ["a misspelt option", () => testing.planArbitrary(kills(), design, slip({ case: "x" })), /did you mean 'cases'/],
+    [
+      "a missing await",
+      unawaited(() => property(testing.planArbitrary(kills(), design, { cases: SMALL.cases }))),
+      STILL_RUNNING,
+    ],
+    [
+      "a fault that cannot strike",
+      () => property(testing.planArbitrary(kills({ on: "coordinator" }), design)),
+      /Property failed/,
+    ],
+  ],
+  judge: [
+    [
+      AS_INTENDED,
+      () => demand(checkers.judge(slip(checkers.models.get("register")), operations()), "valid"),
+      /invalid/,
+    ],
+    [
+      "a misspelt option",
+      () => checkers.judge(slip(checkers.models.get("register")), operations(), slip({ int: 1 })),
+      /did you mean 'init'/,
+    ],
+    [
+      "a history that comes later",
+      () => demand(checkers.judge(slip(checkers.models.get("register")), slip(Promise.resolve(operations()))), "valid"),
+      /./,
+    ],
+  ],
+  checkLinearizable: [
+    [AS_INTENDED, () => demand(checkers.checkLinearizable(operations(), "register"), "valid"), /invalid/],
+    [
+      "a misspelt option",
+      () => checkers.checkLinearizable(operations(), "register", slip({ int: 1 })),
+      /did you mean 'init'/,
+    ],
+    [
+      "a history that comes later",
+      () => demand(checkers.checkLinearizable(slip(Promise.resolve(operations())), "register"), "valid"),
+      /./,
+    ],
+  ],
+  checkListAppend: [
+    [AS_INTENDED, () => demand(checkers.checkListAppend(lostAppend()), "valid"), /invalid/],
+    [
+      "a misspelt option",
+      () => checkers.checkListAppend(lostAppend(), slip({ modle: "serializable" })),
+      /did you mean 'model'/,
+    ],
+    [
+      "a history that comes later",
+      () => demand(checkers.checkListAppend(slip(Promise.resolve(lostAppend()))), "valid"),
+      /./,
+    ],
+  ],
+  crashTest: [
+    [AS_INTENDED, () => crash.crashTest(store), /after a power loss/],
+    ["a misspelt option", () => crash.crashTest(slip({ ...store, filesystem: "posix" })), /did you mean 'fileSystem'/],
+    ["a missing await", unawaited(() => crash.crashTest(store)), STILL_RUNNING],
+    [
+      "a missing await in the workload",
+      () => crash.crashTest({ ...store, workload: (context) => void store.workload(context) }),
+      /saved|wait/,
+    ],
+    [
+      "a workload that no crash can strike",
+      () => crash.crashTest({ workload: ({ saved }) => saved("one"), check: () => "one" }),
+      /./,
+    ],
+  ],
+  simulate: [
+    [AS_INTENDED, () => node.simulate(server(), (sim) => survivesPowerLoss(sim)), /the write is lost/],
+    [
+      "a misspelt option",
+      () => node.simulate(slip({ ...server(), filesystem: "posix" }), () => undefined),
+      /did you mean 'fileSystem'/,
+    ],
+    [
+      "a missing await",
+      (context) => {
+        const options = server();
+        return unawaited(() => node.simulate(options, (sim) => survivesPowerLoss(sim)))(context);
+      },
+      STILL_RUNNING,
+    ],
+    ["a missing await in the test", () => node.simulate(server(), (sim) => void survivesPowerLoss(sim)), /the test has ended, but/],
+    [
+      "faults that nobody waits for",
+      () => node.simulate(server(), (sim) => void sim.randomFaults({ duration: 1_000 })),
+      /await sim\.randomFaults/,
+    ],
+    ["a fault that cannot strike", () => node.simulate(server(), (sim) => survivesPowerLoss(sim, "bd")), /bd/],
+  ],
+};
+
+beforeAll(async () => {
+  copyFileSync(join(import.meta.dirname, "cli/fixtures/volatile-design.mjs"), at("volatile.mjs"));
+  symlinkSync(broken, at("link.mjs"));
+  mkdirSync(at("calm"));
+  // It has the name of the scenario that fails, and no faults: only a saved case can fail with it.
+  moduleOf("calm/kills.mjs", {});
+  await bundled();
+});
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe.each(Object.entries(WAYS))("%s does not pass a broken subject", (way, attempts) => {
+  for (const [name, attempt, said] of attempts) {
+    // Only the checkers need neither a thread nor a simulation.
+    test(`with ${name}`, { tags: way in checkers ? [] : ["slow"] }, async (context) => {
+      await expect((async () => attempt(context))()).rejects.toThrow(said);
+    });
+  }
+});
+
+/** Commands whose exit code 0 says that they have done their work, and not that a user's subject is sound. */
+const OTHER_COMMANDS = [
+  "start",
+  "init",
+  "why",
+  "report",
+  "ui",
+  "list",
+  "cause",
+  "shrink",
+  "bugs",
+  "completion",
+  "claims",
+];
+
+/** Functions that read or draw what others judge. */
+const OTHER_FUNCTIONS = [
+  ..."HistoryReader parseHistory operationsOf".split(" "),
+  ..."drawFaults traceScenario parseOperationTrace traceClients keyChooser reader writer".split(" "),
+  ..."bank compareAndSet counter listAppend register scan set ycsb".split(" ").map((name) => `${name}Clients`),
+];
+
+/** Modules that are the subject, or only put a verdict into words. */
+const OTHER_MODULES = ["abstract-level", "engine", "messages", "topologies", "package.json"];
+
+describe("the list of ways is complete:", () => {
+  const modules = { checkers, crash, node, scenarios, test: testing };
+  const isListed = (name: string): boolean => WAYS[name]?.some(([first]) => first === AS_INTENDED) === true;
+
+  test("it knows every command", () => {
+    expect([...commands.keys()].filter((name) => !isListed(name)).sort()).toEqual([...OTHER_COMMANDS].sort());
+  });
+
+  test("it knows every module of the package", () => {
+    const exported = Object.keys(manifest.exports).map((path) => path.slice("./".length));
+    expect(exported.sort()).toEqual([...Object.keys(modules), ...OTHER_MODULES].sort());
+  });
+
+  test("it knows every function of those modules", () => {
+    const names = Object.values(modules).flatMap((module) =>
+      Object.entries<unknown>({ ...module }).flatMap(([name, value]) =>
+        typeof value === "function" && !(value.prototype instanceof Error) ? [name] : [],
+      ),
+    );
+    expect(names.filter((name) => !isListed(name)).sort()).toEqual([...OTHER_FUNCTIONS].sort());
+  });
+});
