@@ -18,7 +18,7 @@ type Outcome = readonly [result: (typeof RESULTS)[number], reason?: string];
 const ONE = "--one";
 
 /** In real milliseconds. */
-const TIMEOUT = 60_000;
+const TIMEOUT = 30_000;
 
 /** Node's test/common takes its temporary folder from there, and then neither checks flags nor globals. */
 const ENV = { NODE_TEST_DIR: "/data", NODE_SKIP_FLAG_CHECK: "1", NODE_TEST_KNOWN_GLOBALS: "0" };
@@ -26,10 +26,13 @@ const ENV = { NODE_TEST_DIR: "/data", NODE_SKIP_FLAG_CHECK: "1", NODE_TEST_KNOWN
 async function runHere(file: string): Promise<Outcome> {
   let output: string[] = [];
   try {
-    await simulate({ seed: 1, tries: 0, nodes: { a: { file, env: ENV } } }, async (sim) => {
-      await sim.exited("a");
-      output = sim.output("a");
-    });
+    await simulate(
+      { seed: 1, tries: 0, timeLimit: 120_000, nodes: { a: { file, env: ENV, cwd: join(file, "../../..") } } },
+      async (sim) => {
+        await sim.exited("a");
+        output = sim.output("a");
+      },
+    );
     return [output.some((line) => line.startsWith("1..0 # Skipped")) ? "is skipped" : "passes"];
   } catch (error) {
     const { message, cause } = error as Error & { readonly cause?: Error };

@@ -59,8 +59,10 @@ export class SimulatedFileHandle extends EventEmitter {
   }
 
   async read(...range: [unknown, unknown?, unknown?, unknown?]): Promise<{ bytesRead: unknown; buffer: unknown }> {
-    const { bytes, position, given } = transferOf(...range);
-    return { bytesRead: await this.perform("read", this.fd, bytes, 0, bytes.length, position), buffer: given };
+    const [first, ...rest] = range;
+    // The buffer may also be among the options, or be left to Node.
+    const args = ArrayBuffer.isView(first) ? [first, ...rest] : [transferOf(first).given, first];
+    return { bytesRead: await this.perform("read", this.fd, ...args), buffer: args[0] };
   }
 
   readableWebStream(): unknown {

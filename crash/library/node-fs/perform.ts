@@ -70,7 +70,8 @@ export async function performPromised(call: Call): Promise<unknown> {
   const result = await perform(call);
   if (name === "mkdtempDisposable") return disposable(result, "asyncDispose", () => perform(removalOf(call, result)));
   if (name !== "open") return result;
-  return new SimulatedFileHandle(result as number, (own, ...args) => {
+  return new SimulatedFileHandle(result as number, async (own, ...args) => {
+    simulatedProcess.machine?.checkArguments(own, "promise", args);
     // Node's streams call without the library on the stack: then the line that opened the file tells most.
     return performPromised({
       ...call,

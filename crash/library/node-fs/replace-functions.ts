@@ -1,5 +1,6 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
+import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { msg } from "../../../checkers/translatable.ts";
 import { nodeError, systemError } from "../disk/system-error.ts";
@@ -71,8 +72,12 @@ function route(name: string, original: AnyFunction, style: Style): AnyFunction {
   const isMissing = !(name in OPERATIONS) || (name === "watch" && style === "promise");
   return function (...given) {
     if (isMissing) refuseMissing(name, given);
+    const check = (): void => callingProcess()?.machine?.checkArguments(name, style, given);
+    // Functions with callbacks throw these errors too.
+    if (style !== "promise") check();
     let call: Call | undefined;
     try {
+      if (style === "promise") check();
       call = isMissing ? undefined : callOf(name, style, given);
     } catch (error) {
       if (style === "promise") return Promise.reject(error);
@@ -120,7 +125,8 @@ function realCallOf(name: string, style: Style, [target, ...rest]: readonly unkn
   }
   if (/^\/dev\/u?random$/.test(path)) simulatedProcess.machine.refuse(`read ${path}`);
   // Node would look for a relative path in the real working directory.
-  const args = [path === "" ? target : path, ...rest];
+  // The real disk also lacks the folder that a path such as "/data/.." leads through.
+  const args = [path === "" ? target : simulatedProcess.machine.owns(path) ? resolve(path) : path, ...rest];
   return { simulatedProcess, name, style, args, callers: UNKNOWN_CALLERS, isReal: true };
 }
 

@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers";
 import { formatMessage, type Translatable } from "../../../checkers/translatable.ts";
 import type { SimulatedDisk } from "../disk/simulated-disk.ts";
 import { UNKNOWN_CALLERS, type Callers } from "./call-site.ts";
+import type { Style } from "./sequence.ts";
 
 /** Something that a program did beyond the reach of the simulation. */
 export interface Escape {
@@ -16,6 +17,8 @@ export interface Escape {
 export interface ProcessMachine {
   /** Whether an absolute path lies on the machine's disk. */
   owns(path: string): boolean;
+  /** Throws what Node's function of this name, without "Sync", throws for invalid arguments. */
+  checkArguments(name: string, style: Style, args: readonly unknown[]): void;
   /** Resolves when the disk has had time for a call. */
   nextTurn(): Promise<void>;
   /**

@@ -3,9 +3,10 @@
  * own.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { compileFunction } from "node:vm";
 import { nodeBinding } from "../patches/patches.ts";
+import { REQUIRE_ALIVE, withGuardedCatches } from "./catch-guard.ts";
 import { withOwnImport, IMPORT } from "./dynamic-import.ts";
 import { HELPER, transformModule, type ModuleShape } from "./es-transform.ts";
 import { oncePerFile } from "./file-cache.ts";
@@ -16,7 +17,8 @@ import { toolkit } from "./toolkit.ts";
 /** Node's own `fetch`. The built-in copy has one pool of connections and one timer, so each process loads it anew. */
 export const UNDICI = "node:internal/deps/undici/undici";
 
-const GLOBALS = ["global", "globalThis"];
+/** The outer names of every file. */
+const GLOBALS = ["global", "globalThis", REQUIRE_ALIVE];
 const COMMON_JS = ["exports", "require", "module", "__filename", "__dirname"];
 
 /** What V8 says if it compiles an ES module as CommonJS. */
@@ -26,13 +28,14 @@ const MODULE_SYNTAX = /import statement outside|token 'export'|'import\.meta' ou
 type Wrapper = (...outer: unknown[]) => (...args: unknown[]) => unknown;
 
 export type Compiled =
-  /** Outer names: the global object twice, and `import()`. */
+  /** Its further outer name is `import()`. */
   | { readonly format: "commonjs"; readonly wrapper: Wrapper }
-  /** Outer names: the global object twice, and for TypeScript that may be meant as CommonJS, its three usual names. */
+  /** TypeScript that may be meant as CommonJS also gets its three usual names. */
   | { readonly format: "module"; readonly wrapper: Wrapper; readonly shape: ModuleShape };
 
 /** The field `type` of the package that a folder belongs to. */
 const packageType: (folder: string) => unknown = oncePerFile((folder) => {
+  if (basename(folder) === "node_modules") return undefined;
   const manifest = join(folder, "package.json");
   if (existsSync(manifest)) return (JSON.parse(read(manifest)) as { readonly type?: unknown }).type;
   return folder === dirname(folder) ? undefined : packageType(dirname(folder));
@@ -51,7 +54,8 @@ export const compiled: (file: string) => Compiled = oncePerFile((file) => {
   try {
     return commonJs(file, source);
   } catch (error) {
-    if (!(error instanceof SyntaxError) || !MODULE_SYNTAX.test(error.message) || file.endsWith(".cjs")) throw error;
+    const isDeclared = !isTyped && (file.endsWith(".cjs") || packageType(dirname(file)) === "commonjs");
+    if (!(error instanceof SyntaxError) || !MODULE_SYNTAX.test(error.message) || isDeclared) throw error;
     return esModule(file, source, isTyped ? ["require", "__filename", "__dirname"] : []);
   }
 });
@@ -72,12 +76,16 @@ function commonJs(file: string, source: string): Compiled {
   const compile = (text: string): Wrapper =>
     wrap(file, `return (function (${COMMON_JS.join(", ")}) {${text}\n})`, [IMPORT]);
   const wrapper = compile(source);
-  const changed = withOwnImport(source, compile);
+  const changed = withOwnImport(file === UNDICI ? source : withGuardedCatches(file, source), compile);
   return { format: "commonjs", wrapper: changed === source ? wrapper : compile(changed) };
 }
 
 function esModule(file: string, source: string, outer: readonly string[]): Compiled {
-  const { program, errors } = toolkit().parse(file, source, { lang: "js", sourceType: "module" });
+  const { program, errors } = toolkit().parse(file, source, {
+    lang: "js",
+    sourceType: "module",
+    showSemanticErrors: true,
+  });
   const [error] = errors;
   if (error !== undefined) {
     const line = source.slice(0, error.labels[0]?.start ?? 0).split("\n").length;
@@ -85,7 +93,7 @@ function esModule(file: string, source: string, outer: readonly string[]): Compi
   }
   const { body, shape } = transformModule(source, program);
   const code = `"use strict"; return (${shape.isAsync ? "async " : ""}function* (${HELPER}) {${body}\n})`;
-  return { format: "module", wrapper: wrap(file, code, outer), shape };
+  return { format: "module", wrapper: wrap(file, withGuardedCatches(file, code), outer), shape };
 }
 
 function wrap(filename: string, code: string, outer: readonly string[]): Wrapper {

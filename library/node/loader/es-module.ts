@@ -1,79 +1,82 @@
 import type { Imported, ModuleShape } from "./es-transform.ts";
+import { ForeignModule } from "./foreign-module.ts";
+import { AMBIGUOUS, Importable, type Getter } from "./importable.ts";
 
-type Receiver = (value: unknown) => void;
+export type AnyModule = EsModule | ForeignModule;
 
-/** A module of any format, as an `import` sees it. */
-export interface Importable {
-  readonly namespace: object;
-  /** The exported names that are known by now. */
-  names(seen: Set<Importable>): string[];
-  /**
-   * Passes on an export as soon as it has a value, and whenever that changes. @returns false if there is no such export
-   */
-  watch(name: string, receive: Receiver, seen: Set<Importable>): boolean;
-  /** Connects it and all that it imports, without running anything. */
-  link(): void;
-  /** Runs it after all that it imports, once. @returns a promise if any of them waits at its top level */
-  evaluate(): Promise<void> | undefined;
+/** What the variable of an imported name holds. */
+class Binding {
+  #get: Getter = () => undefined;
+
+  /** Returns the value of a variable. An inner variable may hide the imported one, and then holds its value itself. */
+  static readonly read = (held: unknown): unknown =>
+    typeof held === "object" && held !== null && #get in held ? held.#get() : held;
+
+  connect(get: Getter): void {
+    this.#get = get;
+  }
 }
 
 /** What the code of es-transform.ts calls. */
 export interface ModuleHelper {
   readonly meta: object;
-  import(specifier: unknown): Promise<object>;
-  bind(getters: readonly [string, () => unknown][], setters: readonly [string, Receiver][]): void;
-  declared(...variables: string[]): void;
-  assigned<T>(value: T, ...variables: string[]): T;
+  readonly read: typeof Binding.read;
+  import(specifier: unknown, options?: unknown): Promise<object>;
+  binding(variable: string): Binding;
+  export(getters: readonly [variable: string, get: Getter][]): void;
 }
 
 export interface ModuleParts extends Pick<ModuleHelper, "meta" | "import"> {
   readonly file: string;
   readonly shape: ModuleShape;
   readonly body: (helper: ModuleHelper) => unknown;
-  /** Returns the module that a specifier means, always the same one. */
-  find(specifier: string): Importable;
+  /** Returns the module that a specifier means. @param type its attribute of that name */
+  find(specifier: string, type: string | undefined): AnyModule;
 }
 
-function emptyNamespace(): Record<string, unknown> {
-  return Object.create(null, { [Symbol.toStringTag]: { value: "Module" } }) as Record<string, unknown>;
+/** The modules that a walk through the imports has entered, and whose cycle it has not left yet. */
+interface Walk {
+  readonly stack: EsModule[];
+  entered: number;
 }
 
-/** An ES module in one process, with live bindings, cycles and top-level await. */
-export class EsModule implements Importable {
+/** The getters of names that `export *` takes from CommonJS which may turn out not to have them. */
+const uncertain = new WeakSet<Getter>();
+
+/** Orders the modules that wait. Only the order within one process matters. */
+let waited = 0;
+
+/** An ES module in one process. It is linked and evaluated as ECMA-262 says in "Cyclic Module Records". */
+export class EsModule extends Importable {
   private readonly parts: ModuleParts;
   private readonly steps: Generator | AsyncGenerator;
-  private getters = new Map<string, () => unknown>();
-  private setters = new Map<string, Receiver>();
+  private readonly bindings = new Map<string, Binding>();
   /** By variable. */
-  private readonly receivers = new Map<string, Receiver[]>();
-  /** The exported variables that can be read by now. */
-  private readonly initialised: Set<string>;
-  private knownNamespace: Record<string, unknown> | undefined;
+  private getters = new Map<string, Getter>();
+  /** By specifier. */
+  private readonly dependencies = new Map<string, AnyModule>();
   private isLinked = false;
-  private outcome: { readonly pending?: Promise<void> | undefined } | { readonly error: unknown } | undefined;
+  /** Its position in the walk that is in it, and the earliest position that it leads back to. */
+  private visit: { readonly walk: Walk; readonly index: number; earliest: number } | undefined;
+  /** The module through which its cycle was entered, once the walk has left that. */
+  private cycleRoot: EsModule | undefined;
+  /** Set while it waits for its own top-level await or for that of others. */
+  private waiting: { readonly order: number; dependencies: number } | undefined;
+  private readonly dependents: EsModule[] = [];
+  private readonly whenEnded: (() => void)[] = [];
+  private failure: { readonly error: unknown } | undefined;
 
   constructor(parts: ModuleParts) {
+    super();
     this.parts = parts;
-    this.initialised = new Set(parts.shape.hoisted);
-    this.steps = parts.body({
+    this.steps = parts.body.call(undefined, {
       meta: parts.meta,
-      import: (specifier) => parts.import(specifier),
-      bind: (getters, setters) => {
-        this.getters = new Map(getters);
-        this.setters = new Map(setters);
-      },
-      declared: (...variables) => this.declared(variables),
-      assigned: (value, ...variables) => {
-        for (const variable of variables) if (this.initialised.has(variable)) this.publish(variable);
-        return value;
-      },
+      read: Binding.read,
+      import: (specifier, options) => parts.import(specifier, options),
+      binding: (variable) => this.bindings.set(variable, new Binding()).get(variable) as Binding,
+      export: (getters) => void (this.getters = new Map(getters)),
     }) as Generator | AsyncGenerator;
     void this.steps.next();
-  }
-
-  get namespace(): object {
-    if (this.knownNamespace === undefined) this.fill((this.knownNamespace = emptyNamespace()));
-    return this.knownNamespace;
   }
 
   names(seen: Set<Importable>): string[] {
@@ -83,138 +86,169 @@ export class EsModule implements Importable {
     return [...this.parts.shape.exports.keys(), ...passedOn];
   }
 
-  watch(name: string, receive: Receiver, seen: Set<Importable>): boolean {
+  resolveExport(name: string, seen: Map<Importable, Set<string>>): Getter | typeof AMBIGUOUS | undefined {
     const origin = this.parts.shape.exports.get(name);
-    if (typeof origin === "object") return this.watchImported(origin, receive);
-    if (origin !== undefined) {
-      const receivers = this.receivers.get(origin) ?? [];
-      this.receivers.set(origin, receivers);
-      receivers.push(receive);
-      if (this.initialised.has(origin)) receive(this.getters.get(origin)?.());
-      return true;
+    if (typeof origin === "string") return this.getters.get(origin);
+    const asked = seen.get(this) ?? new Set();
+    if (asked.has(name)) return undefined;
+    seen.set(this, asked.add(name));
+    if (origin !== undefined) return this.resolveImport(origin, seen);
+    if (name === "default") return undefined;
+    const certain = new Set<Getter | typeof AMBIGUOUS>();
+    const possible: Getter[] = [];
+    for (const star of this.stars()) {
+      const found = star.resolveExport(name, seen);
+      if (found === undefined) continue;
+      if (found !== AMBIGUOUS && (uncertain.has(found) || (star instanceof ForeignModule && !star.isExact)))
+        possible.push(found);
+      else certain.add(found);
     }
-    if (name === "default" || seen.has(this)) return false;
-    seen.add(this);
-    // Ask all: CommonJS knows its names only after it has run.
-    return this.stars().filter((star) => star.watch(name, receive, seen)).length > 0;
+    if (certain.size > 0 || possible.length === 0) return certain.size > 1 ? AMBIGUOUS : [...certain][0];
+    const first: Getter = () => possible.map((get) => get()).find((value) => value !== undefined);
+    uncertain.add(first);
+    return first;
   }
 
+  /** Connects it and all that it imports, without running anything. */
   link(): void {
-    if (this.isLinked) return;
-    const { shape, file } = this.parts;
-    const dependencies = this.dependencies();
-    this.isLinked = true;
-    for (const [variable, imported] of shape.imports) {
-      if (this.watchImported(imported, this.setters.get(variable) as Receiver)) continue;
-      const error = new SyntaxError(
-        `${file}: '${imported.specifier}' does not provide an export named '${imported.name}'`,
-      );
-      this.outcome = { error };
-      throw error;
-    }
-    for (const dependency of dependencies) dependency.link();
-  }
-
-  evaluate(): Promise<void> | undefined {
-    if (this.outcome === undefined) {
-      // In a cycle, the module that comes back here does not wait.
-      this.outcome = {};
-      try {
-        const waits = this.dependencies().flatMap((dependency) => dependency.evaluate() ?? []);
-        this.outcome = { pending: waits.length === 0 ? this.run() : Promise.all(waits).then(() => this.run()) };
-      } catch (error) {
-        this.outcome = { error };
+    const graph = new Set<EsModule>(this.isLinked ? [] : [this]);
+    for (const module of graph) {
+      for (const [specifier, type] of module.parts.shape.requests) {
+        const dependency = module.parts.find(specifier, type);
+        module.dependencies.set(specifier, dependency);
+        if (dependency instanceof EsModule && !dependency.isLinked) graph.add(dependency);
       }
     }
-    if ("error" in this.outcome) throw this.outcome.error;
-    return this.outcome.pending;
+    for (const module of graph) module.connectImports();
+    for (const module of graph) module.isLinked = true;
   }
 
-  private run(): Promise<void> | undefined {
-    if (this.knownNamespace !== undefined) this.fill(this.knownNamespace);
+  /** Whether it, or anything that it imports, has an `await` at its top level. */
+  get mayWait(): boolean {
+    const graph = new Set<EsModule>([this]);
+    for (const { dependencies } of graph) {
+      for (const each of dependencies.values()) if (each instanceof EsModule) graph.add(each);
+    }
+    return [...graph].some(({ parts }) => parts.shape.isAsync);
+  }
+
+  /**
+   * Runs it after all that it imports, once. If it may wait, a microtask must have passed since {@link link}: only then
+   * does an asynchronous generator go on at once.
+   *
+   * @returns a promise if it has not ended yet
+   */
+  evaluate(): Promise<void> | undefined {
+    const walk: Walk = { stack: [], entered: 0 };
+    try {
+      this.enter(walk);
+    } catch (error) {
+      for (const module of walk.stack) Object.assign(module, { failure: { error }, visit: undefined });
+      throw error;
+    }
+    const root = this.cycleRoot ?? this;
+    root.throwIfFailed();
+    if (root.waiting === undefined) return undefined;
+    return new Promise<void>((resolve) => root.whenEnded.push(resolve)).then(() => root.throwIfFailed());
+  }
+
+  private connectImports(): void {
+    const { shape, file } = this.parts;
+    const getterOf = (imported: Imported): Getter => {
+      const found = this.resolveImport(imported, new Map());
+      if (typeof found === "function") return found;
+      const problem =
+        found === AMBIGUOUS ? "contains conflicting star exports for name" : "does not provide an export named";
+      throw new SyntaxError(`The requested module '${imported.specifier}' ${problem} '${imported.name}' (${file})`);
+    };
+    for (const [variable, imported] of shape.imports) this.bindings.get(variable)?.connect(getterOf(imported));
+    for (const origin of shape.exports.values()) if (typeof origin === "object") getterOf(origin);
+  }
+
+  private resolveImport(
+    { specifier, name }: Imported,
+    seen: Map<Importable, Set<string>>,
+  ): ReturnType<Importable["resolveExport"]> {
+    const other = this.dependencies.get(specifier) as AnyModule;
+    return name === undefined ? other.namespace : other.resolveExport(name, seen);
+  }
+
+  private stars(): AnyModule[] {
+    return this.parts.shape.stars.map((specifier) => this.dependencies.get(specifier) as AnyModule);
+  }
+
+  private throwIfFailed(): void {
+    if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  private enter(walk: Walk): void {
+    this.throwIfFailed();
+    if (this.visit !== undefined || this.cycleRoot !== undefined) return;
+    const visit = (this.visit = { walk, index: walk.entered, earliest: walk.entered++ });
+    walk.stack.push(this);
+    let dependencies = 0;
+    for (const dependency of this.dependencies.values()) {
+      if (dependency instanceof ForeignModule) {
+        dependency.evaluate();
+        continue;
+      }
+      dependency.enter(walk);
+      if (dependency.visit?.walk === walk) visit.earliest = Math.min(visit.earliest, dependency.visit.earliest);
+      const awaited = dependency.cycleRoot ?? dependency;
+      awaited.throwIfFailed();
+      if (awaited.waiting === undefined) continue;
+      dependencies++;
+      awaited.dependents.push(this);
+    }
+    if (dependencies > 0 || this.parts.shape.isAsync) this.waiting = { order: waited++, dependencies };
+    if (dependencies === 0) this.run();
+    if (visit.earliest < visit.index) return;
+    for (const member of walk.stack.splice(walk.stack.lastIndexOf(this))) {
+      member.visit = undefined;
+      member.cycleRoot = this;
+    }
+  }
+
+  private run(): void {
     const step = this.steps.next();
-    // Also reaches a `var` inside a block.
-    const ended = (): undefined => void this.declared([...this.getters.keys()]);
-    return step instanceof Promise ? step.then(ended) : ended();
+    if (step instanceof Promise)
+      step.then(
+        () => this.goOn(),
+        (error: unknown) => this.fail(error),
+      );
   }
 
-  private dependencies(): Importable[] {
-    return [...this.parts.shape.specifiers].map((specifier) => this.parts.find(specifier));
-  }
-
-  private stars(): Importable[] {
-    return this.parts.shape.stars.map((specifier) => this.parts.find(specifier));
-  }
-
-  private watchImported({ specifier, name }: Imported, receive: Receiver): boolean {
-    const other = this.parts.find(specifier);
-    if (name !== "*") return other.watch(name, receive, new Set());
-    receive(other.namespace);
-    return true;
-  }
-
-  private fill(namespace: Record<string, unknown>): void {
-    for (const name of this.names(new Set()).sort()) {
-      if (name in namespace) continue;
-      namespace[name] = undefined;
-      this.watch(name, (value) => (namespace[name] = value), new Set());
+  /** Runs the modules that have waited only for this one, in the order in which they began to wait. */
+  private goOn(): void {
+    this.end();
+    for (const module of this.release().sort((a, b) => (a.waiting?.order ?? 0) - (b.waiting?.order ?? 0))) {
+      if (module.failure !== undefined) continue;
+      try {
+        module.run();
+        if (!module.parts.shape.isAsync) module.end();
+      } catch (error) {
+        module.fail(error);
+      }
     }
   }
 
-  private declared(variables: readonly string[]): void {
-    for (const variable of variables) {
-      this.initialised.add(variable);
-      this.publish(variable);
-    }
+  private release(): EsModule[] {
+    return this.dependents.flatMap((module) => {
+      if (module.waiting === undefined || module.cycleRoot?.failure !== undefined) return [];
+      if (--module.waiting.dependencies > 0) return [];
+      return module.parts.shape.isAsync ? [module] : [module, ...module.release()];
+    });
   }
 
-  private publish(variable: string): void {
-    for (const receive of this.receivers.get(variable) ?? []) receive(this.getters.get(variable)?.());
-  }
-}
-
-/**
- * CommonJS, JSON or a module of Node, as an `import` sees it: the default export is the whole, and each property is an
- * export.
- */
-export class ForeignModule implements Importable {
-  readonly namespace = emptyNamespace();
-  private readonly load: () => unknown;
-  private waiting: [name: string, receive: Receiver][] | undefined = [];
-
-  constructor(load: () => unknown) {
-    this.load = load;
+  private fail(error: unknown): void {
+    if (this.failure !== undefined) return;
+    this.failure = { error };
+    this.end();
+    for (const module of this.dependents) module.fail(error);
   }
 
-  names(): string[] {
-    return Object.keys(this.namespace);
-  }
-
-  watch(name: string, receive: Receiver): boolean {
-    if (this.waiting !== undefined) {
-      this.waiting.push([name, receive]);
-      return true;
-    }
-    const whole = Object(this.namespace["default"]) as Record<string, unknown>;
-    if (name === "default") receive(this.namespace[name]);
-    else if (name in whole) receive(whole[name]);
-    return true;
-  }
-
-  link(): void {}
-
-  evaluate(): undefined {
-    const { waiting, namespace } = this;
-    if (waiting === undefined) return;
-    const whole = this.load();
-    const properties = Object(whole) as Record<string, unknown>;
-    namespace["default"] = whole;
-    // Getters, because some properties of Node's modules load more or print warnings.
-    for (const name of Object.keys(properties)) {
-      if (!(name in namespace))
-        Object.defineProperty(namespace, name, { get: () => properties[name], enumerable: true });
-    }
+  private end(): void {
     this.waiting = undefined;
-    for (const [name, receive] of waiting) this.watch(name, receive);
+    for (const resolve of this.whenEnded.splice(0)) resolve();
   }
 }

@@ -1,56 +1,33 @@
 /**
- * Turns an ES module into the body of a generator, and keeps its lines. Up to the `yield`, the body hands out its
- * variables; the rest is the module. Imported names become variables, which es-module.ts sets whenever the exported
- * ones change.
+ * Turns an ES module into the body of a generator, and keeps its lines. Up to the `yield`, the body hands out getters of
+ * its exported variables; the rest is the module. Each use of an imported name calls such a getter.
+ *
+ * rolldown's `moduleRunnerTransform` cannot take the place of this. It is meant for Vite only, and awaits one import after
+ * the other, so that nothing is linked before it runs, and `require()` could not load an ES module.
  */
+import { Edits, forEachChild, type Syntax } from "./syntax.ts";
 
 /** The parameter through which the body reaches its module; see `ModuleHelper`. */
 export const HELPER = "$fl";
 const DEFAULT = "$fl_default";
 
-/** An export of another module. The name "*" stands for its namespace. */
+/** An export of another module, or without a name, its namespace. */
 export interface Imported {
   readonly specifier: string;
-  readonly name: string;
+  readonly name: string | undefined;
 }
 
 /** What a module imports and exports. */
 export interface ModuleShape {
-  /** The modules that it names, in order. */
-  readonly specifiers: Set<string>;
+  /** The modules that it names, in order, each with its attribute `type`. */
+  readonly requests: Map<string, string | undefined>;
   /** By the name of the variable. */
   readonly imports: Map<string, Imported>;
   /** For each exported name, its variable or where it comes from. */
   readonly exports: Map<string, string | Imported>;
   /** The modules of `export * from`. */
   readonly stars: string[];
-  /** Declared functions, which have their value before the module runs. */
-  readonly hoisted: Set<string>;
   isAsync: boolean;
-}
-
-/** A node of an ESTree, with the fields that matter here. */
-interface Syntax {
-  readonly type: string;
-  readonly start: number;
-  readonly end: number;
-  readonly name?: string;
-  readonly kind?: string;
-  readonly await?: boolean;
-  readonly value?: unknown;
-  readonly id?: Syntax | null;
-  readonly source?: Syntax | null;
-  readonly declaration?: Syntax | null;
-  readonly declarations?: readonly Syntax[];
-  readonly specifiers?: readonly Syntax[];
-  readonly local?: Syntax;
-  readonly imported?: Syntax;
-  readonly exported?: Syntax | null;
-  readonly meta?: Syntax;
-  readonly left?: Syntax;
-  readonly argument?: Syntax;
-  readonly properties?: readonly Syntax[];
-  readonly elements?: readonly (Syntax | null)[];
 }
 
 export function transformModule(
@@ -60,43 +37,45 @@ export function transformModule(
   const statements = program.body as readonly Syntax[];
   const shape = shapeOf(statements);
   const exported = new Set([...shape.exports.values()].filter((origin) => typeof origin === "string"));
-  const rewriter = new Rewriter(source, exported);
+  const rewriter = new Rewriter(source, shape.imports);
   for (const statement of statements) rewriter.statement(statement);
   shape.isAsync = rewriter.awaits;
-  const imported = [...shape.imports.keys()];
+  const imports = [...shape.imports.keys()].map(
+    (name) => `const ${name} = ${HELPER}.binding("${name}"), ${readerOf(name)} = ${HELPER}.read;`,
+  );
   const getters = [...exported].map((name) => `["${name}", () => ${name}]`);
-  const setters = imported.map((name) => `["${name}", ($fl_value) => { ${name} = $fl_value; }]`);
-  const variables = imported.length === 0 ? "" : `let ${imported.join(", ")};`;
-  return {
-    body: `${variables}${HELPER}.bind([${getters.join()}], [${setters.join()}]); yield;${rewriter.result()}`,
-    shape,
-  };
+  const head = `${imports.join("")}${rewriter.naming}${HELPER}.export([${getters.join()}]); yield;`;
+  return { body: head + rewriter.edits.result(), shape };
+}
+
+/** Each imported name has a function of its own, so that a message such as "… is not a function" still shows it. */
+function readerOf(variable: string): string {
+  return variable + HELPER;
 }
 
 function shapeOf(statements: readonly Syntax[]): ModuleShape {
   const shape: ModuleShape = {
-    specifiers: new Set(),
+    requests: new Map(),
     imports: new Map(),
     exports: new Map(),
     stars: [],
-    hoisted: new Set(),
     isAsync: false,
   };
   const { imports, exports } = shape;
   for (const statement of statements) {
-    const { type, source, declaration, specifiers = [], exported } = statement;
+    const { type, source, declaration, specifiers = [], exported, attributes = [] } = statement;
     const specifier = source ? nameOf(source) : undefined;
-    const from = (name: string): Imported => ({ specifier: specifier ?? "", name });
-    if (specifier !== undefined) shape.specifiers.add(specifier);
+    const from = (name?: string): Imported => ({ specifier: specifier ?? "", name });
+    const format = attributes.find(({ key }) => nameOf(key) === "type")?.value as Syntax | undefined;
+    if (specifier !== undefined) shape.requests.set(specifier, format && nameOf(format));
     const declared = declaration ?? statement;
-    if (declared.type === "FunctionDeclaration" && declared.id) shape.hoisted.add(nameOf(declared.id));
     if (type === "ImportDeclaration") {
       for (const { type: how, local, imported } of specifiers) {
-        const whole = how === "ImportDefaultSpecifier" ? "default" : "*";
+        const whole = how === "ImportDefaultSpecifier" ? "default" : undefined;
         imports.set(nameOf(local), from(imported ? nameOf(imported) : whole));
       }
     } else if (type === "ExportAllDeclaration") {
-      if (exported) exports.set(nameOf(exported), from("*"));
+      if (exported) exports.set(nameOf(exported), from());
       else shape.stars.push(specifier ?? "");
     } else if (type === "ExportDefaultDeclaration") {
       exports.set("default", declaredBy(declared)[0] ?? DEFAULT);
@@ -139,68 +118,85 @@ function targetsOf(pattern: Syntax | null | undefined): string[] {
   }
 }
 
-/** Copies the source with its changes, which must come in order. */
+/** The fields of a node in which an identifier is a label, or is declared or assigned to. */
+const NOT_READ = /^(id|params?|label|meta)$/;
+const ASSIGNS = /^(Assignment(Expression|Pattern)|For(In|Of)Statement)$/;
+
+/** Whether an identifier in a field of a node stands for the value of a variable. */
+function isRead(parent: Syntax, field: string, isInPattern: boolean): boolean {
+  const { type } = parent;
+  if (field === "key" || field === "property") return parent.computed === true;
+  if (field === "left") return !ASSIGNS.test(type);
+  if (type === "Property") return !isInPattern;
+  return !NOT_READ.test(field) && type !== "ArrayPattern" && type !== "RestElement" && type !== "UpdateExpression";
+}
+
 class Rewriter {
+  readonly edits: Edits;
   /** Whether the module waits at its top level. */
   awaits = false;
+  /** The statement that gives an anonymous default function its name. */
+  naming = "";
   private readonly source: string;
-  private readonly exported: ReadonlySet<string>;
-  private readonly edits: { readonly start: number; readonly end: number; readonly text: string }[] = [];
+  private readonly imports: ReadonlyMap<string, unknown>;
 
-  constructor(source: string, exported: ReadonlySet<string>) {
+  constructor(source: string, imports: ReadonlyMap<string, unknown>) {
     this.source = source;
-    this.exported = exported;
+    this.edits = new Edits(source);
+    this.imports = imports;
   }
 
   statement(statement: Syntax): void {
+    const { edits } = this;
     const { type, start, end, declaration } = statement;
-    if (/^(Import|Export)/.test(type) && !declaration) {
-      this.replace(start, end, ";");
+    if (!declaration) {
+      if (/^(Import|Export)/.test(type)) edits.replace(start, end, ";");
+      else this.visit(statement, true);
       return;
     }
-    const inner = declaration ?? statement;
-    const isValue = type === "ExportDefaultDeclaration" && declaredBy(inner).length === 0;
+    const isAnonymous = type === "ExportDefaultDeclaration" && declaredBy(declaration).length === 0;
+    const isValue = isAnonymous && declaration.type !== "FunctionDeclaration";
     // The object gives an anonymous function or class the name "default".
-    if (declaration) this.replace(start, inner.start, isValue ? `;const ${DEFAULT} = { default: ` : ";");
-    this.visit(inner, true);
-    if (isValue) this.replace(inner.end, inner.end, "}.default;");
-    const names = this.exportedOf(isValue ? [DEFAULT] : declaredBy(inner));
-    if (names !== "") this.replace(end, end, `;${HELPER}.declared(${names});`);
+    edits.replace(start, declaration.start, isValue ? `;const ${DEFAULT} = { default: ` : ";");
+    if (isAnonymous && !isValue) this.nameFunction(declaration);
+    this.visit(declaration, true);
+    this.read(declaration);
+    if (isValue) edits.replace(declaration.end, end, "}.default;");
   }
 
-  result(): string {
-    let done = 0;
-    let text = "";
-    for (const edit of this.edits.toSorted((a, b) => a.start - b.start)) {
-      text += this.source.slice(done, edit.start) + edit.text;
-      done = edit.end;
-    }
-    return text + this.source.slice(done);
+  /** It must stay a declaration, which has its value before the module runs. */
+  private nameFunction({ start }: Syntax): void {
+    const [beforeParameters = ""] = /^(\/\*[^]*?\*\/|\/\/.*|[^(])*/.exec(this.source.slice(start)) ?? [];
+    this.edits.insert(start + beforeParameters.length, ` ${DEFAULT}`);
+    this.naming = `({}).constructor.defineProperty(${DEFAULT}, "name", { value: "default" });`;
   }
 
-  private visit(node: Syntax, isTopLevel: boolean): void {
+  private visit(node: Syntax, isTopLevel: boolean, isInPattern = false): void {
+    const { edits } = this;
     const { type, start, end } = node;
     if (isTopLevel && (type === "AwaitExpression" || node.await === true || node.kind === "await using"))
       this.awaits = true;
-    if (type === "ImportExpression") this.replace(start, start + "import".length, `${HELPER}.import`);
-    if (type === "MetaProperty" && node.meta?.name === "import") this.replace(start, end, `${HELPER}.meta`);
-    // An inner variable of the same name does no harm: the module then passes on a value that has not changed.
-    const assigns = type === "AssignmentExpression" || type === "UpdateExpression";
-    const names = assigns ? this.exportedOf(targetsOf(node.left ?? node.argument)) : "";
-    if (names !== "") this.replace(start, start, ` ${HELPER}.assigned(`);
+    if (type === "ImportExpression") edits.replace(start, start + "import".length, `${HELPER}.import`);
+    if (type === "MetaProperty" && node.meta?.name === "import") edits.replace(start, end, `${HELPER}.meta`);
     const staysOnTop = isTopLevel && !type.includes("Function");
-    for (const child of Object.values(node).flat() as unknown[]) {
-      if (typeof child === "object" && child !== null && "type" in child) this.visit(child as Syntax, staysOnTop);
-    }
-    if (names !== "") this.replace(end, end, `, ${names})`);
+    forEachChild(node, (child, field) => {
+      // Without parentheses, `new` would take the call that reads a name for its own.
+      const isConstructor = type === "NewExpression" && field === "callee" && this.startsWithImport(child);
+      if (isConstructor) edits.insert(child.start, "(");
+      if (child.type !== "Identifier") this.visit(child, staysOnTop, type === "ObjectPattern");
+      else if (isRead(node, field, isInPattern)) this.read(child, node.shorthand === true);
+      if (isConstructor) edits.insert(child.end, ")");
+    });
   }
 
-  /** Returns those of some variables that are exported, as arguments. */
-  private exportedOf(names: readonly string[]): string {
-    return names.flatMap((name) => (this.exported.has(name) ? `"${name}"` : [])).join(", ");
+  private startsWithImport(callee: Syntax): boolean {
+    const { object, tag } = callee as { readonly object?: Syntax; readonly tag?: Syntax };
+    const inner = object ?? tag;
+    return inner === undefined ? this.imports.has(callee.name ?? "") : this.startsWithImport(inner);
   }
 
-  private replace(start: number, end: number, text: string): void {
-    this.edits.push({ start, end, text: text + this.source.slice(start, end).replaceAll(/[^\n]/g, "") });
+  private read({ type, name = "", start, end }: Syntax, isShorthand = false): void {
+    if (type !== "Identifier" || !this.imports.has(name)) return;
+    this.edits.replace(start, end, `${isShorthand ? `${name}: ` : ""}${readerOf(name)}(${name})`);
   }
 }

@@ -5,10 +5,15 @@ import { nodeError } from "../../../crash/library/disk/system-error.ts";
 import { outside } from "../process/current.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { shownPath } from "../process/refusal.ts";
+import { MissingAddons } from "./addons.ts";
+import { exportsOfCommonJs, knowsExactExports } from "./common-exports.ts";
 import { compiled, UNDICI, type Compiled } from "./compile.ts";
-import { EsModule, ForeignModule, type Importable } from "./es-module.ts";
-import { nodeModuleFor } from "./node-modules.ts";
-import { resolveModule, type Request } from "./resolve.ts";
+import { EsModule, type AnyModule } from "./es-module.ts";
+import { oncePerFile } from "./file-cache.ts";
+import { ForeignModule, WHOLE, type ForeignExports } from "./foreign-module.ts";
+import { checkFormat } from "./import-rules.ts";
+import { exportsOfNodeModule, nodeModuleFor } from "./node-modules.ts";
+import { PATH, resolveModule, TYPESCRIPT, type Request } from "./resolve.ts";
 import { MissingToolkitError } from "./toolkit.ts";
 
 /** What CommonJS calls `module`. */
@@ -16,20 +21,31 @@ interface CommonModule {
   exports: unknown;
   loaded: boolean;
   readonly filename: string;
+  readonly children: CommonModule[];
   readonly [other: string]: unknown;
 }
 
+const ANY_EXPORTS: ForeignExports = { names: undefined, isExact: false };
+
+const EXPORTS_WHOLE = Number.parseInt(process.versions.node, 10) >= 23;
+
 /** The modules of one process. */
 export class Loader {
+  readonly addons: MissingAddons;
   private readonly node: NodeProcess;
   /** What programs know as `require.cache`. */
   private readonly cache = Object.create(null) as Record<string, CommonModule | undefined>;
-  private readonly importables = new Map<string, Importable>();
+  private readonly importables = new Map<string, AnyModule>();
+  /** What `require()` gives for ES modules. */
+  private readonly required = new Map<EsModule, unknown>();
   private readonly ofNode = new Map<string, unknown>();
   private main: CommonModule | undefined;
+  /** The specifier that the program's own code is requiring now. */
+  private requiring: string | undefined;
 
   constructor(node: NodeProcess) {
     this.node = node;
+    this.addons = new MissingAddons(node);
   }
 
   /** The exports of this process's own copy of `fetch`. */
@@ -39,19 +55,20 @@ export class Loader {
 
   /** Runs the program. @returns a promise if it waits at its top level */
   runMain(): Promise<void> | undefined {
-    const main = this.importable(this.node.node.program.file);
-    main.link();
-    return main.evaluate();
+    const { file } = this.node.node.program;
+    if (this.compiled(file).format === "module") return this.run(this.importable(file));
+    this.require(file, undefined);
+    return undefined;
   }
 
   /** Does what `import()` does in a file. */
-  async import(specifier: unknown, from: string): Promise<object> {
+  async import(specifier: unknown, from: string, options?: unknown): Promise<object> {
+    const { with: attributes, assert = attributes } = Object(options) as Record<string, { type?: unknown } | undefined>;
     // Find it first, while the line that asks for it is on the stack.
-    const module = this.importable(this.resolve(String(specifier), from, "import"));
+    const module = this.find(String(specifier), from, assert?.type);
     await new Promise<void>((resolve) => this.node.background(resolve));
-    module.link();
-    await module.evaluate();
-    return module.namespace;
+    await this.run(module);
+    return module.namespace();
   }
 
   /** Returns the `require` of a file. */
@@ -59,7 +76,16 @@ export class Loader {
     const find = (specifier: string): string => this.resolve(specifier, from, "require");
     const resolve = (specifier: string, options?: { paths?: string[] }): string =>
       options === undefined ? find(specifier) : outside(() => createRequire(from).resolve(specifier, options));
-    const require = (specifier: string): unknown => this.require(find(specifier), parent);
+    const isOwn = !from.includes("/node_modules/");
+    const require = (specifier: string): unknown => {
+      const { requiring } = this;
+      if (isOwn) this.requiring = specifier;
+      try {
+        return this.require(find(specifier), parent);
+      } finally {
+        this.requiring = requiring;
+      }
+    };
     return Object.assign(require, { resolve, cache: this.cache, main: this.main, extensions: { ".js": require } });
   }
 
@@ -69,9 +95,19 @@ export class Loader {
     return this.ofNode.get(id);
   }
 
+  /** Does what `syncBuiltinESMExports` of `node:module` does. */
+  updateImportsOfNode(): void {
+    for (const [id, module] of this.importables) if (id.startsWith("node:")) (module as ForeignModule).update();
+  }
+
+  /** TypeScript is written for a compiler or a bundler, which accept more than Node does. So does `sim.import`. */
+  private isLenient(from: string): boolean {
+    return TYPESCRIPT.test(from) || (this.node.node.isTest && from === this.node.node.program.file);
+  }
+
   private resolve(specifier: string, from: string, request: Request): string {
     const replacement = this.node.world.settings.modules.get(specifier);
-    if (replacement !== false) return replacement ?? resolveModule(specifier, from, request);
+    if (replacement !== false) return replacement ?? resolveModule(specifier, from, request, this.isLenient(from));
     throw nodeError(
       request === "import" ? "ERR_MODULE_NOT_FOUND" : "MODULE_NOT_FOUND",
       `Cannot find module '${specifier}'`,
@@ -79,14 +115,11 @@ export class Loader {
   }
 
   private compiled(file: string): Compiled {
-    const load = (): string => `loaded ${shownPath(file)}`;
-    if (file.endsWith(".node")) {
-      this.node.refuse(load(), "a native addon, which is not simulated; the option modules can replace its package");
-    }
+    if (file.endsWith(".node")) throw this.addons.errorFor(file, this.requiring);
     try {
       return compiled(file);
     } catch (error) {
-      if (error instanceof MissingToolkitError) this.node.refuse(load(), error.message);
+      if (error instanceof MissingToolkitError) this.node.refuse(`loaded ${shownPath(file)}`, error.message);
       throw error;
     }
   }
@@ -112,59 +145,101 @@ export class Loader {
       paths: [],
       require,
     };
-    if (isMain) this.main = module;
+    if (isMain) Reflect.set(this.node.process, "mainModule", (this.main = module));
     this.cache[file] = module;
+    parent?.children.push(module);
+    const addonsBefore = this.addons.asked.length;
     try {
-      const { global } = this.node;
-      const run = code.wrapper(global, global, (specifier: unknown) => this.import(specifier, file));
+      const { global, requireAlive } = this.node;
+      const run = code.wrapper(global, global, requireAlive, (specifier: unknown, options: unknown) =>
+        this.import(specifier, file, options),
+      );
       run.call(module.exports, module.exports, this.requireFor(file, module), module, file, path);
       module.loaded = true;
-    } finally {
-      if (!module.loaded) Reflect.deleteProperty(this.cache, file);
+    } catch (error) {
+      Reflect.deleteProperty(this.cache, file);
+      this.addons.blame(error, file, addonsBefore);
+      throw error;
     }
     return module.exports;
   }
 
   private requireEsModule(file: string): unknown {
-    const module = this.importable(file);
+    const module = this.importable(file) as EsModule;
+    if (this.required.has(module)) return this.required.get(module);
     module.link();
-    if (module.evaluate() !== undefined) {
+    if (module.mayWait) {
       throw nodeError("ERR_REQUIRE_ASYNC_MODULE", `require() cannot load ${file}, which has a top-level await`);
     }
-    const { namespace } = module;
-    if ("module.exports" in namespace) return namespace["module.exports"];
+    void module.evaluate();
+    const namespace = module.namespace();
     // Compiled code recognises a default export by this mark.
-    if ("default" in namespace) Reflect.defineProperty(namespace, "__esModule", { value: true });
-    return namespace;
+    const needsMark = "default" in namespace && !("__esModule" in namespace);
+    const marked = needsMark ? module.createNamespace({ __esModule: true }) : namespace;
+    this.required.set(module, WHOLE in namespace ? namespace[WHOLE] : marked);
+    return this.required.get(module);
   }
 
-  private importable(file: string): Importable {
-    const module = this.importables.get(file) ?? this.createImportable(file);
-    this.importables.set(file, module);
+  /** As in Node, imported modules run within a microtask, so that their promises go on before their ticks. */
+  private async run(module: AnyModule): Promise<void> {
+    if (module instanceof EsModule) module.link();
+    await Promise.resolve();
+    await (module.evaluate() as Promise<void> | undefined);
+  }
+
+  /** Returns the module that an import means. @param type its attribute of that name */
+  private find(specifier: string, from: string, type: unknown): AnyModule {
+    const file = this.resolve(specifier, from, "import");
+    const isLenient = this.isLenient(from) || this.node.world.settings.modules.has(specifier);
+    if (!isLenient && !file.endsWith(".node")) checkFormat(file, type);
+    // Each query gives a module of its own.
+    const query = PATH.test(specifier) ? (/[?#].*/.exec(specifier)?.[0] ?? "") : "";
+    return this.importable(file, query, isLenient || TYPESCRIPT.test(file));
+  }
+
+  private importable(file: string, query = "", isLenient = false): AnyModule {
+    const code = file.startsWith("node:") ? undefined : this.compiled(file);
+    const key = code?.format === "module" ? file + query : `${file}\0${isLenient}`;
+    const module =
+      this.importables.get(key) ??
+      (code?.format === "module"
+        ? this.createEsModule(file, query, code)
+        : new ForeignModule(
+            () => this.require(file, undefined),
+            () => (isLenient ? ANY_EXPORTS : exportsOf(file)),
+          ));
+    this.importables.set(key, module);
     return module;
   }
 
-  private createImportable(file: string): Importable {
-    const code = file.startsWith("node:") ? undefined : this.compiled(file);
-    if (code?.format !== "module") return new ForeignModule(() => this.require(file, undefined));
-    const { global, node } = this.node;
-    const find = (specifier: string): string => this.resolve(specifier, file, "import");
+  private createEsModule(file: string, query: string, code: Extract<Compiled, { format: "module" }>): EsModule {
+    const { global, node, requireAlive } = this.node;
     const urlOf = (path: string): string => (path.startsWith("node:") ? path : pathToFileURL(path).href);
     const meta = {
-      url: urlOf(file),
+      url: urlOf(file) + query,
       filename: file,
       dirname: dirname(file),
       main: file === node.program.file,
       resolve: (specifier: string) =>
-        specifier.startsWith(".") ? new URL(specifier, urlOf(file)).href : urlOf(find(specifier)),
+        PATH.test(specifier) ? new URL(specifier, urlOf(file)).href : urlOf(this.resolve(specifier, file, "import")),
     };
     return new EsModule({
       file,
       meta,
       shape: code.shape,
-      body: code.wrapper(global, global, this.requireFor(file), file, meta.dirname),
-      import: (specifier) => this.import(specifier, file),
-      find: (specifier) => this.importable(find(specifier)),
+      body: code.wrapper(global, global, requireAlive, this.requireFor(file), file, meta.dirname),
+      import: (specifier, options) => this.import(specifier, file, options),
+      find: (specifier, type) => this.find(specifier, file, type),
     });
   }
 }
+
+const exportsOf: (file: string) => ForeignExports = oncePerFile((file) => {
+  if (file.endsWith(".json")) return { names: new Set(), isExact: true };
+  if (!file.startsWith("node:")) {
+    const names = new Set([...exportsOfCommonJs(file), ...(EXPORTS_WHOLE ? [WHOLE] : [])]);
+    return { names, isExact: knowsExactExports() };
+  }
+  const names = exportsOfNodeModule(file);
+  return names === undefined ? ANY_EXPORTS : { names, isExact: true };
+});

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { EventEmitter } from "node:events";
+import type fs from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { rememberModule } from "../patches/built-ins.ts";
@@ -23,8 +24,14 @@ export function nodeModuleFor(node: NodeProcess, id: string): unknown {
   const copy = copyOf(real as Record<string, unknown>);
   // The listeners of node:cluster must not be the real process's.
   if (real instanceof EventEmitter) Object.assign(copy, new EventEmitter());
+  if (id === "node:fs") connectFiles(node, copy as typeof fs);
   if (id === "node:async_hooks") Object.defineProperty(copy, "AsyncLocalStorage", { value: storageClassFor(node) });
   return copy;
+}
+
+/** Returns the names that can be imported from a module of Node; undefined for one whose stand-in may lack some. */
+export function exportsOfNodeModule(id: string): ReadonlySet<string> | undefined {
+  return REFUSED_MODULES.has(id) ? undefined : new Set(Object.keys(requireReal(id) as object));
 }
 
 /**
@@ -49,6 +56,22 @@ function copyOf(real: Record<string, unknown>): object {
   return copy;
 }
 
+/** What a library replaces in its `fs` must also reach the streams that it creates, and `node:fs/promises`. */
+function connectFiles(node: NodeProcess, own: typeof fs): void {
+  const promises = { get: () => node.loader.nodeModule("node:fs/promises"), configurable: true, enumerable: true };
+  Object.defineProperty(own, "promises", promises);
+  for (const name of ["createReadStream", "createWriteStream"] as const) {
+    const create = own[name] as (path: unknown, options: unknown) => never;
+    own[name] = (path: unknown, given: unknown = {}) => {
+      const options = typeof given === "string" ? { encoding: given } : (given ?? {});
+      const isOpenHandle = typeof (options as { readonly fd?: unknown }).fd === "object";
+      if (typeof options !== "object" || isOpenHandle || "fs" in options) return create(path, given);
+      // Node also reads the options that are inherited.
+      return create(path, Object.create(options, { fs: { value: own, enumerable: true } }));
+    };
+  }
+}
+
 function standInFor(node: NodeProcess, id: string, { functions, values }: RefusedModule): object {
   const refusals = functions.map((name) => [name, refusing(node, `used ${name} of ${id}`)] as const);
   return { ...values, ...Object.fromEntries(refusals) };
@@ -71,7 +94,7 @@ function moduleClassFor(node: NodeProcess, real: object): unknown {
     registerHooks: refusing(node, "registered module hooks"),
     // It would write to the real disk.
     enableCompileCache: () => ({ status: 0 }),
-    syncBuiltinESMExports: () => undefined,
+    syncBuiltinESMExports: () => node.loader.updateImportsOfNode(),
   });
 }
 

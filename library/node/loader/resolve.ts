@@ -1,14 +1,19 @@
 import { createRequire, isBuiltin } from "node:module";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { nodeError } from "../../../crash/library/disk/system-error.ts";
 import { outside } from "../process/current.ts";
 import { oncePerFile } from "./file-cache.ts";
+import { exactFile } from "./import-rules.ts";
 import { MissingToolkitError, toolkit, type Toolkit } from "./toolkit.ts";
 
 /** How a module asks for another. Packages may export different files for the two. */
 export type Request = "require" | "import";
 
 export const TYPESCRIPT = /\.[cm]?tsx?$/;
+
+/** A specifier that names a file by itself, and one that names a file in a package. */
+export const PATH = /^(\.{1,2}(\/|$)|\/|file:)/;
+const IN_PACKAGE = /^(@[^/]+\/)?[^@#/][^/]*\/./;
 
 const resolvers = new Map<string, InstanceType<Toolkit["Resolver"]>>();
 
@@ -18,18 +23,20 @@ const resolved = oncePerFile(() => new Map<string, string>());
 /**
  * Returns the file that a specifier means, or "node:NAME".
  *
+ * @param isLenient whether an import may leave out the extension or `index.js`
  * @throws Error with Node's code if there is none
  */
-export function resolveModule(specifier: string, from: string, request: Request): string {
+export function resolveModule(specifier: string, from: string, request: Request, isLenient = true): string {
   if (isBuiltin(specifier)) return specifier.startsWith("node:") ? specifier : `node:${specifier}`;
   const known = resolved(from);
-  const key = `${request} ${specifier}`;
-  const file = known.get(key) ?? outside(() => search(specifier, from, request));
+  const key = `${request} ${isLenient} ${specifier}`;
+  const file = known.get(key) ?? outside(() => search(specifier, from, request, request === "import" && !isLenient));
   known.set(key, file);
   return file;
 }
 
-function search(specifier: string, from: string, request: Request): string {
+function search(specifier: string, from: string, request: Request, isExact: boolean): string {
+  if (isExact && PATH.test(specifier)) return exactFile(fileURLToPath(new URL(specifier, pathToFileURL(from))), from);
   const wanted = specifier.startsWith("file:") ? fileURLToPath(specifier) : specifier;
   const byNode = (): string => createRequire(from).resolve(wanted);
   const isTyped = TYPESCRIPT.test(from);
@@ -37,25 +44,29 @@ function search(specifier: string, from: string, request: Request): string {
   // Node has no public way to resolve an import for another file.
   let resolver;
   try {
-    resolver = resolverFor(request, isTyped);
+    resolver = resolverFor(request, isTyped, isExact && IN_PACKAGE.test(specifier));
   } catch (error) {
     if (error instanceof MissingToolkitError) return byNode();
     throw error;
   }
-  const { path, builtin } = resolver.resolveFileSync(from, wanted);
+  const { path, builtin, error = "" } = resolver.resolveFileSync(from, wanted);
   const found = builtin?.resolved ?? path?.replace(/\?.*$/, "");
   if (found !== undefined) return found;
+  if (error.includes("is not exported") || error.includes('not defined by "exports"')) {
+    throw nodeError("ERR_PACKAGE_PATH_NOT_EXPORTED", `${error}, imported from ${from}`);
+  }
   const code = request === "import" ? "ERR_MODULE_NOT_FOUND" : "MODULE_NOT_FOUND";
   throw nodeError(code, `Cannot find module '${specifier}' imported from ${from}`);
 }
 
-function resolverFor(request: Request, isTyped: boolean): InstanceType<Toolkit["Resolver"]> {
-  const key = `${request} ${isTyped}`;
+function resolverFor(request: Request, isTyped: boolean, fullySpecified: boolean): InstanceType<Toolkit["Resolver"]> {
+  const key = `${request} ${isTyped} ${fullySpecified}`;
   const resolver =
     resolvers.get(key) ??
     new (toolkit().Resolver)({
       conditionNames: ["node", request, "module-sync"],
       builtinModules: true,
+      fullySpecified,
       extensions: [".js", ".json", ".ts", ".tsx", ".node"],
       extensionAlias: { ".js": [".js", ".ts", ".tsx"], ".mjs": [".mjs", ".mts"], ".cjs": [".cjs", ".cts"] },
       ...(isTyped ? { tsconfig: "auto" } : {}),

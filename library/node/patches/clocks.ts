@@ -36,7 +36,10 @@ export function patchClocks(patches: Patches): void {
   patches.replace(performance, "eventLoopUtilization", () => ({ idle: 0, active: 0, utilization: 0 }));
   patches.replace(process, "uptime", (node) => uptime(node) / SECOND);
   patches.replace(process.hrtime, "bigint", (node) => BigInt(node.readClock().monotonic()));
-  patches.replace(process, "hrtime", (node, [[seconds, rest] = [0, 0]]: [[number, number]?]) => {
+  patches.replace(process, "hrtime", (node, [since]: [[number, number]?], real) => {
+    // Node checks the argument.
+    real(since);
+    const [seconds, rest] = since ?? [0, 0];
     const passed = node.readClock().monotonic() - seconds * SECOND - rest;
     return [Math.floor(passed / SECOND), passed % SECOND];
   });

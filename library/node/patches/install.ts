@@ -14,6 +14,7 @@ import { patchFetch } from "./fetch.ts";
 import { patchFiles } from "./files.ts";
 import { patchFlock } from "./flock.ts";
 import { patchMachine } from "./machine.ts";
+import { patchOldTimers } from "./old-timers.ts";
 import { Patches } from "./patches.ts";
 import { patchRefusals } from "./refusals.ts";
 import { patchSubscriptions } from "./subscriptions.ts";
@@ -26,6 +27,7 @@ const PARTS = [
   patchFetch,
   patchThreadPool,
   patchTimers,
+  patchOldTimers,
   patchClocks,
   patchChance,
   patchMachine,

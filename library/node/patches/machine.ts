@@ -2,13 +2,15 @@
 import fs from "node:fs";
 import { isBuiltin } from "node:module";
 import os from "node:os";
-import { resolve } from "node:path";
 import process from "node:process";
 import util from "node:util";
-import { systemError } from "../../../crash/library/disk/system-error.ts";
+import { codeOf, nodeError, systemError } from "../../../crash/library/disk/system-error.ts";
+import { isCalledByNode } from "../../../crash/library/node-fs/call-site.ts";
 import { SECOND } from "../../../host/time.ts";
 import { addressOf, LOOPBACK } from "../net/addresses.ts";
 import type { NodeProcess } from "../process/node-process.ts";
+import { Timeout } from "../process/timers.ts";
+import { warn, warnForNode } from "../process/warnings.ts";
 import { exitCodeOf } from "../simulated-node.ts";
 import type { Patches } from "./patches.ts";
 
@@ -20,6 +22,8 @@ export function patchMachine(patches: Patches): void {
   patches.perProcess(globalThis, "process", (node) => node.process);
   patches.perProcess(globalThis, "console", (node) => node.console);
   patchProcess(patches);
+  patchEvents(patches);
+  patchResources(patches);
 
   const processor = { model: "simulated", speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } };
   const card = (address: string, internal: boolean): object[] => [
@@ -42,7 +46,11 @@ export function patchMachine(patches: Patches): void {
 function patchProcess(patches: Patches): void {
   patches.replace(process.memoryUsage, "rss", () => MEMORY.rss);
   patches.replace(process, "memoryUsage", () => ({ ...MEMORY }));
-  patches.replace(process, "cpuUsage", () => ({ user: 0, system: 0 }));
+  patches.replace(process, "cpuUsage", (_, args: unknown[], real) => ({
+    ...(real(...args) as object),
+    user: 0,
+    system: 0,
+  }));
   patches.replace(process, "resourceUsage", (_, __, real) =>
     Object.fromEntries(Object.keys(real() as object).map((key) => [key, 0])),
   );
@@ -51,33 +59,99 @@ function patchProcess(patches: Patches): void {
     real({ ...config, args: config?.args ?? argv.slice(2) }),
   );
   patches.replace(process, "cwd", ({ files }) => files.cwd);
-  patches.replace(process, "chdir", ({ files }, [folder]: [string]) => {
-    if (!fs.statSync(folder).isDirectory()) throw systemError("ENOTDIR", "chdir", folder);
-    files.cwd = resolve(folder);
+  patches.replace(process, "chdir", ({ files }, [folder]: unknown[], real) => {
+    // Node throws its own error.
+    if (typeof folder !== "string") return void real(folder);
+    try {
+      files.cwd = fs.realpathSync.native(folder === "" ? folder : `${folder}/`);
+    } catch (error) {
+      throw systemError(codeOf(error) ?? "ENOENT", "chdir", files.cwd, folder);
+    }
   });
-  // The mask is the real process's, so a program can only read it.
-  patches.replace(process, "umask", (_, __, real) => real());
-  patches.replace(process, "exit", (node, [code]: [number?]) => exit(node, code ?? node.process.exitCode ?? 0));
-  patches.replace(process, "reallyExit", (node, [code]: [number?]) => exit(node, code ?? 0));
+  patches.replace(process, "umask", (node, [mask]: unknown[], real) => {
+    const before = node.umask;
+    // Node parses the mask, and the real process gets its own back at once.
+    if (mask !== undefined) node.umask = real(real(mask)) as number;
+    return before;
+  });
+  // V8 cannot clone a proxy.
+  patches.replace(globalThis, "structuredClone", ({ process: { env } }, args: unknown[], real) =>
+    args[0] === env ? { ...env } : real(...args),
+  );
+  patches.replace(process, "exit", (node, [code]: [number?]) => {
+    checkExitCode(code);
+    exit(node, code ?? node.process.exitCode ?? 0);
+  });
+  patches.replace(process, "reallyExit", (node, [code = 0]: [number?]) => {
+    node.node.exited(node, code);
+    exit(node, code);
+  });
   patches.replace(process, "abort", (node) => abort(node, "SIGABRT"));
-  patches.replace(process, "kill", (node, [pid, signal = "SIGTERM"]: [number, (NodeJS.Signals | number)?]) => {
+  patches.replace(process, "kill", (node, [pid, signal = "SIGTERM"]: [number | string, (NodeJS.Signals | number)?]) => {
     // Each machine has one process. Libraries ask with the signal 0 whether the owner of a lock is still there.
-    if (pid !== node.process.pid) throw systemError("ESRCH", "kill");
     const [name] = Object.entries(os.constants.signals).find((known) => known.includes(signal)) ?? [];
+    if (!Number.isInteger(Number(pid))) {
+      throw nodeError("ERR_INVALID_ARG_TYPE", 'The "pid" argument must be of type number', TypeError);
+    }
+    if (name === undefined && typeof signal === "string") {
+      throw nodeError("ERR_UNKNOWN_SIGNAL", `Unknown signal: ${signal}`, TypeError);
+    }
+    if (Number(pid) !== node.process.pid) throw systemError("ESRCH", "kill");
     if (name === "SIGKILL" || name === "SIGABRT") abort(node, name);
     if (name !== undefined) node.signal(name as NodeJS.Signals);
     return true;
   });
-  // Node gives some warnings once only, so they must not count when two runs are compared.
-  patches.replace(process, "emitWarning", ({ world, name }, [warning]: [string | Error]) =>
-    world.journal.show("note", name, `warning: ${typeof warning === "string" ? warning : warning.message}`),
-  );
   patches.replace(process, "getBuiltinModule", ({ loader }, [id]: [string]) =>
     isBuiltin(id) ? loader.nodeModule(id.replace(/^(node:)?/, "node:")) : undefined,
   );
   patches.replace(process, "loadEnvFile", ({ process: { env } }, [path = ".env"]: [string?]) => {
     Object.assign(env, { ...util.parseEnv(fs.readFileSync(path, "utf8")), ...env });
   });
+}
+
+function patchEvents(patches: Patches): void {
+  patches.replace(process, "emitWarning", (node, args: unknown[]) =>
+    (isCalledByNode(Reflect.get(process, "emitWarning")) ? warnForNode : warn)(node, args),
+  );
+  // Node tells these to the real process.
+  patches.replace(process, "emit", function (this: unknown, node, args: unknown[], real) {
+    const isOwn = args[0] === "rejectionHandled" || args[0] === "multipleResolves";
+    return real.apply(isOwn ? node.process : this, args);
+  });
+  patches.replace(process, "hasUncaughtExceptionCaptureCallback", (node) => node.captureException !== null);
+  patches.replace(process, "setUncaughtExceptionCaptureCallback", (node, [capture]: [(() => void) | null], real) => {
+    if (capture !== null && typeof capture !== "function") real(capture);
+    if (capture !== null && node.captureException !== null) {
+      const message =
+        "`process.setupUncaughtExceptionCapture()` was called while a capture callback was already active";
+      throw nodeError("ERR_UNCAUGHT_EXCEPTION_CAPTURE_ALREADY_SET", message);
+    }
+    node.captureException = capture;
+  });
+}
+
+/** What a socket or a server that keeps its process alive says about itself. */
+interface Handle {
+  readonly resourceType?: string;
+  readonly owner?: object;
+}
+
+function patchResources(patches: Patches): void {
+  const isRequest = (reason: object): boolean => typeof reason === "function";
+  const typeOf = (reason: Handle): string =>
+    reason instanceof Timeout ? reason.constructor.name : (reason.resourceType ?? "FSReqCallback");
+  patches.replace(process, "getActiveResourcesInfo", ({ busyWith }) => [...busyWith].map(typeOf));
+  patches.replace(process, "_getActiveRequests", ({ busyWith }) => [...busyWith].filter(isRequest));
+  patches.replace(process, "_getActiveHandles", ({ busyWith }) =>
+    [...busyWith].flatMap(({ owner }: Handle) => owner ?? []),
+  );
+}
+
+/** @throws TypeError or RangeError, as Node does when the code is set */
+function checkExitCode(code: number | undefined): void {
+  const { exitCode } = process;
+  process.exitCode = code;
+  process.exitCode = exitCode;
 }
 
 /** A program that ends itself by such a signal has failed. Its listeners for "exit" do not run. */

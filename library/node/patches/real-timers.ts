@@ -4,7 +4,7 @@
  */
 import timers from "node:timers";
 import type { NodeProcess } from "../process/node-process.ts";
-import { delayOf, IMMEDIATE, Timeout } from "../process/timers.ts";
+import { delayOf, Immediate, Timeout } from "../process/timers.ts";
 import type { RealFunction } from "./patches.ts";
 
 const { clearTimeout, clearImmediate } = timers;
@@ -38,8 +38,9 @@ export function adoptTimeout(node: NodeProcess, resource: object): void {
     if (real._onTimeout === run) run.apply(real, args ?? []);
     else substitute.close();
   };
-  const substitute: Timeout = new Timeout(node, delayOf(delay), fire, repeat !== null);
-  if (!real.hasRef()) substitute.unref();
+  const substitute: Timeout = new Timeout(node, delayOf(delay), fire, Boolean(repeat));
+  // An object that the old `timers.active` has made a timer has no methods.
+  if ("hasRef" in resource && !real.hasRef()) substitute.unref();
   substitutes.get(real)?.close();
   substitutes.set(real, substitute);
 }
@@ -50,5 +51,5 @@ export function adoptImmediate(node: NodeProcess, resource: object): void {
   if (real._destroyed) return;
   const args = real._argv ?? [];
   clearImmediate(real);
-  new Timeout(node, IMMEDIATE, () => void run.apply(real, args));
+  new Immediate(node, () => void run.apply(real, args));
 }

@@ -40,7 +40,7 @@ export function patchRefusals(patches: Patches): void {
   }
   refuse("Atomics.", Atomics, /^wait/);
   refuse("process.", process, /^dlopen$/, "but native addons are not simulated");
-  refuse("process.", process, /^(execve|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/);
+  refuse("process.", process, /^(execve|initgroups|set(e?[ug]id|groups))$/);
   refuse("process.report.", process.report, /^writeReport$/);
   refuse("v8.", v8, /^(writeHeapSnapshot|setFlagsFromString|takeCoverage)$/);
   refuse("PerformanceObserver.", PerformanceObserver.prototype, /^observe$/);

@@ -1,9 +1,9 @@
 import timers from "node:timers";
 import promised from "node:timers/promises";
-import { nodeError } from "../../../crash/library/disk/system-error.ts";
 import type { Duration } from "../../../host/time.ts";
 import type { NodeProcess } from "../process/node-process.ts";
-import { delayOf, IMMEDIATE, Timeout } from "../process/timers.ts";
+import { delayOf, Immediate, IMMEDIATE, MAX_DELAY, Timeout } from "../process/timers.ts";
+import { warn } from "../process/warnings.ts";
 import type { Patches, RealFunction } from "./patches.ts";
 
 interface SleepOptions {
@@ -13,29 +13,41 @@ interface SleepOptions {
 
 type SleepArguments = [delay?: unknown, value?: unknown, options?: SleepOptions];
 
+const { setTimeout: realSetTimeout } = timers;
+
 export function patchTimers(patches: Patches): void {
   for (const owner of [globalThis, timers]) {
-    patches.replace(owner, "setTimeout", (node, [run, delay, ...args]: unknown[]) =>
-      start(node, delayOf(delay), run, args),
-    );
+    patches.replace(owner, "setTimeout", (node, [run, delay, ...args]: unknown[]) => start(node, run, args, delay));
     patches.replace(owner, "setInterval", (node, [run, delay, ...args]: unknown[]) =>
-      start(node, delayOf(delay), run, args, true),
+      start(node, run, args, delay, true),
     );
-    patches.replace(owner, "setImmediate", (node, [run, ...args]: unknown[]) => start(node, IMMEDIATE, run, args));
-    for (const name of ["clearTimeout", "clearInterval", "clearImmediate"]) patches.replace(owner, name, clear);
+    patches.replace(owner, "setImmediate", (node, [run, ...args]: unknown[], real) => {
+      // Node throws its own error.
+      if (typeof run !== "function") return real(run);
+      const immediate: Immediate = new Immediate(node, () => void Reflect.apply(run, immediate, args));
+      return immediate;
+    });
+    for (const name of ["clearTimeout", "clearInterval"]) patches.replace(owner, name, clear);
+    patches.replace(owner, "clearImmediate", (_, [immediate]: unknown[], real) =>
+      immediate instanceof Timeout ? void immediate.close() : real(immediate),
+    );
   }
-  patches.replace(promised, "setTimeout", (node, [delay, ...rest]: SleepArguments) =>
-    sleep(node, delayOf(delay), ...rest),
+  // With unusual arguments, Node's function either rejects them, or starts a timer that real-timers.ts takes over.
+  patches.replace(promised, "setTimeout", (node, [delay, value, options]: SleepArguments, real) =>
+    areUsual(delay, options) ? sleep(node, delayOf(delay), value, options) : real(delay, value, options),
   );
-  patches.replace(promised, "setImmediate", (node, args: [unknown?, SleepOptions?]) => sleep(node, IMMEDIATE, ...args));
-  patches.replace(promised, "setInterval", (node, [delay, ...rest]: SleepArguments) =>
-    ticks(node, delayOf(delay), ...rest),
+  patches.replace(promised, "setImmediate", (node, [value, options]: [unknown?, SleepOptions?], real) =>
+    areUsual(0, options) ? sleep(node, IMMEDIATE, value, options) : real(value, options),
+  );
+  patches.replace(promised, "setInterval", (node, [delay, value, options]: SleepArguments, real) =>
+    areUsual(delay, options) ? ticks(node, delayOf(delay), value, options) : real(delay, value, options),
   );
   patches.replace(promised.scheduler, "wait", (node, [delay, options]: [unknown, SleepOptions?]) =>
     sleep(node, delayOf(delay), undefined, options),
   );
   patches.replace(promised.scheduler, "yield", (node) => sleep(node, IMMEDIATE));
-  patches.replace(AbortSignal, "timeout", (node, [delay]: unknown[]) => {
+  patches.replace(AbortSignal, "timeout", (node, [delay]: [number], real) => {
+    if (!Number.isInteger(delay) || delay < 0 || delay >= 2 ** 32) return real.call(AbortSignal, delay);
     const controller = new AbortController();
     const abort = (): void =>
       controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
@@ -44,18 +56,30 @@ export function patchTimers(patches: Patches): void {
   });
 }
 
-function start(node: NodeProcess, delay: Duration, run: unknown, args: unknown[], repeats = false): Timeout {
-  if (typeof run !== "function") {
-    throw nodeError("ERR_INVALID_ARG_TYPE", 'The "callback" argument must be of type function', TypeError);
+function areUsual(delay: unknown = 0, options: unknown = {}): boolean {
+  if (typeof delay !== "number" || delay > MAX_DELAY || typeof options !== "object" || options === null) return false;
+  const { signal, ref = true } = options as Record<string, unknown>;
+  return typeof ref === "boolean" && (signal === undefined || signal instanceof AbortSignal);
+}
+
+function start(node: NodeProcess, run: unknown, args: unknown[], delay: unknown, repeats = false): unknown {
+  // Node throws its own error.
+  if (typeof run !== "function") return realSetTimeout(run as never);
+  const milliseconds = Number(delay);
+  if (milliseconds > MAX_DELAY) {
+    const message = `${milliseconds} does not fit into a 32-bit signed integer.\nTimeout duration was set to 1.`;
+    warn(node, [message, "TimeoutOverflowWarning"]);
   }
-  const timeout: Timeout = new Timeout(node, delay, () => void Reflect.apply(run, timeout, args), repeats);
+  const fire = (): void => void Reflect.apply(run, timeout, args);
+  const timeout = new Timeout(node, delayOf(milliseconds), fire, repeats);
   return timeout;
 }
 
 function clear(node: NodeProcess, [timer]: unknown[], real: RealFunction): void {
+  if (timer instanceof Immediate) return;
   if (timer instanceof Timeout) timer.close();
   else if (typeof timer === "object") real(timer);
-  else node.timers.withId(Number(timer))?.close();
+  else if (typeof timer === "number" || typeof timer === "string") node.timers.byId.get(Number(timer))?.close();
 }
 
 export function sleep(

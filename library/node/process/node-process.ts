@@ -1,5 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import { Agent } from "node:http";
+import { inspect } from "node:util";
 import type { SimulatedProcess } from "../../../crash/library/node-fs/scope.ts";
 import type { Host } from "../../../host/host.ts";
 import type { RandomStream } from "../../../host/random.ts";
@@ -44,11 +45,15 @@ export class NodeProcess {
   readonly kept: unknown[] = [];
   /** Whether its main module has not run to its end yet. */
   isLoading = true;
+  umask = 0o022;
+  /** What `process.setUncaughtExceptionCaptureCallback` has set. */
+  captureException: ((error: unknown) => void) | null = null;
   private knownConsole: Console | undefined;
   /** What keeps it from exiting: timers, sockets, and work in the background. */
-  private readonly busyWith = new Set<object>();
+  readonly busyWith = new Set<object>();
   private hasEmittedBeforeExit = false;
   private isExiting = false;
+  private crash: { readonly error: unknown } | undefined;
   private clockReads = 0;
 
   constructor(node: SimulatedNode, host: Host) {
@@ -68,6 +73,11 @@ export class NodeProcess {
   get isAlive(): boolean {
     return this.node.process === this && !this.world.isOver;
   }
+
+  /** Throws if the process has ended, so that its code does not go on. */
+  readonly requireAlive = (): void => {
+    if (!this.isAlive) throw new Error("the process has ended");
+  };
 
   get console(): Console {
     return (this.knownConsole ??= consoleFor(this));
@@ -109,7 +119,6 @@ export class NodeProcess {
   keepAliveFor(reason: object, keeps: boolean): void {
     if (keeps) this.busyWith.add(reason);
     else this.busyWith.delete(reason);
-    if (keeps) this.hasEmittedBeforeExit = false;
   }
 
   /** Returns the host's clocks for the program to read. */
@@ -125,6 +134,7 @@ export class NodeProcess {
     this.clockReads = 0;
     this.world.endJob();
     this.timers.arm();
+    if (this.busyWith.size > 0) this.hasEmittedBeforeExit = false;
     if (this.busyWith.size > 0 || this.node.isTest) return;
     this.job(() => {
       if (this.busyWith.size > 0) return;
@@ -142,9 +152,13 @@ export class NodeProcess {
     this.process.exitCode = code;
     if (!this.isExiting) {
       this.isExiting = true;
+      Reflect.set(this.process, "_exiting", true);
       this.process.emit("exit", Number(code));
     }
-    this.node.exited(this, Number(this.process.exitCode));
+    // A listener may have changed it. Only its lowest byte reaches the parent.
+    const status = Number(this.process.exitCode) & 0xff;
+    if (this.crash !== undefined && status !== 0) this.node.crashed(this, this.crash.error);
+    else this.node.exited(this, status);
   }
 
   /** Delivers a signal. Without a listener, the process ends. */
@@ -155,15 +169,22 @@ export class NodeProcess {
   }
 
   /** Treats an error that nobody has caught as Node does: the program's listeners get it, or else it crashes. */
-  unhandled(event: Unhandled, error: unknown, promise?: unknown): void {
+  unhandled(event: Unhandled, reason: unknown, promise?: unknown): void {
     if (!this.isAlive) return;
     const emitter: NodeJS.EventEmitter = this.process;
     try {
-      if (event === "unhandledRejection" && emitter.emit(event, error, promise)) return;
+      if (event === "unhandledRejection" && emitter.emit(event, reason, promise)) return;
+      const error = event === "unhandledRejection" ? errorOfRejection(reason) : reason;
       emitter.emit("uncaughtExceptionMonitor", error, event);
-      if (!emitter.emit("uncaughtException", error, event)) this.node.crashed(this, error);
+      if (this.captureException !== null) this.captureException(error);
+      else if (!emitter.emit("uncaughtException", error, event)) {
+        const refusal = this.loader.addons.explain(error);
+        if (refusal !== undefined) this.world.fail({ kind: "refusal", node: this.name, error: refusal });
+        this.crash = { error };
+        this.exit(1);
+      }
     } catch (inListener) {
-      this.node.crashed(this, inListener);
+      this.node.crashed(this, this.crash === undefined ? inListener : this.crash.error);
     }
   }
 
@@ -184,4 +205,12 @@ export class NodeProcess {
     const remedy = "such as an import() or a promise from before simulate(): wait for that first, or use sim.import()";
     this.world.escaped(new NotSimulatedError(this.name, "went on after waiting for something real", remedy));
   }
+}
+
+/** Node raises an error of its own for a rejection with anything but an error. */
+function errorOfRejection(reason: unknown): unknown {
+  if (typeof reason === "object" && reason !== null && Object.hasOwn(reason, "stack")) return reason;
+  const shown = typeof reason === "string" ? reason : inspect(reason);
+  const error = new Error(`A promise was rejected with the reason "${shown}", and nothing has handled that.`);
+  return Object.assign(error, { name: "UnhandledPromiseRejection", code: "ERR_UNHANDLED_REJECTION" });
 }

@@ -2,6 +2,7 @@ import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import process from "node:process";
 import { Readable, Writable } from "node:stream";
+import { environmentOf } from "./environment.ts";
 import type { NodeProcess } from "./node-process.ts";
 
 const FIRST_PID = 1_000;
@@ -14,11 +15,18 @@ export function processObjectFor(node: NodeProcess): NodeJS.Process {
   const own = {
     argv: [process.execPath, file, ...args],
     execArgv: [],
-    env: { ...env },
+    env: environmentOf(env),
     pid: FIRST_PID + node.host.incarnation,
     ppid: 1,
     title: "node",
     exitCode: undefined,
+    _exiting: false,
+    noDeprecation: false,
+    throwDeprecation: false,
+    // Code of a process that has ended may still be unwinding, but must not keep itself running.
+    nextTick(...args: Parameters<typeof process.nextTick>) {
+      if (node.node.process === node) process.nextTick(...args);
+    },
     mainModule: undefined,
     // The test runner's channel to its parent.
     send: undefined,

@@ -1,3 +1,4 @@
+import fs from "node:fs";
 import { formatMessage } from "../../../checkers/translatable.ts";
 import { describeCall, isNumbered, type DiskCall } from "../../../crash/library/disk/disk-call.ts";
 import { withFolders } from "../../../crash/library/disk/power-loss.ts";
@@ -7,6 +8,8 @@ import type { CallObserver } from "../../../crash/library/disk/system-calls.ts";
 import { beginProcess, type ProcessMachine, type SimulatedProcess } from "../../../crash/library/node-fs/scope.ts";
 import { PAGE_BYTES } from "../../../sim/fs/page.ts";
 import type { VirtualDisk } from "../../../sim/fs/virtual-disk.ts";
+import { outside } from "./current.ts";
+import { checkFileArguments } from "./file-arguments.ts";
 import type { NodeProcess } from "./node-process.ts";
 
 /** After so many pages, a write has a moment. If each page had one, they would crowd out the calls after the write. */
@@ -32,7 +35,8 @@ export class ProgramDisk {
     const { kernel, volume, queue } = this.device;
     this.calls = new SimulatedDisk({ kernel, slabs: volume.slabs, cutBudget: 0, hasSampledCuts: false }, volume);
     const machine: ProcessMachine = {
-      owns: (path) => folders.some((folder) => isWithin(path, folder)),
+      owns: (path) => folders.some((folder) => isWithin(path, folder) || isMissingParent(path, folder)),
+      checkArguments: (name, style, args) => checkFileArguments(node, name, style, args),
       nextTurn: () => new Promise((resolve) => node.background(resolve, queue.write(PAGE_BYTES))),
       refuse: (deed, reason) =>
         node.refuse(deed, reason ?? `but only its disk is simulated: ${folders.join(", ")}; see the option disk`),
@@ -77,6 +81,11 @@ export class ProgramDisk {
       },
     };
   }
+}
+
+/** The folders above the disk are simulated too, if the real machine has none of their names. */
+function isMissingParent(path: string, folder: string): boolean {
+  return path !== "" && isWithin(folder, path) && !outside(() => fs.existsSync(path));
 }
 
 function refuse(): never {

@@ -1,57 +1,67 @@
 import type { Timer as HostTimer } from "../../../host/clock.ts";
 import { MICROSECOND, MILLISECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
+import { DeadlineHeap, type Scheduled } from "./deadline-heap.ts";
 import type { NodeProcess } from "./node-process.ts";
 
 /** Time must pass, or a loop of immediates that waits for a timer would never end. */
 export const IMMEDIATE: Duration = MICROSECOND;
 
+export const MAX_DELAY = 2 ** 31 - 1;
+
 /** Converts the delay of a timer as Node does. */
 export function delayOf(milliseconds: unknown): Duration {
   const number = Number(milliseconds);
-  return (number >= 1 && number < 2 ** 31 ? Math.trunc(number) : 1) * MILLISECOND;
+  return (number >= 1 && number <= MAX_DELAY ? Math.trunc(number) : 1) * MILLISECOND;
 }
 
-/** What `setTimeout`, `setInterval` and `setImmediate` return. It starts at once. */
+/** What `setTimeout` and `setInterval` return. It starts at once. */
 export class Timeout {
+  // Libraries read and change these private fields of Node. Times are milliseconds.
+  _idleTimeout: number;
+  _idleStart = 0;
+  _onTimeout: (() => void) | null;
+  _repeat: number | null;
+  _destroyed = false;
   // Private to the language, so that a program can print a timer.
-  readonly #queue: TimerQueue;
+  readonly #node: NodeProcess;
   readonly #id: number;
-  readonly #delay: Duration;
-  readonly #run: () => void;
-  readonly #repeats: boolean;
-  #isCleared = false;
+  readonly #fire: () => void;
   #hasRef = true;
 
   constructor(node: NodeProcess, delay: Duration, run: () => void, repeats = false) {
-    this.#queue = node.timers;
+    this._idleTimeout = delay / MILLISECOND;
+    this._onTimeout = run;
+    this._repeat = repeats ? this._idleTimeout : null;
+    this.#node = node;
     this.#id = node.timers.nextId++;
-    this.#delay = delay;
-    this.#run = node.inThisContext(run);
-    this.#repeats = repeats;
+    this.#fire = node.inThisContext(() => this.#run());
     this.refresh();
   }
 
   refresh(): this {
-    if (!this.#isCleared) this.#queue.add(this, this.#delay, () => this.#fire());
+    if (this._onTimeout === null || this._idleTimeout < 0) return this;
+    const { host, started, timers } = this.#node;
+    const now = host.clock.monotonic();
+    this._idleStart = Math.floor((now - started) / MILLISECOND);
+    this._destroyed = false;
+    timers.add(this, now + Math.round(this._idleTimeout * MILLISECOND), this.#fire);
+    this.#weigh();
     return this;
   }
 
   close(): this {
-    this.#isCleared = true;
-    this.#queue.remove(this);
+    this._onTimeout = null;
+    this._idleTimeout = -1;
+    this.#end();
     return this;
   }
 
   ref(): this {
-    this.#hasRef = true;
-    this.#queue.weigh(this);
-    return this;
+    return Timeout.#setRef(this, true);
   }
 
   unref(): this {
-    this.#hasRef = false;
-    this.#queue.weigh(this);
-    return this;
+    return Timeout.#setRef(this, false);
   }
 
   hasRef(): boolean {
@@ -59,6 +69,7 @@ export class Timeout {
   }
 
   [Symbol.toPrimitive](): number {
+    if (!this._destroyed) this.#node.timers.byId.set(this.#id, this);
     return this.#id;
   }
 
@@ -66,15 +77,55 @@ export class Timeout {
     this.close();
   }
 
-  #fire(): void {
-    if (this.#repeats) this.refresh();
-    this.#run();
+  /** Node does not mind if `ref` or `unref` is called on another object. */
+  static #setRef<T extends object>(timeout: T, hasRef: boolean): T {
+    if (!(#hasRef in timeout)) return timeout;
+    timeout.#hasRef = hasRef;
+    timeout.#weigh();
+    return timeout;
+  }
+
+  #run(): void {
+    try {
+      if (this._idleTimeout >= 0) this._onTimeout?.();
+    } finally {
+      if (this._repeat !== null && this._idleTimeout >= 0) {
+        this._idleTimeout = this._repeat;
+        this.refresh();
+      }
+      if (!this.#node.timers.has(this)) this.#end();
+    }
+  }
+
+  #end(): void {
+    const { timers } = this.#node;
+    this._destroyed = true;
+    timers.remove(this);
+    timers.byId.delete(this.#id);
+    this.#weigh();
+  }
+
+  #weigh(): void {
+    this.#node.keepAliveFor(this, this.#hasRef && !this._destroyed);
   }
 }
 
-interface Pending {
+/** What `setImmediate` returns. Unlike a timeout, it is over as soon as its callback begins. */
+export class Immediate extends Timeout {
+  constructor(node: NodeProcess, run: () => void) {
+    super(node, IMMEDIATE, () => {
+      this.close();
+      run();
+    });
+  }
+
+  override hasRef(): boolean {
+    return !this._destroyed && super.hasRef();
+  }
+}
+
+interface Pending extends Scheduled {
   readonly timeout: Timeout;
-  readonly deadline: MonotonicTime;
   readonly fire: () => void;
 }
 
@@ -84,43 +135,34 @@ interface Pending {
  */
 export class TimerQueue {
   nextId = 1;
+  /** The timers that the program has converted to numbers. */
+  readonly byId = new Map<number, Timeout>();
   private readonly node: NodeProcess;
-  /** The earliest first. */
-  private readonly queue: Pending[] = [];
+  private readonly heap = new DeadlineHeap<Pending>();
   private readonly pending = new Map<Timeout, Pending>();
+  private added = 0;
   private armed: { readonly deadline: MonotonicTime; readonly timer: HostTimer } | undefined;
 
   constructor(node: NodeProcess) {
     this.node = node;
   }
 
-  add(timeout: Timeout, delay: Duration, fire: () => void): void {
+  add(timeout: Timeout, deadline: MonotonicTime, fire: () => void): void {
     this.remove(timeout);
-    const added = { timeout, deadline: this.node.host.clock.monotonic() + delay, fire };
-    this.queue.splice(this.queue.findLastIndex(({ deadline }) => deadline <= added.deadline) + 1, 0, added);
+    const added = { timeout, deadline, fire, order: this.added++, index: 0 };
+    this.heap.add(added);
     this.pending.set(timeout, added);
-    this.weigh(timeout);
   }
 
   remove(timeout: Timeout): void {
     const found = this.pending.get(timeout);
-    if (found === undefined) return;
-    this.queue.splice(this.queue.indexOf(found), 1);
+    if (found !== undefined) this.heap.remove(found);
     this.pending.delete(timeout);
-    this.weigh(timeout);
   }
 
-  /** Tells the process whether a timer keeps it alive. */
-  weigh(timeout: Timeout): void {
-    this.node.keepAliveFor(timeout, timeout.hasRef() && this.pending.has(timeout));
-  }
-
+  /** Whether a timer has yet to fire. */
   has(timeout: Timeout): boolean {
     return this.pending.has(timeout);
-  }
-
-  withId(id: number): Timeout | undefined {
-    return this.queue.find(({ timeout }) => Number(timeout) === id)?.timeout;
   }
 
   /**
@@ -128,7 +170,7 @@ export class TimerQueue {
    * no trace.
    */
   arm(): void {
-    const [first] = this.queue;
+    const { first } = this.heap;
     if (first === undefined || (this.armed !== undefined && this.armed.deadline <= first.deadline)) return;
     this.armed?.timer.cancel();
     const { clock } = this.node.host;
@@ -137,7 +179,7 @@ export class TimerQueue {
   }
 
   private fireFirst(): void {
-    const [first] = this.queue;
+    const { first } = this.heap;
     this.armed = undefined;
     if (first === undefined || first.deadline > this.node.host.clock.monotonic()) return;
     this.remove(first.timeout);

@@ -26,7 +26,7 @@ async function realServer() {
 }
 
 test.each([
-  [`require("./addon.node")`, "addon.node, a native addon"],
+  [`process.dlopen(module, __dirname + "/addon.node")`, "native addons are not simulated"],
   [`require("node:child_process").spawnSync("touch", [target])`, "called child_process.spawnSync()"],
   [
     `require("node:util").promisify(require("node:child_process").execFile)("touch", [target]).catch(() => {})`,
@@ -45,7 +45,6 @@ test.each([
   [`require("node:perf_hooks").monitorEventLoopDelay()`, "a real resource of the type ELDHISTOGRAM"],
   [`new PerformanceObserver(() => {}).observe({ type: "gc" })`, "called PerformanceObserver.observe()"],
   [`require("node:fs").openAsBlob(__filename)`, "called fs.openAsBlob()"],
-  [`process.setUncaughtExceptionCaptureCallback(() => {})`, "called process.setUncaughtException"],
   [`require("node:domain").create()`, "used create of node:domain"],
   [`for (const end = Date.now() + 1; Date.now() < end; );`, "waits for the clock in a loop"],
 ])("%s fails the test with its line, although the program catches the error", async (code, reason) => {

@@ -103,3 +103,51 @@ test("a file that has changed since the last test is read again", async () => {
   writeFileSync(node.file, `console.log("new")`);
   expect(await outputOf(node)).toEqual(["new"]);
 });
+
+/** A package that needs its addon, and says so in its own words, and one that works without it. */
+const WITH_ADDONS = {
+  "node_modules/native/index.js": `try { require("./build/fast.node") } catch { throw new Error("build me first") }`,
+  "node_modules/native/build/fast.node": "",
+  "node_modules/packer/index.js": `try { require("native"); exports.kind = "native" } catch { exports.kind = "plain" }`,
+  "optional.cjs": `console.log(require("packer").kind); if (process.argv[2]) throw new Error("another reason");`,
+  "required.cjs": `\nrequire("native");`,
+  "required.mjs": `import "native";`,
+  "stand-in.js": "",
+};
+
+test("a package works without its optional addon, which is not blamed for a later crash", async () => {
+  const file = join(folderWith(WITH_ADDONS), "optional.cjs");
+  expect(await outputOf({ file })).toEqual(["plain"]);
+  expect((await failureOf(outputOf({ file, args: ["crash"] }))).cause).toMatchObject({ message: "another reason" });
+});
+
+test.each(["required.cjs", "required.mjs"])("%s needs an addon, and is told the option that cures it", async (name) => {
+  const folder = folderWith(WITH_ADDONS);
+  const node = { file: join(folder, name) };
+  const { message, cause } = await failureOf(outputOf(node, { onCrash: "ignore" }));
+  expect(cause).toMatchObject({ name: "NotSimulatedError" });
+  expect(message).toContain(`modules: { "native": "./stand-in.js" }`);
+  expect(await outputOf(node, { modules: { native: join(folder, "stand-in.js") } })).toEqual([]);
+});
+
+test("TypeScript may leave out extensions and attributes, and import any property of CommonJS", async () => {
+  const folder = folderWith({
+    "main.mts": `import { port } from "./settings.json"; import { made } from "./folder"; console.log(port, made);`,
+    "settings.json": `{ "port": 80 }`,
+    "folder/index.js": `Object.assign(exports, { made: true });`,
+  });
+  expect(await outputOf({ file: join(folder, "main.mts") })).toEqual(["80 true"]);
+});
+
+test("an import must name a file in a package in full, unless the package exports it", async () => {
+  const folder = folderWith({
+    "main.mjs": `for (const name of ["old", "old/part", "old/part.js", "new/part", "new/part.js"])
+      console.log(await import(name).then(() => "found", ({ code }) => code));`,
+    "node_modules/old/package.json": `{ "main": "part" }`,
+    "node_modules/old/part.js": "",
+    "node_modules/new/package.json": `{ "exports": { "./part": "./part.js" } }`,
+    "node_modules/new/part.js": "",
+  });
+  const expected = ["found", "ERR_MODULE_NOT_FOUND", "found", "found", "ERR_PACKAGE_PATH_NOT_EXPORTED"];
+  expect(await outputOf({ file: join(folder, "main.mjs") })).toEqual(expected);
+});

@@ -209,3 +209,14 @@ test("a folder of the project can lie on the simulated disk, and a process that 
   ]);
   expect(existsSync(join(folder, "db"))).toBe(false);
 });
+
+test("50,000 timers fire in the order of their deadlines", { tags: ["slow"] }, async () => {
+  const node = script(`
+    let [last, inOrder] = [0, 0];
+    for (let count = 0; count < 50_000; count++) {
+      const delay = 1 + ((count * 4_999) % 30_000);
+      setTimeout(() => { inOrder += delay >= last; last = delay }, delay);
+    }
+    process.on("exit", () => console.log(inOrder));`);
+  expect(await outputOf(node)).toEqual(["50000"]);
+});

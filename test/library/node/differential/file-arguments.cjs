@@ -1,0 +1,29 @@
+const fs = require("node:fs");
+const { codeOf } = require("./lib/code-of.cjs");
+
+process.chdir(process.env.DIR);
+const fd = fs.openSync("file", "w+");
+const never = () => console.log("never");
+const calls = [
+  () => fs.unlink(undefined, never),
+  () => fs.rename("file", 7, never),
+  () => fs.readFile("file", "utf9", never),
+  () => fs.writeFile("file", 7, never),
+  () => fs.stat("file"),
+  () => fs.mkdirSync("folder", { recursive: "yes" }),
+  () => fs.openSync("a\0b", "w"),
+  () => fs.chmodSync("file", "rwx"),
+  () => fs.ftruncateSync(fd, 1.5),
+  () => fs.readSync(fd, Buffer.alloc(4), 2, 4, 0),
+  () => fs.writevSync(fd, ["text"]),
+  () => fs.closeSync(-1),
+];
+console.log(calls.map(codeOf), fs.readdirSync("."), fs.promises === require("node:fs/promises"));
+
+(async () => {
+  const handle = await fs.promises.open("file", "r+");
+  for (const call of [() => handle.write(7), () => handle.truncate("1"), () => fs.promises.utimes("file", "x", 0)]) {
+    await call().catch(({ code }) => console.log(code));
+  }
+  await handle.close();
+})();

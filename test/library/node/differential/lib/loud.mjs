@@ -1,0 +1,2 @@
+console.log("loud runs");
+export const count = 7;

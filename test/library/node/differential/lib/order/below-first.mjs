@@ -1,0 +1,2 @@
+import "./waits.mjs";
+queueMicrotask(() => console.log("after all that were ready"));

@@ -1,0 +1,2 @@
+import "./below-first.mjs";
+console.log("first");

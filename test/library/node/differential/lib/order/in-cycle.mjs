@@ -1,0 +1,2 @@
+import hoisted, { unset } from "./cycle.mjs";
+console.log(hoisted(), unset);

@@ -1,0 +1,2 @@
+console.log("rejects");
+await Promise.reject(new RangeError("rejected"));

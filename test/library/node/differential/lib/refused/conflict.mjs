@@ -1,0 +1,1 @@
+import { count } from "../stars.mjs";

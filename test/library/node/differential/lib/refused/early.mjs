@@ -1,0 +1,2 @@
+import "./reads-early.mjs";
+export class Shape {}

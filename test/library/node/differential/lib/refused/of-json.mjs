@@ -1,0 +1,1 @@
+import { port } from "../settings.json" with { type: "json" };

@@ -1,0 +1,2 @@
+import "../loud.mjs";
+import { joinn } from "node:path";

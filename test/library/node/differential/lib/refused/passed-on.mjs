@@ -1,0 +1,1 @@
+export { nothing } from "../counter.mjs";

@@ -1,0 +1,1 @@
+import "../counter.mjs" with { type: "json" };

@@ -1,0 +1,3 @@
+export * from "./counter.mjs";
+export * from "./loud.mjs";
+export * from "./common.cjs";
