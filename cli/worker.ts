@@ -1,5 +1,6 @@
 import { setEnvironmentData } from "node:worker_threads";
 import { runPlan } from "../scenarios/run-plan.ts";
+import { warnings } from "../host/check-keys.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { countedData } from "../runs/data-tally.ts";
 import { drawPlan } from "../runs/draw-plan.ts";
@@ -16,6 +17,9 @@ import { loadTopology } from "./files/load-topology.ts";
 import { databases } from "./workers/prepared-databases.ts";
 import { serveSeeds, type Watched } from "./workers/serve-seeds.ts";
 import type { SeedJob, SeedResult } from "./workers/worker-messages.ts";
+
+// The main thread has loaded the same files, and has warned of their keys.
+warnings.printWith(() => undefined);
 
 /** The scenarios that this thread has loaded, by name or path, so that a user's module is loaded, and a design is surveyed, only once. */
 const loaded = new Map<string, Scenario>();

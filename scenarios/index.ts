@@ -1,5 +1,6 @@
 /** The public module "faultline/scenarios", for writing scenarios of your own. */
 import type { Arbitrary } from "fast-check";
+import { checkKeys } from "../host/check-keys.ts";
 import type { Plan } from "../runs/plan.ts";
 import { planArbitrary as planArbitraryOf } from "../runs/shrink/plan-arbitrary.ts";
 import { completeScenario, type ScenarioFile } from "./complete-scenario.ts";
@@ -72,5 +73,6 @@ export { ycsbClients, type YcsbOptions, type YcsbWorkload } from "./workloads/yc
 
 /** Creates an arbitrary of fast-check like that of `runs/shrink/`, also for a scenario that leaves something out. */
 export function planArbitrary(scenario: ScenarioFile, topology: string): Arbitrary<Plan> {
+  checkKeys("the scenario", scenario, { name: 0, summary: 0, claims: 0, expectations: 0, plan: 0, illustrate: 0 });
   return planArbitraryOf(completeScenario(scenario), topology);
 }

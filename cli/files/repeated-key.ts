@@ -16,6 +16,8 @@ const REGULAR_EXPRESSION = /\/(?:[^/\\[\n]|\\.|\[(?:[^\]\\\n]|\\.)*\])+\//y;
 const TEMPLATE_TEXT = /(?:[^`\\$]|\\[^]|\$(?!\{))*(`|\$\{)/y;
 /** After a value, a slash divides. Elsewhere it begins a regular expression. */
 const END_OF_VALUE = /(?<!^return)[\p{ID_Continue}$)\]"'`]$/u;
+/** In TypeScript, a colon also follows the bracket after the last comma of parameters. */
+const KEY = /^[\p{ID_Continue}$"']/u;
 
 interface Bracket {
   readonly opening: string;
@@ -58,7 +60,12 @@ function findRepeatedKey(source: string): RepeatedKey | undefined {
       open.push({ opening: token, keys: new Map() });
     } else if (token === "}" || token === "]" || token === ")") {
       closed = open.pop()?.repeated;
-    } else if (token === ":" && inner?.opening === "{" && (beforeLast === "{" || beforeLast === ",")) {
+    } else if (
+      token === ":" &&
+      inner?.opening === "{" &&
+      (beforeLast === "{" || beforeLast === ",") &&
+      KEY.test(last)
+    ) {
       const key = last.replace(/^(["'])(.*)\1$/, "$2");
       const first = inner.keys.get(key);
       if (first === undefined) inner.keys.set(key, lastAt);

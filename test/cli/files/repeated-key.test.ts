@@ -14,6 +14,7 @@ test.each([
   ["in texts and comments", '{ a: "x, a: 1", /* , a: 2 */ b: `, a: ${1}, a: 3`, c: /, a: 4/ }'],
   ["as a value", `({ a: 1, b: c ? a : 2, d: f(1, a ? a : 0) })`],
   ["in a pattern", `const { a: x, a: { y } } = b;`],
+  ["before the types of results", `class A { f(a: B,): C {} g(a: B,): C {} }`],
   ["in a broken file", `}]{ "a: \`{`],
 ])("the same name %s is no repeated key", (_, source) => {
   expect(() => refuseRepeatedKey(source)).not.toThrow();
