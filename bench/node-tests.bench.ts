@@ -26,13 +26,10 @@ const ENV = { NODE_TEST_DIR: "/data", NODE_SKIP_FLAG_CHECK: "1", NODE_TEST_KNOWN
 async function runHere(file: string): Promise<Outcome> {
   let output: string[] = [];
   try {
-    await simulate(
-      { seed: 1, tries: 0, timeLimit: 120_000, nodes: { a: { file, env: ENV, cwd: join(file, "../../..") } } },
-      async (sim) => {
-        await sim.exited("a");
-        output = sim.output("a");
-      },
-    );
+    await simulate({ seed: 1, tries: 0, timeLimit: 120_000, nodes: { a: { file, env: ENV } } }, async (sim) => {
+      await sim.exited("a");
+      output = sim.output("a");
+    });
     return [output.some((line) => line.startsWith("1..0 # Skipped")) ? "is skipped" : "passes"];
   } catch (error) {
     const { message, cause } = error as Error & { readonly cause?: Error };
@@ -43,21 +40,35 @@ async function runHere(file: string): Promise<Outcome> {
   }
 }
 
-function runApart(file: string): Outcome {
+/** Returns this benchmark as a single file, which starts in half the time. */
+async function bundled(): Promise<string> {
+  const { build } = await import("rolldown");
+  const file = join(import.meta.dirname, "one-test.js");
+  await build({
+    input: import.meta.filename,
+    platform: "node",
+    external: /^rolldown/,
+    logLevel: "silent",
+    output: { file },
+  });
+  return file;
+}
+
+function runApart(program: string, file: string): Outcome {
   const options = { encoding: "utf8", timeout: TIMEOUT, killSignal: "SIGKILL" } as const;
-  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [import.meta.filename, ONE, file], options);
+  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [program, ONE, file], options);
   if (status === 0 && stdout.startsWith("[")) return JSON.parse(stdout) as Outcome;
   return ["hangs or ends the test", `${signal ?? status} ${stderr.replaceAll(/\s+/g, " ").slice(0, 400)}`];
 }
 
-function runAll(folder: string, patterns: readonly string[]): void {
+function runAll(program: string, folder: string, patterns: readonly string[]): void {
   // The bundle lies in dist/bench/node-tests/bench/.
   const names = readFileSync(join(import.meta.dirname, "../../../../bench/node-tests/tests.txt"), "utf8")
     .trim()
     .split("\n")
     .filter((name) => patterns.length === 0 || patterns.some((pattern) => new RegExp(pattern).test(name)));
   const results = names.map((name) => {
-    const [result, reason] = runApart(resolve(folder, "parallel", name));
+    const [result, reason] = runApart(program, resolve(folder, "parallel", name));
     if (result !== "passes") console.log(`${name} ${result}${reason === undefined ? "" : `: ${reason}`}`);
     return result;
   });
@@ -67,7 +78,7 @@ function runAll(folder: string, patterns: readonly string[]): void {
 
 const [first = "", ...rest] = process.argv.slice(2);
 if (first === ONE) console.log(JSON.stringify(await runHere(rest.join())));
-else if (existsSync(join(first, "parallel"))) runAll(first, rest);
+else if (existsSync(join(first, "parallel"))) runAll(await bundled(), first, rest);
 else {
   console.error("usage: npm run bench node-tests FOLDER [PATTERN...], where FOLDER is test/ of Node's sources");
   process.exitCode = 2;

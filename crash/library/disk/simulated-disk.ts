@@ -13,9 +13,16 @@ import { Refusal, systemCall } from "./system-error.ts";
 /** A file or folder: its path, or its number if it is open. */
 export type Target = string | number;
 
+const withLinks = new WeakSet<object>();
+
 /** The files that a library works on. Each method is one system call, and fails like Linux's. Paths are absolute. */
 export class SimulatedDisk extends SystemCalls {
   readonly files: OpenFiles = new OpenFiles(this);
+
+  /** Whether a symbolic link has ever been made on its volume. */
+  get hasLinks(): boolean {
+    return withLinks.has(this.volume);
+  }
 
   // Looking
 
@@ -136,6 +143,7 @@ export class SimulatedDisk extends SystemCalls {
         bytes.write(text, 0, text.length, 0);
         const link = this.volume.createFrom(directory, name, bytes, text.length);
         link.attributes = newAttributes(0o777, true);
+        withLinks.add(this.volume);
         stamp(link, directory);
       });
     });

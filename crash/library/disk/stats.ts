@@ -20,7 +20,7 @@ export function statsOf(inode: AnyInode | undefined, device: number, bigint = fa
     uid,
     gid,
     rdev: 0,
-    blksize: PAGE_BYTES,
+    blksize: inode === undefined ? 0 : PAGE_BYTES,
     ino: inode?.number ?? 0,
     size,
     blocks: pagesOf(size) * SECTORS_A_PAGE,

@@ -11,6 +11,8 @@ export interface FileOptions {
   readonly signal?: AbortSignal;
   readonly recursive?: boolean;
   readonly withFileTypes?: boolean;
+  readonly bufferSize?: unknown;
+  readonly persistent?: boolean;
   readonly bigint?: boolean;
   readonly throwIfNoEntry?: boolean;
 }
@@ -51,8 +53,9 @@ export function encoded(name: string, given: unknown): string | Buffer {
   return encoding === "buffer" ? Buffer.from(name) : Buffer.from(name).toString(encoding);
 }
 
-/** Converts a date, or seconds as a number or as text, to milliseconds. */
+/** Converts a date, or seconds as a number or as text, to milliseconds. A negative number means now. */
 export function timeOf(time: unknown): number {
+  if (typeof time === "number" && time < 0) return Date.now();
   return typeof time === "object" ? Number(time) : Number(time) * 1_000;
 }
 

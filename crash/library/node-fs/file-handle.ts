@@ -47,11 +47,11 @@ export class SimulatedFileHandle extends EventEmitter {
   }
 
   createReadStream(options: object = {}): Readable {
-    return fs.createReadStream("", { ...options, fd: this.fd, fs: this.functions() } as object);
+    return this.streamOf(fs.createReadStream, options);
   }
 
   createWriteStream(options: object = {}): fs.WriteStream {
-    return fs.createWriteStream("", { ...options, fd: this.fd, fs: this.functions() } as object);
+    return this.streamOf(fs.createWriteStream, options);
   }
 
   datasync(): Promise<unknown> {
@@ -112,14 +112,30 @@ export class SimulatedFileHandle extends EventEmitter {
     return result;
   }
 
-  /** Streams end by closing the handle, which its owner may close again. */
-  private functions(): object {
-    const close = (_: number, callback: (error?: unknown) => void): void => {
-      this.close().then(() => {
-        callback();
-      }, callback);
-    };
-    return { ...fs, close };
+  /** A stream works through the methods of the handle. Closing either closes the other. */
+  private streamOf<Stream extends { close(): void }>(
+    create: (path: string, options: object) => Stream,
+    options: object,
+  ): Stream {
+    if (Reflect.get(options, "fs")) {
+      throw nodeError("ERR_METHOD_NOT_IMPLEMENTED", "The FileHandle with fs method is not implemented");
+    }
+    const withCallback =
+      (method: "close" | "sync" | "read" | "write" | "writev") =>
+      (_fd: number, ...args: unknown[]): void => {
+        const callback = args.pop() as (error: unknown, ...results: unknown[]) => void;
+        (Reflect.apply(Reflect.get(this, method), this, args) as Promise<object | undefined>).then(
+          // The count of bytes and the buffers, in this order.
+          (result) => process.nextTick(callback, null, ...(Object.values(result ?? {}) as unknown[])),
+          (error: unknown) => process.nextTick(callback, error, 0, args[0]),
+        );
+      };
+    const functions = Object.fromEntries(
+      (["close", "read", "write", "writev"] as const).map((name) => [name, withCallback(name)]),
+    );
+    const stream = create("", { ...options, fd: this.fd, fs: { ...fs, ...functions, fsync: withCallback("sync") } });
+    this.on("close", () => stream.close());
+    return stream;
   }
 
   async writev(buffers: readonly ArrayBufferView[], position?: number): Promise<object> {

@@ -125,15 +125,25 @@ export function readdir({ disk }: Context, path: string, given?: unknown, syscal
 export class SimulatedDir {
   readonly path: string;
   private entries: Dirent[] | undefined;
+  /** The number of asynchronous calls under way. */
+  private pending = 0;
 
   constructor(context: Context, path: string, given?: unknown) {
     this.path = path;
-    this.entries = readdir(context, path, { ...optionsOf(given), withFileTypes: true }, "opendir") as Dirent[];
+    const options = { ...optionsOf(given), withFileTypes: true };
+    const read =
+      context.isReal === true ? fs.readdirSync(path, options as never) : readdir(context, path, options, "opendir");
+    this.entries = read as Dirent[];
+    // Node checks this only when the folder is open.
+    const { bufferSize: size = 1 } = options;
+    if (typeof size !== "number") throw nodeError("ERR_INVALID_ARG_TYPE", "bufferSize must be a number", TypeError);
+    if (!Number.isInteger(size) || size < 1)
+      throw nodeError("ERR_OUT_OF_RANGE", "bufferSize must be a whole number from 1", RangeError);
   }
 
   readSync(): Dirent | null {
-    if (this.entries === undefined) throw nodeError("ERR_DIR_CLOSED", "Directory handle was closed");
-    return this.entries.shift() ?? null;
+    if (this.pending === 0) return this.next();
+    throw nodeError("ERR_DIR_CONCURRENT_OPERATION", "An asynchronous call on this directory handle is under way");
   }
 
   closeSync(): void {
@@ -142,11 +152,14 @@ export class SimulatedDir {
   }
 
   read(callback?: Callback): Promise<Dirent | null> | undefined {
-    return later(() => this.readSync(), callback);
+    return this.later(() => this.next(), callback);
   }
 
   close(callback?: Callback): Promise<void> | undefined {
-    return later(() => this.closeSync(), callback);
+    return this.later(() => {
+      this.next();
+      this.entries = undefined;
+    }, callback);
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Dirent> {
@@ -156,13 +169,24 @@ export class SimulatedDir {
       await this.close();
     }
   }
+
+  private next(): Dirent | null {
+    if (this.entries === undefined) throw nodeError("ERR_DIR_CLOSED", "Directory handle was closed");
+    return this.entries.shift() ?? null;
+  }
+
+  private later<T>(action: () => T, callback: Callback | undefined): Promise<T> | undefined {
+    // Node throws its own error.
+    if (callback !== undefined && typeof callback !== "function") queueMicrotask(callback);
+    this.pending++;
+    const result = Promise.resolve().then(() => {
+      this.pending--;
+      return action();
+    });
+    if (callback === undefined) return result;
+    result.then((value) => callback(null, value), callback);
+    return undefined;
+  }
 }
 
 type Callback = (error: unknown, result?: unknown) => void;
-
-function later<T>(action: () => T, callback: Callback | undefined): Promise<T> | undefined {
-  const result = Promise.resolve().then(action);
-  if (callback === undefined) return result;
-  result.then((value) => callback(null, value), callback);
-  return undefined;
-}

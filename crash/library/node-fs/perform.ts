@@ -8,6 +8,9 @@ import type { Context, Sequence, Style } from "./sequence.ts";
 
 type Operation = (context: Context, ...args: readonly unknown[]) => unknown;
 
+/** The objects that these return would go on using the real event loop. */
+const LASTING = /^(watch|watchFile|unwatchFile|opendir)$/;
+
 /** A call of one of Node's functions by a library. */
 export interface Call {
   readonly simulatedProcess: SimulatedProcess;
@@ -82,9 +85,9 @@ export async function performPromised(call: Call): Promise<unknown> {
   });
 }
 
-function* stepsOf({ simulatedProcess: { disk }, name, style, args, isReal }: Call): Sequence {
-  if (isReal === true) return originalOf(Reflect.get(fs, `${name}Sync`) as AnyFunction)(...args);
-  const result = (OPERATIONS[name] as Operation)({ disk, style }, ...args);
+function* stepsOf({ simulatedProcess: { disk }, name, style, args, isReal = false }: Call): Sequence {
+  if (isReal && !LASTING.test(name)) return originalOf(Reflect.get(fs, `${name}Sync`) as AnyFunction)(...args);
+  const result = (OPERATIONS[name] as Operation)({ disk, style, isReal }, ...args);
   const isSequence = Object.prototype.toString.call(result) === "[object Generator]";
   return isSequence ? yield* result as Sequence : result;
 }

@@ -7,6 +7,7 @@ import { nodeError, systemError } from "../disk/system-error.ts";
 import { transferOf } from "./arguments.ts";
 import { callersNow, UNKNOWN_CALLERS } from "./call-site.ts";
 import { SimulatedFileHandle } from "./file-handle.ts";
+import { throughLinks } from "./links-to-real-files.ts";
 import { OPERATIONS } from "./operations.ts";
 import { refuseOutside, suffixOf } from "./outside.ts";
 import { perform, performPromised, performSync, type Call } from "./perform.ts";
@@ -15,6 +16,7 @@ import { replaceImport } from "./replace-import.ts";
 import { callingProcess, callingOrLatestProcess, noteEscape, outsideOfProcesses } from "./scope.ts";
 import type { Style } from "./sequence.ts";
 import { absolute, onSimulatedDisk } from "./simulated-paths.ts";
+import { changesOf } from "./watchers.ts";
 
 /** Not routed: classes and constants, and functions that call the replaced ones. */
 const LEFT_ALONE = /^(_|[A-Z]|create(Read|Write)Stream$|constants$|promises$)/;
@@ -47,7 +49,11 @@ export function replaceFunctions(): void {
     const properties = name === "exists" ? { [promisify.custom]: { value: promised } } : {};
     replace(fs, name, (original) => route(name.replace(/Sync$/, ""), original, style), properties);
   }
-  for (const name of namesOf(fs.promises)) replace(fs.promises, name, (original) => route(name, original, "promise"));
+  for (const name of namesOf(fs.promises)) {
+    replace(fs.promises, name, (original) =>
+      name === "watch" ? routeWatch(original) : route(name, original, "promise"),
+    );
+  }
   replace(fs.realpath, "native", (original) => route("realpath", original, "callback"));
   replace(fs.realpathSync, "native", (original) => route("realpath", original, "sync"));
   for (const name of ["createReadStream", "createWriteStream"] as const) {
@@ -68,8 +74,7 @@ function namesOf(module: object): string[] {
 }
 
 function route(name: string, original: AnyFunction, style: Style): AnyFunction {
-  // The promises' watch() returns an iterator.
-  const isMissing = !(name in OPERATIONS) || (name === "watch" && style === "promise");
+  const isMissing = !(name in OPERATIONS);
   return function (...given) {
     if (isMissing) refuseMissing(name, given);
     const check = (): void => callingProcess()?.machine?.checkArguments(name, style, given);
@@ -78,7 +83,7 @@ function route(name: string, original: AnyFunction, style: Style): AnyFunction {
     let call: Call | undefined;
     try {
       if (style === "promise") check();
-      call = isMissing ? undefined : callOf(name, style, given);
+      call = isMissing ? undefined : callOf(name, style, throughLinks(name, given));
     } catch (error) {
       if (style === "promise") return Promise.reject(error);
       const callback = given.at(-1);
@@ -91,6 +96,17 @@ function route(name: string, original: AnyFunction, style: Style): AnyFunction {
     if (style === "promise") return performPromised(call);
     callBack(call);
     return undefined;
+  };
+}
+
+/** The promises' watch() returns an iterator. */
+function routeWatch(original: AnyFunction): AnyFunction {
+  return (path, options = {}) => {
+    if (callingProcess()?.machine === undefined && onSimulatedDisk(path) === undefined) return original(path, options);
+    return changesOf(() => {
+      callingProcess()?.machine?.checkArguments("watch", "promise", [path, options]);
+      return fs.watch(path as string, options as object);
+    }, options);
   };
 }
 
@@ -118,11 +134,9 @@ function callOf(name: string, style: Style, given: readonly unknown[]): Call | u
 /** A simulated machine may read real files, but must not depend on when the real disk answers, or on its chance. */
 function realCallOf(name: string, style: Style, [target, ...rest]: readonly unknown[]): Call | undefined {
   const simulatedProcess = callingProcess();
-  if (simulatedProcess?.machine === undefined || name === "unwatchFile") return undefined;
+  if (simulatedProcess?.machine === undefined) return undefined;
   const path = absolute(target) ?? "";
-  if (/^(watch|watchFile|openAsBlob)$/.test(name) || (name === "opendir" && style !== "sync")) {
-    simulatedProcess.machine.refuse(`called fs.${name}() for ${path}`);
-  }
+  if (name === "openAsBlob") simulatedProcess.machine.refuse(`called fs.${name}() for ${path}`);
   if (/^\/dev\/u?random$/.test(path)) simulatedProcess.machine.refuse(`read ${path}`);
   // Node would look for a relative path in the real working directory.
   // The real disk also lacks the folder that a path such as "/data/.." leads through.

@@ -19,6 +19,8 @@ export interface ProcessMachine {
   owns(path: string): boolean;
   /** Throws what Node's function of this name, without "Sync", throws for invalid arguments. */
   checkArguments(name: string, style: Style, args: readonly unknown[]): void;
+  /** Says whether something keeps the process from exiting. */
+  keepAliveFor(reason: object, keeps: boolean): void;
   /** Resolves when the disk has had time for a call. */
   nextTurn(): Promise<void>;
   /**

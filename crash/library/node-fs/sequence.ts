@@ -7,6 +7,8 @@ export type Style = "sync" | "callback" | "promise";
 export interface Context {
   readonly disk: SimulatedDisk;
   readonly style: Style;
+  /** Whether its path is on the real disk. Only the operations that return a lasting object serve those too. */
+  readonly isReal?: boolean;
 }
 
 /**

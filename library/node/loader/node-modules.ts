@@ -1,6 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { EventEmitter } from "node:events";
-import type fs from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { rememberModule } from "../patches/built-ins.ts";
@@ -24,7 +23,8 @@ export function nodeModuleFor(node: NodeProcess, id: string): unknown {
   const copy = copyOf(real as Record<string, unknown>);
   // The listeners of node:cluster must not be the real process's.
   if (real instanceof EventEmitter) Object.assign(copy, new EventEmitter());
-  if (id === "node:fs") connectFiles(node, copy as typeof fs);
+  if (id === "node:fs")
+    Object.defineProperty(copy, "promises", { get: () => node.loader.nodeModule("node:fs/promises") });
   if (id === "node:async_hooks") Object.defineProperty(copy, "AsyncLocalStorage", { value: storageClassFor(node) });
   return copy;
 }
@@ -54,22 +54,6 @@ function copyOf(real: Record<string, unknown>): object {
     Object.defineProperty(copy, name, { ...Object.getOwnPropertyDescriptor(real, name), configurable: true });
   }
   return copy;
-}
-
-/** What a library replaces in its `fs` must also reach the streams that it creates, and `node:fs/promises`. */
-function connectFiles(node: NodeProcess, own: typeof fs): void {
-  const promises = { get: () => node.loader.nodeModule("node:fs/promises"), configurable: true, enumerable: true };
-  Object.defineProperty(own, "promises", promises);
-  for (const name of ["createReadStream", "createWriteStream"] as const) {
-    const create = own[name] as (path: unknown, options: unknown) => never;
-    own[name] = (path: unknown, given: unknown = {}) => {
-      const options = typeof given === "string" ? { encoding: given } : (given ?? {});
-      const isOpenHandle = typeof (options as { readonly fd?: unknown }).fd === "object";
-      if (typeof options !== "object" || isOpenHandle || "fs" in options) return create(path, given);
-      // Node also reads the options that are inherited.
-      return create(path, Object.create(options, { fs: { value: own, enumerable: true } }));
-    };
-  }
 }
 
 function standInFor(node: NodeProcess, id: string, { functions, values }: RefusedModule): object {

@@ -23,7 +23,10 @@ export function patchChance(patches: Patches): void {
 
   // What these hold would otherwise depend on earlier runs.
   for (const name of ["allocUnsafe", "allocUnsafeSlow"]) {
-    patches.replace(Buffer, name, (_, args: unknown[], real) => (real(...args) as Buffer).fill(0));
+    patches.replace(Buffer, name, (_, [size]: [number], real) =>
+      // The system gives pages of zeros without touching them.
+      size > Buffer.poolSize ? Buffer.alloc(size) : (real(size) as Buffer).fill(0),
+    );
   }
   // Never collecting anything is one of the behaviours that the language allows.
   patches.replace(FinalizationRegistry.prototype, "register", () => undefined);

@@ -41,7 +41,8 @@ export function patchClocks(patches: Patches): void {
     real(since);
     const [seconds, rest] = since ?? [0, 0];
     const passed = node.readClock().monotonic() - seconds * SECOND - rest;
-    return [Math.floor(passed / SECOND), passed % SECOND];
+    const whole = Math.floor(passed / SECOND);
+    return [whole, passed - whole * SECOND];
   });
 }
 

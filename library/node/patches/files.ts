@@ -4,6 +4,7 @@ import { bytesOf, transferOf } from "../../../crash/library/node-fs/arguments.ts
 import { replaceFunctions } from "../../../crash/library/node-fs/replace-functions.ts";
 import { attributeCalls } from "../../../crash/library/node-fs/scope.ts";
 import { currentProcess } from "../process/current.ts";
+import { checkFileArguments } from "../process/file-arguments.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { snapshotOf } from "./built-ins.ts";
 import { nodeBinding, type Patches } from "./patches.ts";
@@ -26,7 +27,19 @@ export function patchFiles(patches: Patches): void {
   attributeCalls(() => currentProcess()?.files);
   patches.onUndo(() => attributeCalls(undefined));
   patchOutput(patches);
+  patchStreams(patches);
   guardRealFiles(patches);
+}
+
+/** What a library replaces in the `fs` of its process must also reach the streams of that process. */
+function patchStreams(patches: Patches): void {
+  for (const { prototype } of [fs.ReadStream, fs.WriteStream]) {
+    patches.replace(prototype, "_construct", function (this: object, { loader }, args: unknown[], real) {
+      const key = Object.getOwnPropertySymbols(this).find((each) => Reflect.get(this, each) === fs);
+      if (key !== undefined) Reflect.set(this, key, loader.nodeModule("node:fs"));
+      return real.apply(this, args);
+    });
+  }
 }
 
 /** Loggers write to the standard output by its number. */
@@ -38,9 +51,11 @@ function patchOutput(patches: Patches): void {
     return bytes.length;
   });
   for (const name of ["write", "writeSync", "writev", "writevSync", "writeFileSync", "appendFileSync"]) {
-    patches.replace(fs, name, (node, args: unknown[], real) =>
-      isOutput(args[0]) ? print(node, args, real) : real(...args),
-    );
+    patches.replace(fs, name, (node, args: unknown[], real) => {
+      if (!isOutput(args[0])) return real(...args);
+      checkFileArguments(node, name.replace(/Sync$/, ""), name.endsWith("Sync") ? "sync" : "callback", args);
+      return print(node, args, real);
+    });
   }
 }
 

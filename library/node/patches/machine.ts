@@ -113,10 +113,9 @@ function patchEvents(patches: Patches): void {
   patches.replace(process, "emitWarning", (node, args: unknown[]) =>
     (isCalledByNode(Reflect.get(process, "emitWarning")) ? warnForNode : warn)(node, args),
   );
-  // Node tells these to the real process.
+  // Node tells this to the real process.
   patches.replace(process, "emit", function (this: unknown, node, args: unknown[], real) {
-    const isOwn = args[0] === "rejectionHandled" || args[0] === "multipleResolves";
-    return real.apply(isOwn ? node.process : this, args);
+    return real.apply(args[0] === "rejectionHandled" ? node.process : this, args);
   });
   patches.replace(process, "hasUncaughtExceptionCaptureCallback", (node) => node.captureException !== null);
   patches.replace(process, "setUncaughtExceptionCaptureCallback", (node, [capture]: [(() => void) | null], real) => {

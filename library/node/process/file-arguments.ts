@@ -4,7 +4,8 @@
  */
 import fs from "node:fs";
 import process from "node:process";
-import { codeOf } from "../../../crash/library/disk/system-error.ts";
+import { inspect } from "node:util";
+import { codeOf, nodeError } from "../../../crash/library/disk/system-error.ts";
 import { pathOf, transferOf } from "../../../crash/library/node-fs/arguments.ts";
 import { SimulatedFileHandle } from "../../../crash/library/node-fs/file-handle.ts";
 import { OPERATIONS } from "../../../crash/library/node-fs/operations.ts";
@@ -19,37 +20,60 @@ const NOWHERE = "/dev/null/nowhere";
 const CLOSED = 2 ** 30 - 1;
 
 const TWO_PATHS = /^(rename|link|symlink|copyFile|cp)$/;
+const ONLY_DESCRIPTOR = /^(f[a-z]+|close|readv?|writev?)$/;
+const TAKES_DESCRIPTOR = /^(f[a-z]+|close|readv?|writev?|(read|write|append)File|truncate)$/;
+
+/** Node's codes for what it finds without a system call. */
+const ABOUT_ARGUMENTS = /^ERR_(?!FS_CP_|FS_EISDIR|SYSTEM_)/;
 
 /** The deprecations that Node has reported, by the kind of call. It does so only once in the real process. */
 const deprecations = new Map<string, readonly [message: string, code: string]>();
 
 /** @throws TypeError or RangeError */
 export function checkFileArguments(node: NodeProcess, name: string, style: Style, given: readonly unknown[]): void {
-  const hasCallback = typeof given.at(-1) === "function";
-  // With valid arguments, watchFile would begin to poll.
-  const isHarmless = name === "watchFile" ? !given.some((each) => typeof each === "function") : name !== "exists";
-  if (!(name in OPERATIONS) || !isHarmless || isPlainTransfer(name, style, given)) return;
-  const args = given.map((value, at) => (at === 0 || (at === 1 && TWO_PATHS.test(name)) ? harmless(value) : value));
-  // A function that lacks its callback throws before it starts anything. Only that of close() is optional.
-  const isAtOnce =
-    /watch/.test(name) || (style === "callback" && !hasCallback && (name !== "close" || args[1] !== undefined));
-  const real = Reflect.get(fs, isAtOnce ? name : `${name}Sync`) as AnyFunction | undefined;
-  if (real === undefined) return;
-  const checked = isAtOnce
-    ? args
-    : asSynchronous(name, style, style === "callback" && hasCallback ? args.slice(0, -1) : args);
-  const kind = (): string =>
-    `${name} ${typeof args[0]} ${Object.keys(name === "rmdir" ? (Object(args[1]) as object) : {}).includes("recursive")}`;
+  if (!(name in OPERATIONS) || name === "exists" || isPlainTransfer(name, style, given)) return;
+  const args = given.map((value, at) =>
+    at === 0 || (at === 1 && TWO_PATHS.test(name)) ? harmless(name, value) : value,
+  );
+  const kind = (): string => `${name} ${typeof args[0]} ${name === "rmdir" && "recursive" in Object(args[1])}`;
   const error = failureOf(
-    () => originalOf(real)(...checked),
+    () => callNode(name, style, args),
     (message, type, code) => type === "DeprecationWarning" && deprecations.set(kind(), [message, code]),
   );
   const deprecation = deprecations.size === 0 ? undefined : deprecations.get(kind());
   if (deprecation !== undefined) warnOnce(node, ...deprecation);
-  if (!(error instanceof TypeError || error instanceof RangeError) || codeOf(error)?.startsWith("ERR_") !== true)
-    return;
+  if (!(error instanceof Error) || !ABOUT_ARGUMENTS.test(codeOf(error) ?? "")) return;
   Error.captureStackTrace(error, checkFileArguments);
   throw error;
+}
+
+/** Calls a function of Node that checks the same as the one that was called, and starts nothing that lasts. */
+function callNode(name: string, style: Style, args: readonly unknown[]): void {
+  const call = (called: string, passed: readonly unknown[]): void =>
+    void originalOf(Reflect.get(fs, called) as AnyFunction)(...passed);
+  const hasCallback = style === "callback" && typeof args.at(-1) === "function";
+  if (name === "watch" && style === "promise") checkOptionsOfWatch(args[1]);
+  if (name === "watch" || name === "unwatchFile") call(name, args);
+  else if (name === "watchFile") call(args.some((each) => typeof each === "function") ? "unwatchFile" : name, args);
+  else if (Reflect.get(fs, `${name}Sync`) === undefined) {
+    throw nodeError("ERR_METHOD_NOT_IMPLEMENTED", `The ${name}() method is not implemented`);
+  }
+  // A function that lacks its callback throws before it starts anything. Only that of close() is optional.
+  else if (style === "callback" && !hasCallback && (name !== "close" || args[1] !== undefined)) call(name, args);
+  else {
+    const passed = asSynchronous(name, style, hasCallback ? args.slice(0, -1) : args);
+    // The synchronous function would open the file before it looks at the length.
+    if (name === "truncate" && style !== "sync" && passed[0] === NOWHERE) call("ftruncateSync", [CLOSED, passed[1]]);
+    else call(`${name}Sync`, passed);
+  }
+}
+
+/** Only the promises' watch() refuses these. */
+function checkOptionsOfWatch(options: unknown): void {
+  const { persistent = true, recursive = false, signal } = Object(options) as Record<string, unknown>;
+  const areSwitches = typeof persistent === "boolean" && typeof recursive === "boolean";
+  if (typeof options === "object" && areSwitches && (signal === undefined || signal instanceof AbortSignal)) return;
+  throw nodeError("ERR_INVALID_ARG_TYPE", `The "options" argument is invalid. Received ${inspect(options)}`, TypeError);
 }
 
 /** Databases make these calls by the thousand. */
@@ -68,8 +92,9 @@ function isCount(value: unknown): value is number {
 }
 
 /** Replaces whatever Node would accept as a file. What it refuses stays. */
-function harmless(value: unknown): unknown {
-  if (isCount(value) || value instanceof SimulatedFileHandle) return CLOSED;
+function harmless(name: string, value: unknown): unknown {
+  if (isCount(value) || value instanceof SimulatedFileHandle) return TAKES_DESCRIPTOR.test(name) ? CLOSED : value;
+  if (ONLY_DESCRIPTOR.test(name)) return value;
   const isBytes = ArrayBuffer.isView(value);
   if (isBytes && !(value instanceof Uint8Array)) return value;
   const path = pathOf(value);

@@ -15,6 +15,7 @@ export function processObjectFor(node: NodeProcess): NodeJS.Process {
   const own = {
     argv: [process.execPath, file, ...args],
     execArgv: [],
+    config: process.config,
     env: environmentOf(env),
     pid: FIRST_PID + node.host.incarnation,
     ppid: 1,

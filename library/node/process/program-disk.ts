@@ -36,6 +36,7 @@ export class ProgramDisk {
     this.calls = new SimulatedDisk({ kernel, slabs: volume.slabs, cutBudget: 0, hasSampledCuts: false }, volume);
     const machine: ProcessMachine = {
       owns: (path) => folders.some((folder) => isWithin(path, folder) || isMissingParent(path, folder)),
+      keepAliveFor: (reason, keeps) => node.keepAliveFor(reason, keeps),
       checkArguments: (name, style, args) => checkFileArguments(node, name, style, args),
       nextTurn: () => new Promise((resolve) => node.background(resolve, queue.write(PAGE_BYTES))),
       refuse: (deed, reason) =>

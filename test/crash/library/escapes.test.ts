@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, openAsBlob } from "node:fs";
-import { mkdir, watch, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
@@ -132,14 +132,8 @@ test("the library works although the program has loaded it twice, as an ES modul
 });
 
 test("a function that is not simulated says so, and does not silently find nothing", async () => {
-  for (const wait of [
-    ({ folder }: { readonly folder: string }) => watch(folder)[Symbol.asyncIterator]().next(),
-    ({ folder }: { readonly folder: string }) => openAsBlob(join(folder, "a")),
-  ]) {
-    expect((await failureOf({ check, workload: wait })).message).toMatch(
-      /fs\.\w+\(\) is not simulated in a crash test/,
-    );
-  }
+  const workload = ({ folder }: { readonly folder: string }) => openAsBlob(join(folder, "a"));
+  expect((await failureOf({ check, workload })).message).toContain("fs.openAsBlob() is not simulated in a crash test");
 });
 
 test("an error that nobody handles ends the program under test, and not the test runner", async () => {

@@ -39,7 +39,6 @@ test.each([
   [`require("node:net").createServer().listen(target)`, "listened on the Unix socket"],
   [`require("node:fs").writeFileSync(target, "")`, "tried to change"],
   [`require("node:fs").promises.rm(__filename).catch(() => {})`, "tried to change"],
-  [`require("node:fs").watch(__dirname)`, "called fs.watch()"],
   [`require("node:crypto").generateKeyPairSync("ed25519")`, "random numbers come from OpenSSL"],
   [`new (require("node:inspector").Session)()`, "used Session of node:inspector"],
   [`require("node:perf_hooks").monitorEventLoopDelay()`, "a real resource of the type ELDHISTOGRAM"],

@@ -8,6 +8,9 @@ process.emitWarning("low on memory", { code: "LOW", detail: "1 MB" });
 process.emitWarning(new RangeError("too many"));
 clearTimeout(setTimeout(() => {}, 2 ** 31));
 
+process.env.TZ = "Asia/Kathmandu";
+console.log(new Date(1e12).getTimezoneOffset());
+
 process.umask("027");
 process.chdir(process.env.DIR);
 fs.writeFileSync("file", "");
