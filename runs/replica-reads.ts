@@ -9,7 +9,7 @@ import { toClientOperation, type PlannedOperation } from "./plan.ts";
 
 /** What the reads from all nodes have shown. */
 export interface ReplicaReads {
-  /** Whether two nodes answered the same read. If the design's client always asks one node, nothing was compared. */
+  /** Whether the answers prove anything. They do not if the design's client always asks one node, or if one never answers. */
   readonly compared: boolean;
   /** Two recorded reads of the same key, by their index, that still differed when the time was up. */
   readonly differing?: readonly [number, number];
@@ -84,7 +84,9 @@ export async function compareByReads<Read extends { readonly operation: PlannedO
     const pair = differenceIn(read.operation, ofCore(recorded.filter(({ outcome }) => outcome === "ok")));
     if (pair !== undefined) return { compared: true, differing: [pair[0].index, pair[1].index] };
   }
-  return { compared };
+  // If a node of the core has refused or ignored a read to the end, nobody knows what it holds.
+  const isSilent = open.some(({ answers }) => core.some((name) => !answers.some(({ node }) => node === name)));
+  return { compared: compared && !isSilent };
 }
 
 /** Returns an answer that differs from the first one, and the first one. */

@@ -97,6 +97,8 @@ const messages: Catalogue & { readonly __proto__: null } = {
   "finding-loss-unexcused": "{loss:nested}。该方案只允许丢失下列故障发生前 {bound:duration} 内确认的变更：{faults}",
   "finding-reads-differ":
     "故障解除 {after:duration} 之后，从 {host} 读到的 {key} 仍是 {value:value}，而从 {other} 读到的是 {otherValue:value}",
+  "finding-proxied-reads-differ":
+    "故障解除 {after:duration} 之后，经 {host} 读取 {key} 仍有两种结果：{value:value} 和 {otherValue:value}",
   "unknown-not-compared": "运行结束时，还没有比较完各节点的应答",
   "finding-no-convergence": "各节点未能在 {within:duration} 内达到一致；结束时，{held:positions}",
   "unknown-cut-short": "运行在故障解除后只持续了 {time:duration}，未满 {within:duration}",

@@ -102,6 +102,8 @@ const messages = {
     "{loss:nested}. The design may lose only what was acknowledged in the last {bound:duration} before one of these faults: {faults}",
   "finding-reads-differ":
     "{after:duration} after the healing, {host} still answered {value:value} for {key}, and {other} answered {otherValue:value}",
+  "finding-proxied-reads-differ":
+    "{after:duration} after the healing, reads of {key} through {host} still returned both {value:value} and {otherValue:value}",
   "unknown-not-compared": "the run ended before the answers of all nodes had been compared",
   "finding-no-convergence": "the nodes did not converge within {within:duration}; at the end, {held:positions}",
   "unknown-cut-short":

@@ -69,7 +69,9 @@ export function divergedReplicas({ healing, operations, time }: Evidence): Findi
       otherValue: describeValue(other.value),
       after: other.invoked - healing.at,
     });
-    return [{ ...finding, related: [other.index], message: { ...message, id: "finding-reads-differ" } }];
+    // A proxy answers for the nodes behind it.
+    const id = one.node === other.node ? "finding-proxied-reads-differ" : "finding-reads-differ";
+    return [{ ...finding, related: [other.index], message: { ...message, id } }];
   }
   for (const { node: host, position, digest } of replicas) {
     const other = replicas.find((each) => each.position === position && each.digest !== digest);

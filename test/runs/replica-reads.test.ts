@@ -97,6 +97,33 @@ describe("a design without a survey", () => {
     expect(outcomeOf(await runOn(blind, outage()))).toEqual(["holds", "no-occasion"]);
   });
 
+  test("is not praised if a node of the core never answers", async () => {
+    const design = lazy({ repeats: false });
+    const deaf: Topology = {
+      ...design,
+      startNode(host, config) {
+        const node = design.startNode(host, config);
+        return host.incarnation > 1 ? { ...node, run: () => host.stop.whenRequested } : node;
+      },
+    };
+    expect(outcomeOf(await runOn(deaf, outage()))).toEqual(["holds", "no-occasion"]);
+  });
+
+  test("does not converge if its replicas differ behind a proxy", async () => {
+    const design = lazy({ repeats: false });
+    const proxied: Topology = {
+      ...design,
+      connect(...settings) {
+        const client = design.connect(...settings);
+        return { execute: async (...step) => ({ ...(await client.execute(...step)), node: "node-1" }) };
+      },
+    };
+    const { findings } = await runOn(proxied, outage());
+    expect(findings.map(({ message }) => render(message))).toEqual([
+      expect.stringMatching(/reads of a through node-1 still returned both nothing and "?1"?$/),
+    ]);
+  });
+
   test("is undecided if the run ends while its nodes still have time", async () => {
     const { verdict, findings } = await runOn(lazy({ repeats: false }), { ...outage(), limit: 2 * SECOND });
     expect({ verdict, findings }).toEqual({ verdict: "unknown", findings: [] });
