@@ -4,6 +4,13 @@
 //!     ./record-history WRITE_ADDRESS READ_ADDRESS > history.jsonl
 //!
 //! `put` and `get` speak the protocol of Redis. Replace them with calls to your own store.
+//!
+//! Begin with an empty store, and kill, pause and disconnect its nodes meanwhile. Then check the file:
+//!
+//!     npx faultline check history.jsonl --model kv
+//!
+//! A recorder in another language must keep the same rules. Each written value is unique. All times come from one
+//! monotonic clock. An operation that timed out gets an `error` and is never left out, because it may still take effect.
 
 use std::io::{BufRead, BufReader, Error, Result, Write};
 use std::net::TcpStream;

@@ -55,5 +55,5 @@ function partNamed(name: string, language: Language): string {
 
 function rowOf({ id, bugs: [bug = ""] }: Mechanism, language: Language): string {
   const without = bugTitle(bug, plantedDesignBugs.get(bug)?.title ?? "", language);
-  return `| ${render({ id: `mechanism-${id}`, params: {} }, language)} | ${without} | \`npx faultline bugs ${bug}\` |`;
+  return `| ${render({ id: `mechanism-${id}`, params: {} }, language)} | ${without} | \`${bug}\` |`;
 }

@@ -33,7 +33,7 @@ function typedExample() {
 }
 
 /**
- * Installs the package under one version of Node and uses it there: a suite, and the documentation's own scenario and design.
+ * Installs the package under one version of Node and uses it there: a suite, and the documentation's scenario, and a design.
  *
  * @param {string} node
  * @param {string} version
@@ -67,7 +67,7 @@ export async function checkNodeVersion(node, version, home, archive) {
     checkHere("faultline run ./my-scenario.ts", typed.status === 0, typed.stdout);
   }
 
-  const design = exampleIn("docs/writing-a-design.md", "chain.mjs");
+  const design = readFileSync(new URL("../../examples/chain/design.mjs", import.meta.url), "utf8");
   const chain = ["register", "--topology", "./chain.mjs", "--seeds", "10"];
   writeFileSync(join(home, "chain.mjs"), design);
   const holds = await faultline(...chain);

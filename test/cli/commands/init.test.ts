@@ -27,7 +27,7 @@ test("its design is the first one of the guide, and has one line to break", asyn
   const folder = newFolder();
   await answer(`init ${folder}`);
   const design = read(folder, "design.mjs");
-  expect(read(ROOT, "docs/writing-a-design.md").split("```")[1]).toBe(`js\n${design}`);
+  expect(read(ROOT, "docs/writing-a-design.md")).toContain(`js\n${design}\`\`\``);
   expect(design.match(/BREAK ME/g)).toHaveLength(1);
 });
 

@@ -12,11 +12,10 @@ import { scenarios } from "../../../scenarios/catalogue.ts";
 import type { SystemName } from "../../../scenarios/claims/compared.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
-import { faultline } from "../../cli/support/faultline.ts";
 
 const read = (path: string): string =>
   readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8").replaceAll("\r\n", "\n");
-const commandsOf = (name: string): string[] => read(`docs/${name}.md`).match(/npx faultline [^`\n]+/g) ?? [];
+const commandsOf = (name: string): string[] => read(`docs/${name}.md`).match(/npx faultline [^`;\n]+/g) ?? [];
 
 async function findingsOf(scenario: string, topology: string, seed: number): Promise<string[]> {
   const plan = drawPlan(scenarios.get(scenario) as Scenario, topology, seed);
@@ -70,19 +69,12 @@ describe("the findings", () => {
   });
 });
 
-test("the sample history of the guide is invalid, as it says", { tags: ["slow"], timeout: 120_000 }, async () => {
-  for (const page of ["implementing", "implementing.zh-CN"]) {
-    const [, history] = /```json\n(.*?)```/s.exec(read(`docs/${page}.md`)) ?? [];
-    expect((await faultline("check - --model kv", undefined, history)).code).toBe(1);
-  }
-});
-
 describe("the guide for implementers", () => {
   const commands = commandsOf("implementing");
 
   // The gate runs `faultline bugs`, which fails unless each of them is caught.
   test("names only bugs that are planted, each in the design whose mechanism it removes", () => {
-    const named = commands.flatMap((command) => /bugs (\S+)$/.exec(command)?.[1] ?? []);
+    const named = read("docs/implementing.md").match(/(?<=\| `)[A-Z]+-\d+(?=` \|)/g) ?? [];
     expect(named.length).toBeGreaterThan(30);
     for (const id of named) expect(plantedBugs.has(id) || plantedDesignBugs.has(id), id).toBe(true);
     for (const [design, mechanisms] of Object.entries(MECHANISMS)) {
