@@ -2,5 +2,6 @@ const aedes = require("aedes");
 
 // Before version 1, the module was the function that creates a broker.
 Promise.resolve(aedes.Aedes?.createBroker() ?? aedes()).then((broker) => {
-  require("node:net").createServer(broker.handle).listen(1883);
+  const server = require("node:net").createServer(broker.handle);
+  server.listen(process.env.PORT ?? 1883, process.env.HOST, () => console.log(server.address().port));
 });

@@ -2,5 +2,4 @@ import { Repo } from "@automerge/automerge-repo";
 import { WebSocketServerAdapter } from "@automerge/automerge-repo-network-websocket";
 import { WebSocketServer } from "ws";
 
-const server = new WebSocketServer({ port: Number(process.argv[2]) }, () => console.log(server.address().port));
-new Repo({ network: [new WebSocketServerAdapter(server)] });
+new Repo({ network: [new WebSocketServerAdapter(new WebSocketServer({ port: 80 }))] });

@@ -4,7 +4,7 @@ import { simulate } from "faultline/node";
 import { finds } from "../finds.mjs";
 
 const nodes = {
-  server: { file: "./automerge-server.mjs", args: ["80"] },
+  server: { file: "./automerge-server.mjs" },
   client: { file: "./automerge-client.mjs", args: ["ws://server"] },
 };
 

@@ -51,11 +51,12 @@ test("node-persist 4.0.4 leaves a damaged file after a kill", () => {
   return finds(/after the process was killed, data is damaged/, staysWhole(save, load));
 });
 
-test("node-sqlite3-wasm 0.8.60 does not roll back a transaction that a kill has cut off", () => {
+function sqliteStaysWhole(pragmas) {
   function run(path, sql, values) {
     rmSync(`${path}.lock`, { recursive: true, force: true }); // A killed process leaves its lock behind.
     const db = new sqlite.Database(path);
     try {
+      db.exec(pragmas);
       return db.get(sql, values);
     } finally {
       db.close();
@@ -63,6 +64,11 @@ test("node-sqlite3-wasm 0.8.60 does not roll back a transaction that a kill has 
   }
   const setup = ({ folder }) => run(join(folder, "data"), "create table t as select printf('%.6000c', '0') as text");
   const save = (path, text) => run(path, "update t set text = ?", [text]);
-  const load = (path) => run(path, "select text from t").text;
-  return finds(/after the process was killed/, staysWhole(save, load, { setup }));
-});
+  return staysWhole(save, (path) => run(path, "select text from t").text, { setup, faults: false, states: 300 });
+}
+
+test("node-sqlite3-wasm 0.8.60 does not roll back a transaction that a kill has cut off", () =>
+  finds(/after the process was killed/, sqliteStaysWhole("")));
+
+test("with a write-ahead log, it does", () =>
+  sqliteStaysWhole("pragma locking_mode = exclusive; pragma journal_mode = wal"));
