@@ -9,16 +9,16 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi, type TestContext } from "vitest";
-import * as checkers from "../checkers/index.ts";
-import { commands } from "../cli/commands/all.ts";
-import * as crash from "../crash/library/index.ts";
-import * as node from "../library/node/index.ts";
-import * as testing from "../library/test/index.ts";
-import manifest from "../package.json" with { type: "json" };
-import * as scenarios from "../scenarios/index.ts";
-import design from "./cli/fixtures/volatile-design.mjs";
-import { answer, bundled } from "./cli/support/faultline.ts";
-import { REGISTER, script } from "./library/node/support/programs.ts";
+import * as checkers from "../../checkers/index.ts";
+import { commands } from "../../cli/commands/all.ts";
+import * as crash from "../../crash/library/index.ts";
+import * as node from "../../library/node/index.ts";
+import * as testing from "../../library/test/index.ts";
+import manifest from "../../package.json" with { type: "json" };
+import * as scenarios from "../../scenarios/index.ts";
+import design from "../cli/fixtures/volatile-design.mjs";
+import { answer, bundled } from "../cli/support/faultline.ts";
+import { REGISTER, script } from "./node/support/programs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-slips-"));
 const at = (name: string): string => join(folder, name);
@@ -419,7 +419,11 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       },
       STILL_RUNNING,
     ],
-    ["a missing await in the test", () => node.simulate(server(), (sim) => void survivesPowerLoss(sim)), /the test has ended, but/],
+    [
+      "a missing await in the test",
+      () => node.simulate(server(), (sim) => void survivesPowerLoss(sim)),
+      /the test has ended, but/,
+    ],
     [
       "faults that nobody waits for",
       () => node.simulate(server(), (sim) => void sim.randomFaults({ duration: 1_000 })),
@@ -430,7 +434,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
 };
 
 beforeAll(async () => {
-  copyFileSync(join(import.meta.dirname, "cli/fixtures/volatile-design.mjs"), at("volatile.mjs"));
+  copyFileSync(join(import.meta.dirname, "../cli/fixtures/volatile-design.mjs"), at("volatile.mjs"));
   symlinkSync(broken, at("link.mjs"));
   mkdirSync(at("calm"));
   // It has the name of the scenario that fails, and no faults: only a saved case can fail with it.
