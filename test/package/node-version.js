@@ -27,8 +27,8 @@ function exampleScenario() {
 /** The same example in TypeScript. */
 function typedExample() {
   return exampleScenario()
-    .replace(/(from "faultline\/scenarios";\n)/, '$1import type { Scenario } from "faultline/scenarios";\n')
-    .replace("export default {", "const scenario: Scenario = {")
+    .replace(/(from "faultline\/scenarios";\n)/, '$1import type { ScenarioFile } from "faultline/scenarios";\n')
+    .replace("export default {", "const scenario: ScenarioFile = {")
     .replace(/\};\s*$/, "};\nexport default scenario;\n");
 }
 
