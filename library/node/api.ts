@@ -27,7 +27,8 @@ export interface SimulateOptions {
   readonly seed?: number;
   /**
    * What happens if a program crashes, or exits with another code than 0. "restart" waits a second. A program
-   * that fails at once when it first starts always fails the test. Default: "fail".
+   * that fails at once when it first starts fails the test in any case, unless this is "ignore" and the test asks
+   * `sim.exited` for its exit code. Default: "fail".
    */
   readonly onCrash?: "fail" | "restart" | "ignore";
   /** The distance between the machines. Default: "region". */

@@ -72,6 +72,7 @@ export async function runSeed(
     try {
       await whenReady(process, [...settings.programs.keys()]);
       await test(createSim(process, faults, history, seed));
+      for (const failure of world.failedStarts.values()) world.fail(failure);
       if (faults.schedules > 0) throw new Error("the test has ended before its faults: await sim.randomFaults()");
       history.requireJudged();
       // Let the job end: what the last lines have started may still be refused, or be rejected without a handler.

@@ -78,6 +78,7 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
     async exited(name) {
       const node = world.node(name);
       await world.until(test, () => !node.machine.running);
+      world.failedStarts.delete(name);
       return node.exitCode;
     },
     output(name) {

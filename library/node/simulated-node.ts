@@ -177,7 +177,9 @@ export class SimulatedNode {
     const cannotStart = host.incarnation === 1 && host.clock.monotonic() === started;
     if (onCrash === "fail" || this.isTest || cannotStart) {
       const emitter = world.isWatched ? outside(() => describeEmitter(process, error)) : undefined;
-      world.fail({ kind, node: name, error, details: emitter === undefined ? [] : [emitter] });
+      const failure = { kind, node: name, error, details: emitter === undefined ? [] : [emitter] };
+      if (onCrash === "ignore" && !this.isTest) world.failedStarts.set(name, failure);
+      else world.fail(failure);
     }
     if (onCrash !== "restart") return;
     const { incarnation } = machine;

@@ -49,6 +49,8 @@ export class World {
   readonly afterJob: (() => void)[] = [];
   /** What to do after the run, so that Node lets go of its objects. */
   readonly cleanUps: (() => void)[] = [];
+  /** The programs that could not start although crashes are ignored, until the test asks for their exit codes. */
+  readonly failedStarts = new Map<string, Failure>();
   failure: Failure | undefined;
   isOver = false;
   crashes = 0;
@@ -77,7 +79,9 @@ export class World {
 
   /** Ends the run with a failure, unless it has ended already. */
   fail(failure: Failure): void {
-    if (!this.isOver) this.failure = failure;
+    // A program that could not start explains what has gone wrong since.
+    const [first = failure] = failure.kind === "refusal" ? [] : this.failedStarts.values();
+    if (!this.isOver) this.failure = first;
     this.isOver = true;
   }
 

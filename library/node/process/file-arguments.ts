@@ -6,7 +6,7 @@ import fs from "node:fs";
 import process from "node:process";
 import { inspect } from "node:util";
 import { codeOf, nodeError } from "../../../crash/library/disk/system-error.ts";
-import { pathOf, transferOf } from "../../../crash/library/node-fs/arguments.ts";
+import { pathOf } from "../../../crash/library/node-fs/arguments.ts";
 import { SimulatedFileHandle } from "../../../crash/library/node-fs/file-handle.ts";
 import { OPERATIONS } from "../../../crash/library/node-fs/operations.ts";
 import { originalOf, type AnyFunction } from "../../../crash/library/node-fs/replace.ts";
@@ -18,6 +18,8 @@ import { warnOnce } from "./warnings.ts";
 /** Nothing can lie below a device, and no process has this many open files. */
 const NOWHERE = "/dev/null/nowhere";
 const CLOSED = 2 ** 30 - 1;
+
+const DEFAULT_READ_BYTES = 16_384;
 
 const TWO_PATHS = /^(rename|link|symlink|copyFile|cp)$/;
 const ONLY_DESCRIPTOR = /^(f[a-z]+|close|readv?|writev?)$/;
@@ -49,17 +51,18 @@ export function checkFileArguments(node: NodeProcess, name: string, style: Style
 
 /** Calls a function of Node that checks the same as the one that was called, and starts nothing that lasts. */
 function callNode(name: string, style: Style, args: readonly unknown[]): void {
-  const call = (called: string, passed: readonly unknown[]): void =>
-    void originalOf(Reflect.get(fs, called) as AnyFunction)(...passed);
+  const call = (called: string, passed: readonly unknown[]): unknown =>
+    originalOf(Reflect.get(fs, called) as AnyFunction)(...passed);
+  const hasFunction = args.some((each) => typeof each === "function");
   const hasCallback = style === "callback" && typeof args.at(-1) === "function";
   if (name === "watch" && style === "promise") checkOptionsOfWatch(args[1]);
-  if (name === "watch" || name === "unwatchFile") call(name, args);
-  else if (name === "watchFile") call(args.some((each) => typeof each === "function") ? "unwatchFile" : name, args);
+  if (name === "watch") (call(name, args) as fs.FSWatcher).close();
+  else if (name === "watchFile" || name === "unwatchFile") call(hasFunction ? "unwatchFile" : name, args);
   else if (Reflect.get(fs, `${name}Sync`) === undefined) {
     throw nodeError("ERR_METHOD_NOT_IMPLEMENTED", `The ${name}() method is not implemented`);
   }
   // A function that lacks its callback throws before it starts anything. Only that of close() is optional.
-  else if (style === "callback" && !hasCallback && (name !== "close" || args[1] !== undefined)) call(name, args);
+  else if (style === "callback" && !hasFunction && (name !== "close" || args[1] !== undefined)) call(name, args);
   else {
     const passed = asSynchronous(name, style, hasCallback ? args.slice(0, -1) : args);
     // The synchronous function would open the file before it looks at the length.
@@ -106,16 +109,18 @@ function harmless(name: string, value: unknown): unknown {
 /** Converts what only the asynchronous functions accept. */
 function asSynchronous(name: string, style: Style, args: readonly unknown[]): readonly unknown[] {
   const [target, data, ...rest] = args;
-  if (style === "sync" || ArrayBuffer.isView(data)) return args;
+  // The program's own filter must not be asked about a file that it has not named.
+  if (name === "cp" && typeof rest[0] === "object") return [target, data, { ...rest[0], filter: () => false }];
+  if (style === "sync") return args;
+  if (ArrayBuffer.isView(data)) {
+    const [offset, length, position] = rest;
+    const isPositional = name === "read" && (typeof offset !== "object" || offset === null);
+    return isPositional ? [target, data, offset ?? 0, length ?? 0, position ?? null] : args;
+  }
   const isObject = typeof data === "object" && data !== null;
   if (name === "read" && rest.length === 0 && (isObject || (data ?? null) === null)) {
-    return [
-      target,
-      Reflect.get(Object(data) as object, "buffer") === undefined
-        ? transferOf({}).given
-        : Reflect.get(data as object, "buffer"),
-      data ?? {},
-    ];
+    const { buffer = new Uint8Array(DEFAULT_READ_BYTES) } = Object(data) as { readonly buffer?: unknown };
+    return [target, buffer, data ?? {}];
   }
   const isStream = style === "promise" && isObject && (Symbol.asyncIterator in data || Symbol.iterator in data);
   return isStream && /^(write|append)File$/.test(name) ? [target, "", ...rest] : args;

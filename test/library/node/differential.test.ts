@@ -15,7 +15,7 @@ for (const name of readdirSync(folder).filter((each) => /\.[cm]js$/.test(each)))
   test(`${name} behaves as in Node`, { tags: ["slow"] }, async () => {
     const file = join(folder, name);
     const { stdout, status } = spawnSync(process.execPath, [file], { encoding: "utf8", env: { DIR: folderWith({}) } });
-    // A program that cannot even start would prove nothing.
+    // A program that is broken by mistake would prove nothing.
     expect(stdout).not.toBe("");
     await simulate(
       { seeds: 3, tries: 0, onCrash: "ignore", nodes: { a: { file, env: { DIR: "/data" } } } },

@@ -228,3 +228,11 @@ test("each node has the time zone of its variable TZ, and the test keeps its own
   const seen = await valueIn((sim) => [sim.output("a"), sim.output("b"), new Date(0).getTimezoneOffset()], { nodes });
   expect([...seen, new Date(0).getTimezoneOffset()]).toEqual([["9"], ["19"], offset, offset]);
 });
+
+test("with crashes ignored, a program that cannot start fails the test unless that asks for its exit code", async () => {
+  const options = { nodes: { a: script(`require("missing")`) }, onCrash: "ignore" } as const;
+  expect(await valueIn((sim) => sim.exited("a"), options)).toBe(1);
+  for (const run of [() => undefined, () => fetch("http://a")]) {
+    expect((await failureOf(valueIn(run, options))).message).toContain("a crashed: Cannot find module 'missing'");
+  }
+});

@@ -25,5 +25,8 @@ console.log(calls.map(codeOf), fs.readdirSync("."), fs.promises === require("nod
   for (const call of [() => handle.write(7), () => handle.truncate("1"), () => fs.promises.utimes("file", "x", 0)]) {
     await call().catch(({ code }) => console.log(code));
   }
+  await handle.write("text");
+  console.log((await handle.read(Buffer.alloc(2), null, 2, 0)).bytesRead, (await handle.read()).bytesRead);
   await handle.close();
+  await fs.promises.cp("file", "copy", { filter: async (from) => console.log(from.split("/").at(-1)) ?? true });
 })();
