@@ -41,7 +41,10 @@ function tuneV8() {
 async function refreshBundle() {
   const inCheckout = existsSync(join(root, "tooling/build-cli.js"));
   if (!inCheckout) {
-    if (!existsSync(bundle)) refuse(`this package is incomplete: ${bundle} is missing; install it anew`);
+    if (!existsSync(bundle))
+      refuse(
+        `this package is incomplete: ${bundle} is missing; install it anew, and from a git URL without --ignore-scripts`,
+      );
     return;
   }
   const built = statSync(bundle, { throwIfNoEntry: false });

@@ -1,4 +1,10 @@
-import { chmodSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+/**
+ * Builds everything after `npm ci` in a checkout, for `npm pack`, and in the clone that npm makes of a git URL.
+ *
+ * package.json calls this as "postprepare", which npm runs only for the project that it installs in. With a script called
+ * "prepare", npm would warn everyone who installs the archive, although it never runs there, and build a git URL twice.
+ */
+import { appendFileSync, chmodSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildCommandLine } from "./build-cli.js";
@@ -22,11 +28,25 @@ function linkCommand() {
   symlinkSync("../../cli/faultline.js", join(folder, "faultline"));
 }
 
-linkCommand();
-// npx also prepares a checkout before it runs a command there, even if no packages are installed. A build that fails would make
-// npx unusable in this folder, so leave the build to the launcher, which builds on demand and reports what is missing.
-if (process.env["npm_command"] !== "exec") {
-  await buildCommandLine();
-  await buildLibrary();
-  await buildPage();
+/**
+ * Tells whoever installs from a git URL why it takes so long. npm hides the output of that build, so this writes to the terminal.
+ *
+ * @param {string} step
+ */
+function announce(step) {
+  // npm sets the first variable while it prepares a clone.
+  if (process.env["_PACOTE_NO_PREPARE_"] === undefined || process.env["npm_config_loglevel"] === "silent") return;
+  try {
+    appendFileSync("/dev/tty", `\rfaultline: a git URL has only the sources; building ${step}\n`);
+  } catch {
+    // There is no terminal, as in CI.
+  }
 }
+
+linkCommand();
+announce("the command line (1 of 3)");
+await buildCommandLine();
+announce("the library (2 of 3)");
+await buildLibrary();
+announce("the report page (3 of 3)");
+await buildPage();

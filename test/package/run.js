@@ -4,7 +4,7 @@
  * docs/crash-testing.md describes, follows docs/node-programs.md, runs examples/, weighs the package, and uses it with each
  * supported version of fast-check.
  *
- * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "init", "crash-test",
+ * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "managers", "init", "crash-test",
  * "node-programs", "aidb", "rust-core", "fast-check", "weight", or a page of the manual such as "docs/running.md".
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -20,7 +20,7 @@ import { checkFirstSteps } from "./first-steps.js";
 import { followPage, GUIDES } from "./manual.js";
 import { checkNodePrograms } from "./node-programs.js";
 import { checkNodeVersion } from "./node-version.js";
-import { checkGitInstall, checkGlobalInstall } from "./other-installs.js";
+import { checkGitInstall, checkGlobalInstall, checkOtherManagers } from "./other-installs.js";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -41,6 +41,7 @@ try {
     ["rust-core", (home) => checkRustCore(home, archive)],
     ["aidb", (home) => checkAiDb(home, archive)],
     ["fast-check", (home) => checkFastCheck(home, archive)],
+    ["managers", (home) => checkOtherManagers(home, archive)],
     ["weight", (home) => checkWeight(home, archive)],
   ]);
   for (const node of nodes) {
