@@ -43,7 +43,11 @@ jobs:
     runs-on: ubuntu-latest
     env:
       PUBLISHES: ${{ github.event_name == 'push' && github.ref_name == github.event.repository.default_branch }}
-      PAGE: https://${{ github.repository_owner }}.github.io/${{ github.event.repository.name }}/
+      # A repository called OWNER.github.io is published at the root of that domain, and any other one under its name.
+      PAGE: >-
+        https://${{ github.repository_owner }}.github.io/${{
+        github.event.repository.name != format('{0}.github.io', github.repository_owner)
+        && format('{0}/', github.event.repository.name) || '' }}
     outputs:
       page: ${{ steps.page.outcome }}
       artifact: page-${{ github.run_attempt }}

@@ -5,24 +5,32 @@ metadata:
   name: faultline-merge
 spec:
   backoffLimit: 2
+  # An hour more than the shards have.
+  activeDeadlineSeconds: 90000
   podFailurePolicy:
     rules:
       - action: Ignore
         onPodConditions: [{ type: DisruptionTarget }]
-      # A violation (1), an undecided result (2) and a missing shard (254) would be the same again.
+      # A violation (1), an undecided result (2), and a missing shard or permission (254) would be the same again.
       - action: FailJob
-        onExitCodes: { containerName: merge, operator: In, values: [1, 2, 254] }
+        onExitCodes: { operator: In, values: [1, 2, 254] }
   template:
     spec:
       restartPolicy: Never
       serviceAccountName: faultline-merge
-      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000 }
+      # With those of the containers, these settings satisfy a namespace that enforces the "restricted" standard.
+      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       initContainers:
         # It asks the API server, because files cannot tell a slow shard from one that has run out of retries.
         - name: wait
           image: your-project
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env:
             - { name: NODE_EXTRA_CA_CERTS, value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt }
+            # Just after kubectl apply, the other Job or the permission to read it may not exist yet.
+            - { name: MAX_REFUSALS, value: "12" }
+          resources:
+            requests: { cpu: 10m, memory: 64Mi }
           command: [node, --input-type=module, --eval]
           args:
             - |
@@ -34,10 +42,18 @@ spec:
               const server = `https://${host.includes(":") ? `[${host}]` : host}:${port}`;
               const url = `${server}/apis/batch/v1/namespaces/${account("namespace")}/jobs/faultline-shards`;
 
+              let refusals = 0;
+
               async function shardsHaveEnded() {
                 // The token is read each time, because Kubernetes replaces it before it expires.
-                const response = await fetch(url, { headers: { authorization: `Bearer ${account("token")}` } });
+                const headers = { authorization: `Bearer ${account("token")}` };
+                const response = await fetch(url, { headers, signal: AbortSignal.timeout(30_000) });
                 const { message, status } = await response.json();
+                refusals = [401, 403, 404].includes(response.status) ? refusals + 1 : 0;
+                if (refusals >= Number(process.env.MAX_REFUSALS)) {
+                  console.error(`${message}; apply all files of the folder, in one namespace`);
+                  process.exit(254);
+                }
                 if (!response.ok) throw new Error(message);
                 const holds = (type) => status.conditions?.some((each) => each.type === type && each.status === "True");
                 return holds("Complete") || holds("Failed");
@@ -51,6 +67,7 @@ spec:
       containers:
         - name: merge
           image: your-project
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           command: [sh, -c]
           args:
             - >-

@@ -8,6 +8,8 @@ spec:
   # The same number as in --shard below.
   completions: 8
   parallelism: 8
+  # A day. Without it, shards that cannot be scheduled would be waited for forever.
+  activeDeadlineSeconds: 86400
   # Each shard has its own retries, so one that fails does not stop the others.
   backoffLimitPerIndex: 2
   # A new pod starts only when the old one has saved its progress and ended.
@@ -24,10 +26,12 @@ spec:
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
-      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000 }
+      # With those of the containers, these settings satisfy a namespace that enforces the "restricted" standard.
+      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: shard
           image: your-project
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           # Without a shell or npx in between, so that SIGTERM reaches the process that saves the progress.
           command: [node, node_modules/faultline/cli/faultline.js, run]
           args:

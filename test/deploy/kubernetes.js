@@ -18,11 +18,13 @@ export async function checkKubernetes(programs, folder) {
   const cluster = new ControlPlane(programs, join(folder, "cluster"));
   try {
     await cluster.start();
+    const restricted = ["enforce", "warn"].map((mode) => `pod-security.kubernetes.io/${mode}=restricted`);
+    await cluster.kubectl(["label", "namespace", "default", ...restricted]);
     await checkRefusals(cluster);
     await cluster.kubectl(["apply", "--validate=strict", "--warnings-as-errors", "--kustomize", MANIFESTS]);
     const { spec } = await cluster.get("persistentvolumeclaim/faultline-results");
     check(
-      "the API server accepts the manifests, with a volume for many nodes",
+      "a restricted namespace accepts the manifests, with a volume for many nodes",
       spec.accessModes.includes("ReadWriteMany"),
     );
     await checkRun(cluster, createProject(join(folder, "image")));
@@ -41,15 +43,16 @@ async function checkRefusals(cluster) {
   for (const [right, wrong, reason] of /** @type {const} */ ([
     ["backoffLimitPerIndex:", "backoffLimitPerShard:", "unknown field"],
     ["completionMode: Indexed", "completionMode: NonIndexed", "requires indexed completion mode"],
+    ["allowPrivilegeEscalation: false", "allowPrivilegeEscalation: true", 'violate PodSecurity "restricted'],
   ])) {
-    const apply = ["apply", "--validate=strict", "--dry-run=server", "--filename=-"];
+    const apply = ["apply", "--validate=strict", "--warnings-as-errors", "--dry-run=server", "--filename=-"];
     const answer = await cluster.kubectl(apply, shards.replace(right, wrong)).catch(String);
     check(`the API server refuses '${wrong}'`, answer.includes(reason), answer);
   }
 }
 
 /**
- * One shard is evicted, and another finds a bug.
+ * One shard is evicted, and another finds a bug. Then a second merge lacks its permission.
  *
  * @param {ControlPlane} cluster
  * @param {string} project
@@ -118,4 +121,16 @@ async function checkRun(cluster, project) {
   check("the merge reports the bug, and each seed once", whole && told.includes("faultline replay"), told);
   await failed("faultline-merge");
   check("the merge's Job fails without a retry", (await podsOf("faultline-merge")).length === 1);
+
+  // No controller here deletes the pods of a deleted Job.
+  await cluster.kubectl(["delete", "job/faultline-merge"]);
+  await cluster.kubectl(["delete", "pods", "--selector=job-name=faultline-merge"]);
+  await cluster.kubectl(["apply", "--kustomize", MANIFESTS]);
+  await cluster.kubectl(["delete", "rolebinding/faultline-merge"]);
+  const refused = await nextPod("faultline-merge");
+  const gaveUp = (await refused.run({ MAX_REFUSALS: "2" })) === 254;
+  const said = refused.process?.output ?? "";
+  check("without its permission, the merge gives up and says why", gaveUp && said.includes("forbidden"), said);
+  await failed("faultline-merge");
+  check("and is not retried", (await podsOf("faultline-merge")).length === 1);
 }

@@ -45,17 +45,20 @@ export class LocalPod {
     );
     const ready = [{ type: "Ready", status: "True" }];
     await this.#report({ phase: "Running", conditions: ready });
-    for (const container of spec.initContainers ?? []) {
-      if ((await this.#runContainer(container, environment)) !== 0) throw new Error(this.process?.output);
+    let exitCode = 0;
+    /** @type {Record<string, object[]>} */
+    const statuses = { initContainerStatuses: [], containerStatuses: [] };
+    for (const container of [...(spec.initContainers ?? []), ...spec.containers]) {
+      exitCode = await this.#runContainer(container, environment);
+      const { name, image } = container;
+      const status = { name, image, imageID: "", ready: false, restartCount: 0, state: { terminated: { exitCode } } };
+      statuses[spec.containers.includes(container) ? "containerStatuses" : "initContainerStatuses"]?.push(status);
+      if (exitCode !== 0) break;
     }
-    const [{ name, image }] = spec.containers;
-    const exitCode = await this.#runContainer(spec.containers[0], environment);
     await this.#report({
       phase: exitCode === 0 ? "Succeeded" : "Failed",
       conditions: [{ type: "Ready", status: "False" }],
-      containerStatuses: [
-        { name, image, imageID: "", ready: false, restartCount: 0, state: { terminated: { exitCode } } },
-      ],
+      ...statuses,
     });
     return exitCode;
   }
