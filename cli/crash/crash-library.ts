@@ -1,4 +1,5 @@
 import type { CrashTestOptions } from "../../crash/library/index.ts";
+import { similarNames } from "../../host/similar-names.ts";
 import type { Timeline } from "../../crash/library/timeline.ts";
 import { oneOf, wholeNumber } from "../terminal/arguments.ts";
 import { build } from "../build.ts";
@@ -165,7 +166,14 @@ async function load(path: string): Promise<CrashTestOptions<unknown>> {
   const { default: whole, ...named } = exported;
   // Beside a default export, a file may export helpers by name, but an option among them must not be ignored.
   const { OPTION_NAMES } = await import("../../crash/library/options.ts");
-  const beside = Object.fromEntries(Object.entries(named).filter(([name]) => OPTION_NAMES.has(name)));
+  // Nor must a misspelt one, which the test then refuses. A function such as setupStore is rather a helper.
+  const isOption = ([name, value]: [string, unknown]): boolean =>
+    similarNames(name, [...OPTION_NAMES]).some(
+      (option) =>
+        option === name ||
+        (!(option in Object(whole)) && (Object(value) !== value || option.toLowerCase() === name.toLowerCase())),
+    );
+  const beside = Object.fromEntries(Object.entries(named).filter(isOption));
   const options = typeof whole === "object" && whole !== null ? { ...beside, ...whole } : named;
   if ("workload" in options && "check" in options) return options as CrashTestOptions<unknown>;
   throw new UsageError(

@@ -30,10 +30,15 @@ export interface Crash extends Position {
   readonly settled?: boolean;
 }
 
+/**
+ * What a fault strikes: the workload; `check`, when it opens the files that the workload has left ("restart"); or the workload,
+ * when it runs a second time on these files ("again").
+ */
+export type StruckProgram = "workload" | "restart" | "again";
+
 export interface Fault extends Position {
   readonly name: FaultName;
-  /** Whether it strikes when the library opens the files that the workload has left. */
-  readonly atRestart: boolean;
+  readonly run: StruckProgram;
 }
 
 /** One case: a crash of the workload, perhaps followed by a crash of the recovery, or a fault of the disk. */
@@ -47,7 +52,8 @@ export function samePosition(left: Position, right: Position): boolean {
 
 /** Encodes a case as text for {@link parseCase}. */
 export function caseCode({ crashes, fault, resumed }: CrashCase): string {
-  if (fault !== undefined) return `${fault.atRestart ? "restart/" : ""}${positionCode(fault)}:${fault.name}`;
+  if (fault !== undefined)
+    return `${fault.run === "workload" ? "" : `${fault.run}/`}${positionCode(fault)}:${fault.name}`;
   const codes = crashes.map((crash) => (crash === undefined ? "" : crashCode(crash)));
   return [...codes, ...(resumed === true ? ["resume"] : [])].join("/");
 }
@@ -67,12 +73,13 @@ function crashCode(crash: Crash): string {
 
 /** Decodes a case. Returns undefined if the text is invalid. */
 export function parseCase(code: string): CrashCase | undefined {
-  const [, restart, calls, extra = "0", given] = /^(restart\/)?(\d+)(?:\+(\d+))?:([a-z-]+)$/.exec(code) ?? [];
+  const [, run = "workload", calls, extra = "0", given] =
+    /^(?:(restart|again)\/)?(\d+)(?:\+(\d+))?:([a-z-]+)$/.exec(code) ?? [];
   const name = FAULTS.find((each) => each === given);
   if (name !== undefined) {
     return {
       crashes: [],
-      fault: { calls: Number(calls), extra: Number(extra), name, atRestart: restart !== undefined },
+      fault: { calls: Number(calls), extra: Number(extra), name, run: run as StruckProgram },
     };
   }
   const [own = "", next, ...more] = code.split("/");

@@ -8,9 +8,9 @@ import type { CrashPoint, Save } from "./recording.ts";
 export interface Problem {
   /**
    * "damaged": the library cannot be opened, or found a value that was not saved by then. "lost": it found an earlier
-   * value.
+   * value. "hangs": after a fault, it neither went on nor failed.
    */
-  readonly kind: "damaged" | "lost";
+  readonly kind: "damaged" | "lost" | "hangs";
   readonly text: Translatable;
 }
 

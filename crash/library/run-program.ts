@@ -10,6 +10,8 @@ const stopClock = clearInterval;
 const MAX_TICKS = 40;
 const TICK_MILLISECONDS = 100;
 
+export const PATIENCE_SECONDS = (MAX_TICKS * TICK_MILLISECONDS) / 1_000;
+
 /** Thrown for a program that never ends. */
 export class HangingError extends Error {
   override readonly name = "HangingError";

@@ -17,6 +17,21 @@ export const crashTestChinese: readonly (readonly [string, string])[] = [
   ["{1} had been saved, but the library found {2}", "{1} 已经保存，库却读到 {2}"],
   ["{1} had been safe before, but the library found {2}", "{1} 此前已经安全，库却读到 {2}"],
   ['the error "{1}"', "错误“{1}”"],
+  ["the library hangs", "库卡住了"],
+  ["after {1} seconds, it has neither succeeded nor failed", "{1} 秒之后，它既没有成功，也没有报错"],
+  [
+    "pass on the error of this call: reject the promise, or call the callback.",
+    "请把这次调用的错误传出去：拒绝 promise，或调用回调函数。",
+  ],
+  ["The workload runs a second time, on the files that it has left:", "workload 在它留下的文件上再次运行："],
+  [
+    "the library found {1}, as if the first run had saved nothing; without the error, it finds {2}",
+    "库读到了 {1}，就像第一次运行什么都没有保存一样；没有这个错误时，它读到的是 {2}",
+  ],
+  [
+    "the workload fails on the files that it has left, so read errors at a later opening were not tried",
+    "workload 无法在它留下的文件上再次运行，因此没有尝试再次打开时的读错误",
+  ],
   ["it never ends", "它一直没有结束"],
 
   // The calls that led to it.
@@ -225,8 +240,8 @@ export const crashTestChinese: readonly (readonly [string, string])[] = [
   ],
   ["the workload was resumed after a sample of the crashes", "只在抽样的部分崩溃之后重新运行了 workload"],
   [
-    "the library never ends after {1} in {2}: no more such faults were tried",
-    "{2} 遇到 {1} 后库一直没有结束：未再注入同类故障",
+    "the library keeps retrying after {1} in {2}: no more such faults were tried",
+    "{2} 遇到 {1} 后库一直在重试：未再注入同类故障",
   ],
   [
     "check reads the content of no file, so damaged content would not show",

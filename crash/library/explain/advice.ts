@@ -9,6 +9,7 @@ const TOLERATE_TAIL = msg`give each record a checksum, and drop an incomplete la
 /** Suggests a change to the library that prevents a failure. Returns undefined if the calls do not show what is missing. */
 export function adviceFor(failure: Failure): Translatable | undefined {
   const { where, problem, before, found, recording, point } = failure;
+  if (problem.kind === "hangs") return msg`pass on the error of this call: reject the promise, or call the callback.`;
   if (where.fault !== undefined) return adviceForFault(failure);
   if (where.resumed === true)
     return msg`when opening, remove what a crash has left, such as an incomplete last record.`;
@@ -72,7 +73,7 @@ function adviceForFault({ where, recording, point, afterFault }: Failure): Trans
   const name = nameOf(call.path);
   if (onlyReads(call))
     return msg`pass on the error when ${name} cannot be read: only ENOENT means that there is no data.`;
-  if (where.fault?.atRestart === true)
+  if (where.fault?.run === "restart")
     return msg`write to a new file, and replace the old one only when all calls have succeeded.`;
   const goesOn = later[0]?.call.kind === "write" && later[0].call.path === call.path;
   if ("most" in struck.strike && !goesOn)

@@ -33,7 +33,9 @@ export function eventsOf({ where, recording, point, afterFault }: Failure): Fail
   const start = Math.max(0, Math.min(calls.length - MAX_CALLS, struck === -1 ? Infinity : struck - CALLS_BEFORE_FAULT));
   const events: FailureEvent[] = [];
   const add = (kind: FailureEvent["kind"], ...text: Line): void => void events.push({ kind, text });
-  if (where.fault?.atRestart === true) add("omitted", msg`After the workload, the library is opened again:`);
+  if (where.fault?.run === "restart") add("omitted", msg`After the workload, the library is opened again:`);
+  if (where.fault?.run === "again")
+    add("omitted", msg`The workload runs a second time, on the files that it has left:`);
   if (start > 0) add("omitted", msg`… ${start} earlier calls`);
   let told = calls[start]?.saved ?? 0;
   const settled =

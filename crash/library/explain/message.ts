@@ -17,7 +17,9 @@ export function describeFailure(failure: Failure, report: CrashTestReport): Line
   const { crashes } = where;
   const last = crashes.at(-1);
   const advice = adviceFor(failure);
-  const what = problem.kind === "lost" ? msg`saved data is lost` : msg`data is damaged`;
+  const what = { lost: msg`saved data is lost`, damaged: msg`data is damaged`, hangs: msg`the library hangs` }[
+    problem.kind
+  ];
   return [
     [msg`after ${causeOf(failure)}, ${what}: ${problem.text}`],
     [],

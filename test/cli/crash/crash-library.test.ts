@@ -99,3 +99,15 @@ test.each([
   expect(err).toContain(complaint);
   expect(code).toBe(254);
 });
+
+test("a misspelt option beside a default export is refused, but a helper is not", { tags: ["slow"] }, async () => {
+  const withExport = (name: string, line: string): string => {
+    const source = `import * as all from ${JSON.stringify(join(process.cwd(), careful))};\nexport default { ...all };\n${line}\n`;
+    writeFileSync(join(results, name), source);
+    return `crash ${join(results, name)} --only 1:kill`;
+  };
+  const { code, err } = await faultline(withExport("misspelt.mjs", 'export const filesystem = "posix";'));
+  expect(err).toContain("did you mean 'fileSystem'?");
+  expect(code).toBe(254);
+  expect((await faultline(withExport("helper.mjs", "export function setupStore() {}"))).code).toBe(0);
+});

@@ -1,6 +1,7 @@
 import fs from "node:fs";
 import { copyFile, open, rename, unlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { crashTest, type CrashTestOptions } from "../../../crash/library/index.ts";
 import {
@@ -162,4 +163,73 @@ test("a workload that makes its calls only once has not been tested with faults"
     written.add(text);
   });
   expect((await failureOf(store)).message).toMatch(/^(\d+) of \1 faults did not strike/);
+});
+
+describe("a library that never answers after a fault", { tags: ["slow"], timeout: 60_000 }, () => {
+  const never = new Promise<never>(() => undefined);
+
+  test("fails the test, which names the call", async () => {
+    const store = storeThat((path, text) => ways.syncsAll(path, text).catch(() => never));
+    const { message, only } = await failureOf({ ...store, faults: "only" });
+    expect(message).toMatch(/^after an I\/O error, the library hangs: /);
+    expect(message).toContain("create db.json.tmp ← fails with an I/O error");
+    expect(only).toBe("1:io-error");
+  });
+
+  test("passes with a note if it keeps trying while the disk is full", async () => {
+    const write = async (path: string, text: string): Promise<void> => {
+      await ways.syncsAll(path, text).catch(async () => {
+        await setTimeout(50);
+        await write(path, text);
+      });
+    };
+    const { notes } = await crashTest({ ...storeThat(write), only: "1:full-disk" });
+    expect(notes.join()).toContain("the library keeps retrying after full-disk in create");
+  });
+});
+
+describe("a library that reads its files only when it is opened", () => {
+  type Load = (path: string) => Promise<Record<string, number>>;
+  const storeWith = (load: Load, next: (old: number | undefined) => number): CrashTestOptions<object> => ({
+    workload: async ({ folder, saved }) => {
+      const [all, expected] = [await load(join(folder, "db")), {} as Record<string, number>];
+      for (const key of ["a", "b"]) {
+        expected[key] = all[key] = next(all[key]);
+        await ways.syncsAll(join(folder, "db"), JSON.stringify(all));
+        saved(expected);
+      }
+    },
+    check: ({ folder }) => load(join(folder, "db")),
+    faults: "only",
+  });
+  const lenient: Load = (path) => leniently(path, {});
+  const strict: Load = async (path) => JSON.parse((await textOf(path)) ?? "{}") as Record<string, number>;
+  const WORKLOADS = [
+    ["counts up", (old = 0) => old + 1],
+    ["writes the same again", () => 7],
+  ] as const;
+
+  test.each(WORKLOADS)(
+    "loses data if it takes a read error for an empty store, and the workload %s",
+    async (_, next) => {
+      const message = await messageOf(storeWith(lenient, next));
+      expect(message).toMatch(/^after an I\/O error, saved data is lost: .* as if the first run had saved nothing/);
+      expect(message).toContain("The workload runs a second time");
+      expect(message).toContain("pass on the error when db cannot be read");
+    },
+  );
+
+  test.each(WORKLOADS)("passes if it reports the error, and the workload %s", async (_, next) => {
+    expect((await crashTest(storeWith(strict, next))).notes).toEqual([]);
+  });
+
+  test("is told that this was not tried if its workload needs an empty folder", async () => {
+    const once = (old: number | undefined): number => {
+      if (old !== undefined) throw new Error("the key exists");
+      return 1;
+    };
+    expect((await crashTest(storeWith(strict, once))).notes.join()).toContain(
+      "read errors at a later opening were not",
+    );
+  });
 });
