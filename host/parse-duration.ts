@@ -14,13 +14,26 @@ const UNITS: ReadonlyMap<string, Duration> = new Map([
   ["d", 24 * 60 * MINUTE],
 ]);
 
+/** The same units in words, in the singular. */
+const WORDS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ns: ["nanosecond", "nsec", "纳秒"],
+    us: ["microsecond", "usec", "微秒"],
+    ms: ["millisecond", "msec", "毫秒"],
+    s: ["second", "sec", "秒"],
+    min: ["minute", "min", "分钟"],
+    h: ["hour", "hr", "小时"],
+    d: ["day", "天"],
+  }).flatMap(([unit, words]) => words.map((word) => [word, unit] as const)),
+);
+
 /**
- * Reads a duration as people write it: "250us", "1.5ms", "90 s", "10m", "2h". Returns undefined for any other text.
+ * Reads a duration as people write it: "250us", "1.5ms", "90 s", "10m", "2 hours". Returns undefined for any other text.
  *
  * @param defaultUnit the unit of a bare number; without it, a bare number is not a duration
  */
 export function parseDuration(text: string, defaultUnit?: Duration): Duration | undefined {
   const [, amount, name] = /^(\d{1,16}(?:\.\d+)?)\s*(\p{L}+)?$/u.exec(text.trim()) ?? [];
-  const unit = name === undefined ? defaultUnit : UNITS.get(name);
+  const unit = name === undefined ? defaultUnit : UNITS.get(WORDS.get(name.toLowerCase().replace(/s$/, "")) ?? name);
   return amount === undefined || unit === undefined ? undefined : Math.round(Number(amount) * unit);
 }

@@ -1,4 +1,5 @@
 import type { Message } from "../../checkers/message.ts";
+import { parseDuration } from "../../host/parse-duration.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { COST_CONSTANTS, costsFor } from "../costs.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../system.ts";
@@ -72,12 +73,14 @@ export function readSystem(content: unknown): ReadSystem {
 
   function visit(value: unknown, place: string): void {
     // Those who know their RPO as a time will write it here.
-    if (place === "needs.lost" && typeof value === "string" && /\d/.test(value)) return visit(value, "needs.lostTime");
-    const field = [...SYSTEM_FIELDS, REQUEST_COST].find(({ path }) => path === place);
+    const isTime = place === "needs.lost" && typeof value === "string" && parseDuration(value) !== undefined;
+    const field = [...SYSTEM_FIELDS, REQUEST_COST].find(({ path }) => path === (isTime ? "needs.lostTime" : place));
     if (field !== undefined) {
       const parsed = parseValue(field, value);
-      if (parsed === undefined) mistakes.push({ id: `system-file-${field.kind}`, params: rangeOf(field, value) });
-      else given.set(place, parsed);
+      const id = `system-file-${place === "needs.lost" && !isTime ? "lost" : field.kind}`;
+      if (parsed === undefined) mistakes.push({ id, params: rangeOf({ ...field, path: place }, value) });
+      else if ((given.get(field.path) ?? parsed) === parsed) given.set(field.path, parsed);
+      else mistakes.push({ id: "system-file-lost-twice", params: { place } });
       return;
     }
     const names = namesWithin(place);

@@ -2,6 +2,7 @@ import { parseDuration } from "../../host/parse-duration.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import { LARGEST_VALUE } from "../../runs/plan.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../system.ts";
+import { parseAmount, type Quantity } from "./parse-amount.ts";
 
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
@@ -107,14 +108,26 @@ export function withValue(system: System, { path, kind }: Field, value: number):
   return change(system as never, path.split(".")) as never;
 }
 
+/** The numbers that are more than a count. */
+const QUANTITIES: Readonly<Record<string, Quantity>> = {
+  "sharedDisk.iops": "rate",
+  "replication.bandwidth": "bandwidth",
+  "load.reads": "share",
+  "load.rate": "rate",
+  "load.bytes": "bytes",
+  "load.cached": "share",
+};
+
 /** Reads a field's value as written in a file or on the command line. Returns undefined if it is not valid. */
-export function parseValue({ kind, min, max }: Field, given: unknown): number | undefined {
+export function parseValue({ path, kind, min, max }: Field, given: unknown): number | undefined {
   if (kind === "consistency") {
     const place = CONSISTENCIES.findIndex((word) => word === given);
     return place < 0 ? undefined : place;
   }
+  let value = given;
   // Without a unit, only zero is clear.
-  const value = kind === "duration" && given !== 0 ? parseDuration(String(given)) : given;
+  if (kind === "duration") value = given === 0 || given === "0" ? 0 : parseDuration(String(given));
+  else if (typeof given === "string") value = parseAmount(given, QUANTITIES[path] ?? "count");
   if (typeof value !== "number" || !(value >= min && value <= max)) return undefined;
   return kind === "whole" && !Number.isInteger(value) ? undefined : value;
 }

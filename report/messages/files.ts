@@ -71,6 +71,8 @@ export const filesEnglish = {
   "word-blob": "blob",
   "word-outcomes": "outcomes",
   "word-page": "page",
+  "system-file-lost": '{place} is {text}; write a number of writes from {least} to {most}, or a time such as "5s"',
+  "system-file-lost-twice": "needs.lost and needs.lostTime give different times; remove one of them",
 } as const;
 
 /** The same in Simplified Chinese. */
@@ -143,4 +145,6 @@ export const filesChinese: Readonly<Record<keyof typeof filesEnglish, string>> =
   "word-blob": "分片报告",
   "word-outcomes": "结果记录",
   "word-page": "文档页",
+  "system-file-lost": '{place} 是 {text}；请填写 {least} 到 {most} 的写入条数，或 "5s" 这样的时长',
+  "system-file-lost-twice": "needs.lost 与 needs.lostTime 给出了不同的时长；请删除其中一项",
 };

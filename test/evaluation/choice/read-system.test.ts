@@ -122,3 +122,44 @@ test("the settings of designs are known by name", () => {
   expect(knownSettings("raft")).not.toContain("reads");
   expect(knownSettings("draft")).toEqual([]);
 });
+
+describe("values as people type them", () => {
+  test.each([
+    ["needs", "writesBackWithin", "3 Minutes", 180 * SECOND],
+    ["needs", "readAge", "1.5 secs", 1.5 * SECOND],
+    ["repair", "person", "2 小时", 7_200 * SECOND],
+    ["needs", "lost", "12", 12],
+    ["load", "reads", "57 %", 0.57],
+    ["load", "bytes", "1.1kB", 1_100],
+    ["load", "bytes", "4 KiB", 4_096],
+    ["load", "rate", "25k/s", 25_000],
+    ["load", "keys", "10,000,000", 1e7],
+    ["replication", "bandwidth", "1 Gbit/s", 125e6],
+    ["replication", "bandwidth", "100MB/s", 1e8],
+  ])("%s.%s may be %s", (group, name, text, value) => {
+    expect(readSystem({ [group]: { [name]: text } })).toMatchObject({
+      mistakes: [],
+      system: { [group]: { [name]: value } },
+    });
+  });
+
+  test.each([
+    ["load", "bytes", "50%"],
+    ["load", "bytes", "1kb"],
+    ["load", "reads", "90"],
+    ["load", "rate", "1,250"],
+    ["needs", "readAge", "2 months"],
+    ["needs", "lost", "5 apples"],
+    ["needs", "lost", "999d"],
+  ])("%s.%s may not be %s, and the mistake names that field", (group, name, text) => {
+    expect(readSystem({ [group]: { [name]: text } }).mistakes).toMatchObject([
+      { params: { place: `${group}.${name}` } },
+    ]);
+  });
+
+  test("two different times for what may be lost are refused", () => {
+    expect(readSystem({ needs: { lost: "5s", lostTime: "1s" } }).mistakes).toMatchObject([
+      { id: "system-file-lost-twice" },
+    ]);
+  });
+});
