@@ -14,17 +14,22 @@ import { OptionError } from "./option-error.ts";
 import { checkOrigins } from "./causal/read-origins.ts";
 import { judgeResults, type ResultOptions } from "./results/judge-results.ts";
 import { refuseOtherTypes, refuseSimilarKeys } from "./same-but-for-type.ts";
-import { scansAsReads } from "./linearizability/scans.ts";
+import { malformedScans, scansAsReads } from "./linearizability/scans.ts";
 import { checkSessionGuarantees, SESSION_GUARANTEES, type SessionGuarantee } from "./session-guarantees.ts";
 import { checkSetFull } from "./set-full.ts";
-import { CONSISTENCY_ALIASES, CONSISTENCY_MODELS, type ConsistencyModel } from "./transactions/consistency-model.ts";
+import {
+  CONSISTENCY_ALIASES,
+  CONSISTENCY_MODELS,
+  consistencyNamed,
+  type ConsistencyModel,
+} from "./transactions/consistency-model.ts";
 import { checkEachModel } from "./transactions/each-model.ts";
 import { checkListAppend } from "./transactions/list-append.ts";
 import { isTransaction, microOperationsOf } from "./transactions/micro-operation.ts";
 import { checkRwRegister } from "./transactions/rw-register.ts";
 import { checkTotalQueue } from "./total-queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
-import type { CheckResult } from "./verdict.ts";
+import { resultOf, type CheckResult } from "./verdict.ts";
 import type { CountedResult } from "./violation-log.ts";
 import { checkComments, checkSequential } from "./visibility.ts";
 import { checkSimulatedHistory } from "./workloads/simulated-history.ts";
@@ -131,7 +136,11 @@ const transactions = (
     const { consistency = "strict-serializable" } = given;
     const checkOne = (model: ConsistencyModel): CountedResult =>
       eachKey(operations, (same) => check(same, model, given));
-    return typeof consistency === "string" ? checkOne(consistency) : checkEachModel(consistency, checkOne);
+    const [first = "", ...others] = typeof consistency === "string" ? [consistency] : consistency;
+    const named = (each: string): ConsistencyModel => consistencyNamed("consistency", each);
+    return typeof consistency === "string"
+      ? checkOne(named(first))
+      : checkEachModel([first, ...others].map(named), checkOne);
   },
 });
 
@@ -317,8 +326,26 @@ function requireBalances(init: HistoryValue): void {
   }
 }
 
+/** Adds the checks that all models share. */
+function withCommonChecks(model: HistoryModel): HistoryModel {
+  return {
+    ...model,
+    check(operations, options = {}) {
+      checkKeys(`model ${model.name}`, options, OPTION_KEYS, { synonyms: { model: "consistency" } });
+      const result = model.check(operations, options);
+      const malformed = model.functions.includes("scan") ? malformedScans(operations) : [];
+      if (malformed.length === 0) return result;
+      const violations = [...malformed, ...result.violations];
+      violations.sort((a, b) => (a.operations[0] ?? 0) - (b.operations[0] ?? 0));
+      return { ...result, ...resultOf(violations) };
+    },
+  };
+}
+
 /** All models by name, in the order in which they are listed to users. */
-export const models: ReadonlyMap<string, HistoryModel> = new Map(MODELS.map((model) => [model.name, model]));
+export const models: ReadonlyMap<string, HistoryModel> = new Map(
+  MODELS.map((model) => [model.name, withCommonChecks(model)]),
+);
 
 /** The consistency models for transactions, weakest first. */
 export const consistencyModels: readonly ConsistencyModel[] = CONSISTENCY_MODELS;
@@ -352,7 +379,6 @@ export function judge(
   operations: readonly Operation[],
   options: CheckOptions = {},
 ): CountedCheckResult {
-  checkKeys("judge", options, OPTION_KEYS, { synonyms: { model: "consistency" } });
   const known = withNamesOf(model, model.functions.includes("txn") ? asTransactions(operations) : operations);
   const foreign = known.find(({ f }) => !model.functions.includes(f));
   if (foreign !== undefined) throw new HistoryError(foreign.start, unsupported(model, foreign.f, known));

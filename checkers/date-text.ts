@@ -14,13 +14,25 @@ const DATE =
   /^(\d{4})[-/](0[1-9]|1[0-2])[-/](0[1-9]|[12]\d|3[01])[Tt ]([01]\d|2[0-4]):([0-5]\d):([0-5]\d|60)(?:[.,](\d+))? ?([Zz]|UTC|([+-])(\d\d)(?::?(\d\d))?(?: (?:[A-Z]{2,5}|[+-]\d{2,4}))?)?(?: m=[+-][\d.]+)?$/;
 
 /**
+ * Matches the date and the hour as spreadsheets write them: without leading zeros, or with dots and the year last, where the
+ * day always comes first. With slashes and the year last, the day and the month cannot be told apart.
+ */
+const LOCAL = /^(?:(\d{4})[-/.](\d\d?)[-/.](\d\d?)|(\d\d?)\.(\d\d?)\.(\d{4})),? +(\d\d?)(?=:)/;
+
+function inUsualForm(text: string): string {
+  const [local, y, m, d, day = d, month = m, year = y, hour] = LOCAL.exec(text) ?? [];
+  const two = (part = ""): string => part.padStart(2, "0");
+  return local === undefined ? "" : `${year ?? ""}-${two(month)}-${two(day)} ${two(hour)}${text.slice(local.length)}`;
+}
+
+/**
  * Parses a date with a time, such as 2024-05-06T07:08:09.123456Z. Without an offset, it counts as UTC. JavaScript's Date would
  * use the time zone of the machine, and drop microseconds.
  *
  * @returns undefined if the text is no such date
  */
 export function dateMoment(text: string): DateMoment | undefined {
-  const parts = DATE.exec(text);
+  const parts = DATE.exec(text) ?? DATE.exec(inUsualForm(text));
   if (parts === null) return undefined;
   const [year, month, day, hour, minute, second] = parts.slice(1, 7).map(Number) as [
     number,

@@ -6,6 +6,7 @@ import { isLoggerLine, isLogLine, readLogMap } from "./jepsen-log.ts";
 import { readLogFields } from "./log-fields.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
 import { RecordLines } from "./syntax/record-lines.ts";
+import { rowSyntaxOf } from "./row-entry.ts";
 import { msg } from "../translatable.ts";
 import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
 
@@ -35,6 +36,8 @@ export function detectFormat(beginning: string, whole: boolean, columns: ColumnN
   const third = skipBlank(beginning, second + 1);
   if (third >= beginning.length && !whole) return undefined;
   const inner = beginning.charAt(second);
+  const rows = rowSyntaxOf(beginning.slice(first));
+  if (rows !== undefined) return rows.isEdn ? "edn" : rows.isListed ? "json-array" : "json-lines";
   switch (beginning.charAt(first)) {
     case "":
       // An empty file may be the result of a failed write, so it is an error. A history without operations is written
@@ -70,7 +73,7 @@ function hasTextKeys(text: string, at: number): boolean {
 }
 
 /** Returns the position after whitespace and, as in EDN, commas and comments. */
-function skipBlank(text: string, from: number): number {
+export function skipBlank(text: string, from: number): number {
   let at = from;
   for (; at < text.length; at++) {
     const character = text.charAt(at);

@@ -10,7 +10,7 @@ import { withoutVariants } from "./enum-variants.ts";
 import { EtcdOperations } from "./etcd-operations.ts";
 import { withExactIntegers } from "../exact-json.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
-import { detectFormat, LOG_SEARCH, logFormatOf, type HistoryFormat } from "./history-format.ts";
+import { detectFormat, LOG_SEARCH, logFormatOf, skipBlank, type HistoryFormat } from "./history-format.ts";
 import { historyWithin } from "./history-within.ts";
 import { requireValid } from "./syntax/invalid-byte.ts";
 import { isLoggerLine, readLogLine, readLogMap } from "./jepsen-log.ts";
@@ -24,11 +24,12 @@ import { MAX_PART_LENGTH, type TakePart, type TextParts } from "./syntax/text-pa
 import { RecordLines } from "./syntax/record-lines.ts";
 import { RecorderEvents } from "./recorder-events.ts";
 import { requireDistinctKeys } from "./syntax/repeated-key.ts";
+import { entryOfRow, isRow, rowSyntaxOf } from "./row-entry.ts";
 import { SkippedLines } from "./skipped-lines.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
 import { TimedOperations } from "./timed-operations.ts";
 import { msg } from "../translatable.ts";
-import { isMap, type Fields } from "./usual-fields.ts";
+import { COLUMNS, isMap, type Fields } from "./usual-fields.ts";
 
 export type { ReadOptions };
 
@@ -43,6 +44,8 @@ export interface ParsedHistory extends CollectedHistory {
   readonly format: HistoryFormat;
   /** What the columns of a table were taken for, if no line names them. */
   readonly assumedColumns: readonly string[] | undefined;
+  /** The first line and the number of completed operations in a Jepsen log that were not read, because they have another form. */
+  readonly leftOut: { readonly line: number; readonly count: number } | undefined;
 }
 
 /**
@@ -79,6 +82,7 @@ export class HistoryReader {
   /** @param newStore creates the store for the operations. Default: plain objects */
   constructor(options: ReadOptions = {}, newStore?: () => OperationStore) {
     checkKeys("the reader of histories", options, { keyed: 0, skip: 0, nilUnknown: 0, columns: 0 });
+    checkKeys("columns", options.columns ?? {}, COLUMNS);
     this.newEntries = () => new EntryCollector(options, newStore);
     this.entries = this.newEntries();
     this.names = new EdnNames(options.keyed === true);
@@ -111,7 +115,9 @@ export class HistoryReader {
       throw new HistoryFormatError(1, msg`no operation has a field called ${missing}, which --columns names`);
     }
     for (const [operation, line] of this.etcdOperations.deletes()) this.entries.addWhole(operation, line);
-    return { format: this.format ?? "json-lines", assumedColumns: this.assumed, ...this.entries.result() };
+    const { format = "json-lines" } = this;
+    const leftOut = format === "jepsen-log" ? this.otherLines.leftOut : undefined;
+    return { format, assumedColumns: this.assumed, leftOut, ...this.entries.result() };
   }
 
   /** Takes a part of JSON. @returns false if the text is not JSON */
@@ -142,7 +148,8 @@ export class HistoryReader {
     return data;
   }
 
-  private take(data: unknown, line: number, text: string): void {
+  private take(given: unknown, line: number, text: string): void {
+    const data = isRow(given) ? entryOfRow(given, line) : given;
     const history = historyWithin(data);
     // Invalid bytes do no harm in entries that are ignored anyway.
     if (!(history ?? [data]).every(isOfNemesis)) requireValid(text, line);
@@ -245,6 +252,7 @@ export class HistoryReader {
         this.postponed = undefined;
       }
       if (this.format === "jepsen-log") return this.takeLogLine(text, line);
+      this.otherLines.count(text, line);
       try {
         if (this.postponed === undefined) take(text, line);
       } catch (error) {
@@ -263,6 +271,7 @@ export class HistoryReader {
     // Where operations are in maps, fields are about something else.
     const hasMaps =
       format === "log-of-maps" && this.beginning.split("\n").some((line) => readLogMap(line) !== undefined);
+    const mayBeListed = rowSyntaxOf(this.beginning.slice(skipBlank(this.beginning, 0)))?.isListed ?? true;
     switch (format) {
       case "jepsen-log":
         return new LineSplitter((text, line) => this.takeLogLine(text, line));
@@ -276,13 +285,20 @@ export class HistoryReader {
       case "csv":
         return this.tableOf(this.beginning.split("\n"));
       case "edn":
-        return new ElementSplitter("edn", (text, line) => {
-          const data = parseEdn(text, line, this.names);
-          if (data !== undefined) this.take(data, line, text);
-        });
+        return new ElementSplitter(
+          "edn",
+          (text, line) => {
+            const data = parseEdn(text, line, this.names);
+            if (data !== undefined) this.take(data, line, text);
+          },
+          { mayBeListed },
+        );
       default:
         // To parse a line is much faster than to look for the end of its value.
-        return new ElementSplitter("json", requireJson, 1, (text, line) => this.takeJson(text, line));
+        return new ElementSplitter("json", requireJson, {
+          mayBeListed,
+          takeLine: (text, line) => this.takeJson(text, line),
+        });
     }
   }
 

@@ -23,11 +23,17 @@ const FUNCTION = /\b(?:f|op|operation|function|method|command|action)["']?(?:\s?
 const CLIENT = /\b(?:client|process|worker|thread|session)\w{0,3}["']?(?:\s?[:=]| \d)/i;
 const ENDED = /\b(?:type|event|phase|kind)["']?(?:\s?[:=]\s?["']?| :)(?:ok|ret|end|finish|complet|resp|reply|done)/i;
 
-/** @throws HistoryFormatError if a line of a log, which is about to be skipped, tells that a client's operation ended */
-export function refuseCompletion(text: string, line: number): void {
+/** Returns the function of a client's operation whose end a line of a log tells, in any form; undefined if there is none. */
+export function completionIn(text: string): string | undefined {
   const [, bare] = /(?:^|\s)\d{1,15}\s+:ok\s+:(\S+)/.exec(text) ?? [];
   const f = bare ?? (ENDED.test(text) && CLIENT.test(text) ? FUNCTION.exec(text)?.[1] : undefined);
-  if (f !== undefined && isOfClient(f)) throw otherForm(f, line);
+  return f !== undefined && isOfClient(f) ? f : undefined;
+}
+
+/** @throws HistoryFormatError if a line of a log, which is about to be skipped, tells that a client's operation ended */
+export function refuseCompletion(text: string, line: number): void {
+  const f = completionIn(text);
+  if (f !== undefined) throw otherForm(f, line);
 }
 
 /** Notices entries that are not read as those of clients, although they are what clients do. They may show a violation. */

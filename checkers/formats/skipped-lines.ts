@@ -1,7 +1,7 @@
 import { msg } from "../translatable.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { readLogMap } from "./jepsen-log.ts";
-import { isOfClient, otherForm } from "./left-out.ts";
+import { completionIn, isOfClient, otherForm } from "./left-out.ts";
 import { parseLeadingEdn } from "./syntax/edn.ts";
 import { requireShallow } from "./syntax/plain-value.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
@@ -16,11 +16,17 @@ const REMAINS = [/(?:^|[\s\d]):(?:invoke|ok|fail)\s*:([\w/-]+)/, /(?:^|\s)\d+\t\
 /** Matches an operation that has lost the line break before it. */
 const JOINED = /\d\s+:(?:invoke|ok|fail)\s+:([\w/-]+)/;
 
+/** Matches a line with which Jepsen's analysis begins. It repeats operations. */
+const ANALYSIS = /\bAnaly[sz]|:valid\?/;
+
 /**
  * Notices operations among the lines of a Jepsen log that are skipped. Clients often log the map of the operation that they are
  * working on, so a map is in order if the previous or the next operation of its process says the same.
  */
 export class SkippedLines {
+  /** The first line and the number of completions that may or may not belong to the history, such as those before it. */
+  leftOut: { readonly line: number; readonly count: number } | undefined;
+  private isInAnalysis = false;
   private readonly latest = new Map<unknown, Fields>();
   /** For each process, a map that its next operation must repeat. */
   private readonly awaited = new Map<unknown, { readonly map: Fields; readonly error: HistoryFormatError }>();
@@ -35,6 +41,7 @@ export class SkippedLines {
     if (awaited !== undefined && !isSameStep(awaited.map, operation)) throw awaited.error;
     this.awaited.delete(process);
     this.latest.set(process, operation);
+    this.isInAnalysis = false;
   }
 
   /** Adds a line that was not read. @throws HistoryFormatError if it is what remains of an operation */
@@ -45,9 +52,10 @@ export class SkippedLines {
     }
     // The test map before the operations lists some to come, and the indented lines of the analysis repeat some.
     const map = this.latest.size === 0 || /^\s/.test(text) ? undefined : mapIn(text, line);
-    if (map === undefined) return;
-    const { process, type, f, value } = map;
-    if (typeof process !== "number" || typeof f !== "string" || !isOfClient(f)) return;
+    const { process, type, f, value } = map ?? {};
+    if (map === undefined || typeof process !== "number" || typeof f !== "string" || !isOfClient(f)) {
+      return this.count(text, line);
+    }
     // Without its completion, an operation counts as info anyway.
     if (type !== "invoke" && type !== "ok" && type !== "fail") return;
     const latest = this.latest.get(process) ?? {};
@@ -55,6 +63,13 @@ export class SkippedLines {
     const awaited = this.awaited.get(process);
     if (awaited === undefined) this.awaited.set(process, { map, error: otherForm(f, line) });
     else if (!isSameStep(awaited.map, map)) throw awaited.error;
+  }
+
+  /** Counts a line that is not read if it tells of a completion. */
+  count(text: string, line: number): void {
+    this.isInAnalysis ||= this.latest.size > 0 && ANALYSIS.test(text);
+    if (this.isInAnalysis || completionIn(text) === undefined) return;
+    this.leftOut = { line: this.leftOut?.line ?? line, count: (this.leftOut?.count ?? 0) + 1 };
   }
 
   /** @throws HistoryFormatError if an operation was written only as a map */

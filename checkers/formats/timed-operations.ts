@@ -81,7 +81,14 @@ export class TimedOperations {
     const { begin: from, end: to = "", duration = "" } = this.span;
     const { [from]: since, [to]: until, [duration]: lasted, ...fields } = withUsualFields(data);
     const begin = plainTime(since);
-    if ((begin ?? null) === null) return undefined;
+    if ((begin ?? null) === null) {
+      if (fields["type"] === "invoke" || OUTCOMES.has(fields["type"]) || isInvocation(data)) return undefined;
+      const name = Object.keys(data).find((each) => plainName(each) === from) ?? from;
+      throw new HistoryFormatError(
+        line,
+        msg`${name} is empty: write the time at which the operation began, or any earlier time`,
+      );
+    }
     const end = endAfter(begin, lasted, this.span.unit) ?? plainTime(until);
     // Porcupine's times are in nanoseconds. The unit of others is unknown, so they only give the order.
     const clock = from === "call" ? "time" : "timestamp";
@@ -162,7 +169,9 @@ function spanOf(data: object, line: number): Span | undefined {
     return UNITS.get(joined.toLowerCase()) ?? joined.toLowerCase();
   };
   const has = ([begin, end]: readonly [string, string]): boolean => names.has(begin) && names.has(end);
-  const span = SPANS.find((pair) => has(pair) && isTime(valueOf(pair[0])) && isTime(valueOf(pair[1]) ?? 0));
+  const span =
+    SPANS.find((pair) => has(pair) && isTime(valueOf(pair[0])) && isTime(valueOf(pair[1]) ?? 0)) ??
+    SPANS.find((pair) => has(pair) && (valueOf(pair[0]) ?? null) === null && isTime(valueOf(pair[1])));
   const plain = (name: string): string => plainName(names.get(name) ?? name);
   if (span !== undefined) {
     const [since, until] = span.map(unitOf);

@@ -36,6 +36,9 @@ const NAMES = {
   time: words(`timestamp ts timens tns`),
 } as const;
 
+/** The fields to which users can give other names. */
+export const COLUMNS = ["process", "type", "f", "key", "value", "result", "start", "end", "time", "error", "success"];
+
 export type Role = keyof typeof NAMES;
 
 export type Fields = Readonly<Record<string, unknown>>;

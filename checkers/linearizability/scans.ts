@@ -1,6 +1,8 @@
 import { HistoryError, plainOperation, type HistoryValue, type Operation } from "../history.ts";
 import { isList } from "../identity.ts";
+import type { Message } from "../message.ts";
 import { msg } from "../translatable.ts";
+import type { Violation } from "../verdict.ts";
 
 /**
  * Replaces each scan by reads with the scan's index: one for each register that it found, or passed without finding a
@@ -34,6 +36,35 @@ export function scansAsReads(
       ...pairs.flatMap(([key, value]) => (passed.has(key) && found.get(key) === value ? [] : { ...read, key, value })),
     ];
   });
+}
+
+/**
+ * Returns the scans whose answer is wrong whatever the store holds. The reads that {@link scansAsReads} makes of them may
+ * each be right.
+ *
+ * @throws HistoryError if a scan has other values
+ */
+export function malformedScans(operations: readonly Operation[]): Violation[] {
+  return operations.flatMap((operation) => {
+    const flaw = operation.f === "scan" && operation.outcome === "ok" ? flawOf(operation) : undefined;
+    if (flaw === undefined) return [];
+    const { index: op, process, invoked: time } = operation;
+    const message = { id: flaw.id, params: { op, process, time, ...flaw.params } };
+    return [{ kind: "malformed-scan", operations: [op], message }];
+  });
+}
+
+function flawOf(scan: Operation): Message | undefined {
+  const { from, limit, pairs } = partsOf(scan);
+  const seen = new Set<string>();
+  for (const [at, [key]] of pairs.entries()) {
+    if (byCodePoints(key, from) < 0) return { id: "anomaly-scan-range", params: { key, from } };
+    if (seen.has(key)) return { id: "anomaly-scan-duplicate", params: { key } };
+    const [previous = key] = pairs[at - 1] ?? [];
+    if (byCodePoints(key, previous) < 0) return { id: "anomaly-scan-order", params: { key, previous } };
+    seen.add(key);
+  }
+  return pairs.length > limit ? { id: "anomaly-scan-limit", params: { count: pairs.length, limit } } : undefined;
 }
 
 type Pair = readonly [key: string, value: HistoryValue];

@@ -1,3 +1,6 @@
+import { OptionError } from "../option-error.ts";
+import { msg } from "../translatable.ts";
+
 /**
  * The consistency models for transactions, weakest first. "strong-session" adds that the transactions of one process
  * take effect in order. "strong" and "strict" add that all transactions respect real time.
@@ -125,4 +128,15 @@ export function implies(found: CycleAnomaly, other: CycleAnomaly): boolean {
 function partsOf(anomaly: CycleAnomaly): { family: CycleFamily; variant: CycleVariant } {
   const variant = CYCLE_VARIANTS.find((ending) => ending !== "" && anomaly.endsWith(ending)) ?? "";
   return { family: anomaly.slice(0, anomaly.length - variant.length) as CycleFamily, variant };
+}
+
+/**
+ * Returns the model that a program names. Any other name would forbid next to nothing, and so let most histories pass.
+ *
+ * @throws OptionError if there is no such model
+ */
+export function consistencyNamed(option: string, name: string): ConsistencyModel {
+  const model = CONSISTENCY_MODELS.find((each) => each === name) ?? new Map(CONSISTENCY_ALIASES).get(name);
+  if (model !== undefined) return model;
+  throw new OptionError(option, msg`'${name}' is not one of ${CONSISTENCY_MODELS.join(", ")}`);
 }

@@ -1,7 +1,13 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { Operation } from "../history.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "../violation-log.ts";
-import { brokenBy, forbiddenAnomalies, forbidsVariant, type ConsistencyModel } from "./consistency-model.ts";
+import {
+  brokenBy,
+  consistencyNamed,
+  forbiddenAnomalies,
+  forbidsVariant,
+  type ConsistencyModel,
+} from "./consistency-model.ts";
 import { anomalousCycles } from "./cycle-search.ts";
 import { dependencyGraph } from "./dependency-graph.ts";
 import { explainCycle, explainStep } from "./explain-cycle.ts";
@@ -38,7 +44,7 @@ export interface ListAppendResult extends CountedResult {
  */
 export function checkListAppend(operations: readonly Operation[], options: ListAppendOptions = {}): ListAppendResult {
   checkKeys("checkListAppend", options, { model: 0, keep: 0 }, { synonyms: { consistency: "model" } });
-  const model = options.model ?? "strict-serializable";
+  const model = consistencyNamed("model", options.model ?? "strict-serializable");
   const forbidden = forbiddenAnomalies(model);
   const log = new ViolationLog(options);
   const history = listAppendHistory(operations);

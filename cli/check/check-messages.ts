@@ -1,6 +1,7 @@
 import type { CheckOptions } from "../../checkers/catalogue.ts";
 import type { CycleStep } from "../../checkers/cycle.ts";
 import type { HistoryFormat } from "../../checkers/formats/history-format.ts";
+import type { ParsedHistory } from "../../checkers/formats/history-reader.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { CheckResult } from "../../checkers/verdict.ts";
@@ -70,6 +71,10 @@ export interface Judgement {
   readonly skipped: number;
   /** The number of changes whose results were not judged; undefined if there are none. */
   readonly ignoredResults: number | undefined;
+  /** Completed operations in a log that were not read, because they have another form. */
+  readonly leftOut: ParsedHistory["leftOut"];
+  /** The number of scans, which are judged key by key; undefined if none completed as ok. */
+  readonly scans: number | undefined;
   /** The number of completions without an invocation. */
   readonly uninvoked: number;
   /** What the columns of a table were taken for, if no line names them. */

@@ -128,6 +128,8 @@ function judgementOf(history: ParsedHistory, model: HistoryModel, request: Check
     orderedByTime,
     skipped,
     ignoredResults,
+    leftOut: history.leftOut,
+    scans: operations.filter(({ f, outcome }) => f === "scan" && outcome === "ok").length || undefined,
     uninvoked,
     assumedColumns: history.assumedColumns,
     possibleKey: verdict === "invalid" ? possibleKey : undefined,

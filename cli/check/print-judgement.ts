@@ -76,6 +76,8 @@ export class JudgementPrinter {
       this.note("check-few-ok", { count: judgement.succeeded });
     if (uninvoked > 0) this.note("check-uninvoked", { count: uninvoked });
     if (possibleKey !== undefined) this.note("check-possible-key", { name: possibleKey });
+    if (judgement.leftOut !== undefined) this.note("check-left-out", judgement.leftOut);
+    if (verdict === "valid" && judgement.scans !== undefined) this.note("check-scans", {});
     if (ignored > 0) this.note("check-ignored", { count: ignored });
     if (skipped > 0) this.note("check-skipped", { count: skipped });
     const { brokenModels = [], ignoredResults } = judgement;

@@ -13,6 +13,7 @@ import { judgementJson } from "../check/judgement-json.ts";
 import { JudgementPrinter, wholeName } from "../check/print-judgement.ts";
 import { labelled, type Terminal } from "../terminal/terminal.ts";
 import { text, UsageError, wordsOf } from "../terminal/usage-error.ts";
+import { COLUMNS } from "../../checkers/formats/usual-fields.ts";
 import { parseColumns } from "../files/trace-options.ts";
 import { checkProgram } from "../workers/worker-program.ts";
 import { defineCommand, type CommandContext } from "../terminal/command.ts";
@@ -26,8 +27,6 @@ const MAX_MEMORY = 4_096;
 const MIN_MEMORY = 64;
 
 /** The fields of operations that --columns can name. */
-const COLUMNS = ["process", "type", "f", "key", "value", "result", "start", "end", "time", "error", "success"];
-
 const RESULTS = new Map((["check", "ignore"] as const).map((name) => [name as string, name]));
 
 interface Request {

@@ -26,7 +26,7 @@ const OPTION = new RegExp(` (?=--(?:${NAMES.join("|")})=)`);
 /** The most operations of a trace. More would not fit into memory. */
 const MAX_OPERATIONS = 10_000_000;
 
-const UNITS = new Map((["ns", "100ns", "us", "ms", "s"] as const).map((unit) => [unit as string, unit]));
+const UNITS = new Map((["ns", "100ns", "us", "ms", "s", "d"] as const).map((unit) => [unit as string, unit]));
 const COLUMNS = ["time", "operation", "key", "size", "client"];
 
 /**

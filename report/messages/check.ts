@@ -26,6 +26,17 @@ export const checkEnglish = {
     "with the results of {functions}, no order of the operations explains op {op} (process {process}, {f} at {time:duration}), which returned {result:value}",
   "unknown-results":
     "The history is valid without the results of {functions}, and undecided with them. Allow more --steps, or add --results ignore.",
+  "anomaly-scan-range":
+    "op {op} (process {process}, scan at {time:duration}) returned the key {key}, although it was to begin at {from}",
+  "anomaly-scan-duplicate": "op {op} (process {process}, scan at {time:duration}) returned the key {key} twice",
+  "anomaly-scan-order":
+    "op {op} (process {process}, scan at {time:duration}) returned the key {key} after {previous}, against the order of their bytes in UTF-8",
+  "anomaly-scan-limit":
+    "op {op} (process {process}, scan at {time:duration}) returned more keys ({count}) than its limit of {limit}",
+  "check-scans":
+    "scans were judged key by key, so one may combine values that never existed together; to require a snapshot, record each scan as a txn and use --model multi-register",
+  "check-left-out":
+    "line {line}: this operation has another form than Jepsen's logger writes, so it was left out and not judged (such lines: {count:count})",
   "anomaly-wrong-final-count":
     "the final read of process {process} at {time:duration} returned {found}, but the adds sum up to {sum}",
   "anomaly-wrong-final-count-open":
@@ -80,6 +91,15 @@ export const checkChinese: Readonly<Record<keyof typeof checkEnglish, string>> =
   "anomaly-impossible-result":
     "计入 {functions} 的返回值后，任何顺序都无法解释操作 {op}（进程 {process}，{f}，{time:duration}）返回的 {result:value}",
   "unknown-results": "不计 {functions} 的返回值时检查通过，计入后未能判定。可增大 --steps，或加上 --results ignore。",
+  "anomaly-scan-range": "操作 {op}（进程 {process}，scan，{time:duration}）应从 {from} 开始，却返回了键 {key}",
+  "anomaly-scan-duplicate": "操作 {op}（进程 {process}，scan，{time:duration}）两次返回了键 {key}",
+  "anomaly-scan-order":
+    "操作 {op}（进程 {process}，scan，{time:duration}）在 {previous} 之后返回了键 {key}，不符合 UTF-8 的字节顺序",
+  "anomaly-scan-limit": "操作 {op}（进程 {process}，scan，{time:duration}）返回了 {count} 个键，超过了上限 {limit}",
+  "check-scans":
+    "scan 是逐键判定的，因此其结果可能由从未同时存在的值组成；若要求快照，请把每次 scan 记录为 txn，并使用 --model multi-register",
+  "check-left-out":
+    "第 {line} 行：该操作的写法与 Jepsen 日志记录器的不同，因此被略过，未经判定（这样的行共 {count:count} 行）",
   "anomaly-wrong-final-count": "进程 {process} 于 {time:duration} 的最终读返回 {found}，而所有 add 之和为 {sum}",
   "anomaly-wrong-final-count-open":
     "进程 {process} 于 {time:duration} 的最终读返回 {found}，而已确认的 add 之和为 {sum}；{open:count} 个结果未知的 add 无论如何取舍都凑不出差额",

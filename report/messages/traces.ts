@@ -2,7 +2,7 @@
 export const tracesEnglish = {
   "help-trace": "a recorded trace, in CSV, JSON, or a format that docs/workloads.md lists:",
   "help-trace-unit":
-    "the unit of its times: ns, 100ns, us, ms or s; default: that of its format or clock; ms for small times",
+    "the unit of its times: ns, 100ns, us, ms, s or d; default: that of its format or clock; ms for small times",
   "help-trace-columns": "the names of its columns, such as time=when,key=id,size=length",
   "help-trace-most": "allow up to N operations; default: 100,000",
   "help-trace-speed-up": "replay it N times as fast",
@@ -24,7 +24,7 @@ export const tracesEnglish = {
 /** The same in Simplified Chinese. */
 export const tracesChinese: Readonly<Record<keyof typeof tracesEnglish, string>> = {
   "help-trace": "操作 trace：CSV、JSON，或 docs/workloads.md 列出的格式：",
-  "help-trace-unit": "其中时间的单位：ns、100ns、us、ms 或 s；默认按格式或时间戳的数值判断，较小的数值按 ms 计",
+  "help-trace-unit": "其中时间的单位：ns、100ns、us、ms、s 或 d；默认按格式或时间戳的数值判断，较小的数值按 ms 计",
   "help-trace-columns": "各列的名称，例如 time=when,key=id,size=length",
   "help-trace-most": "最多允许 N 个操作；默认 100,000",
   "help-trace-speed-up": "以 N 倍速回放",

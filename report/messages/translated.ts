@@ -137,6 +137,11 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
     "type is missing; expected invoke, ok, fail or info, or the times at which the operation began and ended, whose fields --columns start=NAME,end=NAME can name",
     "缺少 type；应为 invoke、ok、fail 或 info，或者写明操作开始和结束的时间；可用 --columns start=NAME,end=NAME 指定这些字段",
   ],
+  ["'{1}' is not one of {2}", "'{1}' 不是 {2} 之一"],
+  [
+    "{1} is empty: write the time at which the operation began, or any earlier time",
+    "{1} 为空：请填写操作开始的时间，或任何更早的时间",
+  ],
   [
     "no operation: expected fields such as process, f, key and value, but there are {1}; --columns can name them, such as --columns value=NAME",
     "不是操作：应有 process、f、key 和 value 之类的字段，现有的却是 {1}；可用 --columns 指定，例如 --columns value=NAME",
@@ -429,6 +434,11 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
     "time 是 {1}，已经丢失了数位：请将该列以文本形式导出",
   ],
   ["time is {1}, after midnight: add the date to all times", "time 是 {1}，已过午夜：请为所有时间加上日期"],
+  ["value size may be {1} or {2}: write it with digits only", "value size 可能是 {1}，也可能是 {2}：请只用数字书写"],
+  [
+    "time is {1}, and in milliseconds the whole trace would last only {2} ms: name the unit with --unit d for the day numbers of a spreadsheet, or with --unit s or ms",
+    "time 是 {1}，若按毫秒计，全部记录只持续 {2} ms：如果这是电子表格的日期序号，请指定 --unit d，否则请指定 --unit s 或 ms",
+  ],
   ["there is text after the closing quote of a field", "字段在右引号之后还有内容"],
   ["a field in quotes has no closing quote", "加了引号的字段缺少右引号"],
   ["the list is not closed; is the file cut off?", "列表没有结束；文件是否不完整？"],
@@ -447,7 +457,10 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
     "键是 {1}，可能对应多个不同的键；这样的数字请写成文本",
   ],
   ["{1} is neither text nor a number", "{1} 既不是文本，也不是数字"],
-  ["time is {1}, but must be a decimal number of {2}, or a date", "time 是 {1}，但应为以 {2} 为单位的十进制数，或日期"],
+  [
+    "time is {1}, but must be a decimal number of {2}, or a date such as 2026-03-24 10:00:01.250",
+    "time 是 {1}，但应为以 {2} 为单位的十进制数，或形如 2026-03-24 10:00:01.250 的日期",
+  ],
   [
     "the last line has fewer fields than others: remove it if it was cut off",
     "最后一行的字段比其他行少：如果它被截断了，请删去",

@@ -6,7 +6,8 @@ export type TraceColumn = "time" | "operation" | "key" | "size" | "client";
 export interface OperationTraceOptions {
   /**
    * The unit of times. Default: that of the format if it defines one, or the one in which the first time is a time of this
-   * century; "ms" if the first time is below a billion. Otherwise, it must be given.
+   * century; "ms" if the first time is below a billion, unless the trace would then be implausibly short. Otherwise, it must be
+   * given. "d" is for the day numbers of spreadsheets.
    */
   readonly unit?: TimeUnit;
   /** The names of columns that differ from {@link DEFAULT_NAMES}. Upper and lower case are equal. */
@@ -44,6 +45,7 @@ const UNITS: ReadonlyMap<string, TimeUnit> = new Map([
   ["s", "s"],
   ["sec", "s"],
   ["seconds", "s"],
+  ["days", "d"],
 ]);
 
 /** Matches a unit after a name, in brackets or not. */

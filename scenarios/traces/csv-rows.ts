@@ -144,7 +144,7 @@ function* rowsOf(
       operation: fieldAt(places.operation),
       // Keys stay as they are: with and without spaces at their ends, they are different.
       key: exactKey(line, fields[places.key]),
-      size: numberAt(places.size),
+      size: decimalComma ? clearSize(line, numberAt(places.size)) : numberAt(places.size),
       client: fieldAt(places.client),
       count: numberAt(places.count),
     };
@@ -158,6 +158,15 @@ const SHORTENED = /^\d([.,]\d+)?[eE]\+\d+$/;
 function exactKey(line: number, key: string | undefined): string | undefined {
   if (key === undefined || !SHORTENED.test(key)) return key;
   throw new OperationTraceError(line, msg`key is ${key}, which may stand for several keys: export the column as text`);
+}
+
+/** @throws OperationTraceError for a size such as 1.000, where numbers may have a decimal comma or a point between thousands */
+function clearSize(line: number, size: string | undefined): string | undefined {
+  if (size === undefined || !/^[1-9]\d{0,2}\.000$/.test(size)) return size;
+  throw new OperationTraceError(
+    line,
+    msg`value size may be ${Number(size)} or ${Number(size) * 1_000}: write it with digits only`,
+  );
 }
 
 /** Matches a time since 1970 as spreadsheets shorten it. Python writes such numbers with all their digits, and a small e. */

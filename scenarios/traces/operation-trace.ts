@@ -4,7 +4,7 @@ import type { OperationTraceOptions } from "./columns.ts";
 import { csvRows } from "./csv-rows.ts";
 import { jsonRows } from "./json-rows.ts";
 import { publicTrace } from "./public-traces.ts";
-import { momentOf, unitOfClock } from "./time-text.ts";
+import { isTooShort, momentOf, unitOfClock } from "./time-text.ts";
 import { OperationTraceError, type TraceRow, type TraceRows } from "./trace-row.ts";
 import { operationsIn, spanOf, TraceTable, type OperationTrace, type TracedOperation } from "./trace-table.ts";
 import { CsvError } from "../../checkers/csv-records.ts";
@@ -87,7 +87,11 @@ function read(text: string, options: OperationTraceOptions): OperationTrace {
   let lines = 0;
   let latest = -Infinity;
   const table = new TraceTable();
+  /** The first row, if its time is a small number that is only assumed to be milliseconds. */
+  let assumed: TraceRow | undefined;
+  let hasFractions = false;
   for (const row of rows) {
+    if (unit === undefined && Number(row.time) < 1e9) assumed = row;
     unit ??= unitOfClock(Number(row.time));
     if (unit === undefined) {
       throw new OperationTraceError(
@@ -95,11 +99,12 @@ function read(text: string, options: OperationTraceOptions): OperationTrace {
         msg`time is ${shown(row.time)}, whose unit cannot be told from its size: name it with --unit ns, 100ns, us, ms or s`,
       );
     }
-    const at = momentOf(timed ? (row.time ?? "") : String(lines++), unit);
+    const at = momentOf(timed ? (row.time ?? "") : String(lines), unit);
+    lines++;
     if (at === undefined) {
       throw new OperationTraceError(
         row.line,
-        msg`time is ${shown(row.time)}, but must be a decimal number of ${unit}, or a date`,
+        msg`time is ${shown(row.time)}, but must be a decimal number of ${unit}, or a date such as 2026-03-24 10:00:01.250`,
       );
     }
     if (at.seconds + HALF_A_DAY < latest && /^\d\d:/.test(row.time ?? "")) {
@@ -108,6 +113,7 @@ function read(text: string, options: OperationTraceOptions): OperationTrace {
         msg`time is ${shown(row.time)}, after midnight: add the date to all times`,
       );
     }
+    hasFractions ||= at.nanoseconds % 1e6 !== 0;
     latest = Math.max(latest, at.seconds);
     const operation = operationOf(row);
     for (let left = countOf(row); left > 0; left--) {
@@ -119,6 +125,12 @@ function read(text: string, options: OperationTraceOptions): OperationTrace {
   }
   if (table.length === 0) throw new OperationTraceError(undefined, msg`the trace has no operations`);
   const trace = table.inOrder(speedUp, timed);
+  if (assumed !== undefined && isTooShort(Number(assumed.time), spanOf(trace) * speedUp, lines, hasFractions)) {
+    throw new OperationTraceError(
+      assumed.line,
+      msg`time is ${shown(assumed.time)}, and in milliseconds the whole trace would last only ${(spanOf(trace) * speedUp) / 1e6} ms: name the unit with --unit d for the day numbers of a spreadsheet, or with --unit s or ms`,
+    );
+  }
   if (spanOf(trace) <= Number.MAX_SAFE_INTEGER) return trace;
   throw new OperationTraceError(undefined, msg`the trace lasts longer than 104 days; is the unit of its times right?`);
 }
@@ -169,9 +181,10 @@ function countOf({ line, count }: TraceRow): number {
   throw new OperationTraceError(line, msg`the number of operations is ${shown(count)}, but must be a whole number`);
 }
 
-/** Parses a whole number, which may be written as 120.0, as pandas does. @returns NaN for anything else */
+/** Parses a whole number, which may be written as 120.0 or 1.2E+02. @returns NaN for anything else */
 function wholeNumber(text: string | undefined): number {
-  return text !== undefined && /^\d{1,15}(\.0+)?$/.test(text) ? Number(text) : NaN;
+  const number = text !== undefined && /^\d{1,15}(\.0+|(\.\d+)?[eE]\+?\d\d?)?$/.test(text) ? Number(text) : NaN;
+  return Number.isSafeInteger(number) ? number : NaN;
 }
 
 function shown(text: string | undefined): string | Translatable {

@@ -1,10 +1,10 @@
 import { dateMoment } from "../../checkers/date-text.ts";
 
 /** The unit of times in a recorded trace. */
-export type TimeUnit = "ns" | "100ns" | "us" | "ms" | "s";
+export type TimeUnit = "ns" | "100ns" | "us" | "ms" | "s" | "d";
 
 /** The number of decimal places at which a unit reaches whole nanoseconds. */
-const DIGITS: Readonly<Record<TimeUnit, number>> = { ns: 0, "100ns": 2, us: 3, ms: 6, s: 9 };
+const DIGITS: Readonly<Record<Exclude<TimeUnit, "d">, number>> = { ns: 0, "100ns": 2, us: 3, ms: 6, s: 9 };
 
 const DECIMAL = /^(-?)(\d{1,40})(?:\.(\d{1,40}))?(?:[eE]([+-]?\d{1,2}))?$/;
 
@@ -15,13 +15,21 @@ const DECIMAL = /^(-?)(\d{1,40})(?:\.(\d{1,40}))?(?:[eE]([+-]?\d{1,2}))?$/;
  * @returns undefined if the text is not a decimal number
  */
 export function nanoseconds(text: string, unit: TimeUnit): bigint | undefined {
+  if (unit !== "d") return shifted(text, DIGITS[unit]);
+  // Spreadsheets keep about ten decimal places of a day, and show milliseconds. Rounding restores what they show.
+  const fine = shifted(text, 15);
+  return fine === undefined ? undefined : ((fine * 864n + 5_000_000_000n) / 10_000_000_000n) * 1_000_000n;
+}
+
+/** Multiplies a decimal number by a power of ten, and drops the fraction. */
+function shifted(text: string, places: number): bigint | undefined {
   const parts = DECIMAL.exec(text);
   if (parts === null) return undefined;
   const [, sign, whole = "", fraction = "", exponent = "0"] = parts;
   const digits = whole + fraction;
-  const point = whole.length + Number(exponent) + DIGITS[unit];
-  const shifted = point > digits.length ? digits.padEnd(point, "0") : digits.slice(0, Math.max(0, point));
-  const value = BigInt(shifted === "" ? "0" : shifted);
+  const point = whole.length + Number(exponent) + places;
+  const kept = point > digits.length ? digits.padEnd(point, "0") : digits.slice(0, Math.max(0, point));
+  const value = BigInt(kept === "" ? "0" : kept);
   return sign === "-" ? -value : value;
 }
 
@@ -53,6 +61,21 @@ export function unitOfClock(time: number): TimeUnit | undefined {
   )?.[0];
 }
 
+/** The days of this century as spreadsheets number them. */
+const SHEET_DAYS = [36_526, 73_050] as const;
+
+/**
+ * Returns whether times that were taken for milliseconds rather have a longer unit: they would be less than a microsecond apart,
+ * or they are a few of the days by which spreadsheets count.
+ *
+ * @param span from the first time to the last, in nanoseconds
+ */
+export function isTooShort(first: number, span: number, lines: number, hasFractions: boolean): boolean {
+  // A trace of days lasts at most 104 of them.
+  const mayBeDays = first >= SHEET_DAYS[0] && first < SHEET_DAYS[1] && span < 104e6 && hasFractions;
+  return span > 0 && (mayBeDays || span < (lines - 1) * 1_000);
+}
+
 /** A time in two parts, because clock times in nanoseconds exceed the exact range of a double. */
 export interface Moment {
   readonly seconds: number;
@@ -72,7 +95,7 @@ const SHORT = /^(\d{1,9})(?:\.(\d{1,6}))?$/;
 export function momentOf(text: string, unit: TimeUnit): Moment | undefined {
   const short = SHORT.exec(text);
   const [, digits = "", fraction = ""] = short ?? [];
-  if (short !== null && (unit === "s" || fraction.length <= DIGITS[unit])) {
+  if (short !== null && unit !== "d" && (unit === "s" || fraction.length <= DIGITS[unit])) {
     const part = fraction === "" ? 0 : Number(fraction) * (POWERS[DIGITS[unit] - fraction.length] as number);
     if (unit === "s") return { seconds: Number(digits), nanoseconds: part };
     const total = Number(digits) * (POWERS[DIGITS[unit]] as number) + part;

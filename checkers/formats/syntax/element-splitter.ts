@@ -24,6 +24,14 @@ const CLOSE_CURLY = 0x7d;
  */
 type TakeLine = (line: string, number: number) => boolean;
 
+interface SplitOptions {
+  /** The number of the first line. */
+  readonly line?: number;
+  readonly takeLine?: TakeLine;
+  /** False if the first bracket opens an element, not the outer list. */
+  readonly mayBeListed?: boolean;
+}
+
 /**
  * Splits text into the maps it lists, either one after the other or inside one pair of brackets. A part extends from
  * the end of the previous part, so it may start with a tag, to its closing bracket. The parser of the part checks that
@@ -38,7 +46,7 @@ export class ElementSplitter implements TextParts {
   private depth = 0;
   /** The bracket that closes the whole list; undefined if the maps are not in a list, or before the first map. */
   private closing: number | undefined;
-  private started = false;
+  private started: boolean;
   private closed = false;
   private within: "text" | "string" | "comment" = "text";
   private escaped = false;
@@ -47,7 +55,8 @@ export class ElementSplitter implements TextParts {
   private partLine = 0;
   private inPart = false;
 
-  constructor(syntax: "json" | "edn", take: TakePart, line = 1, takeLine?: TakeLine) {
+  constructor(syntax: "json" | "edn", take: TakePart, { line = 1, takeLine, mayBeListed = true }: SplitOptions = {}) {
+    this.started = !mayBeListed;
     this.take = take;
     this.takeLine = takeLine;
     this.edn = syntax === "edn";

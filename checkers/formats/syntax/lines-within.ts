@@ -22,7 +22,7 @@ export function linesWithin(text: string, line: number, count: number, syntax: "
     const start = index + name.length;
     const before = text.slice(0, start).split("\n").length - 1;
     const lines: number[] = [];
-    const splitter = new ElementSplitter(syntax, (_, at) => lines.push(at), line + before);
+    const splitter = new ElementSplitter(syntax, (_, at) => lines.push(at), { line: line + before });
     try {
       splitter.push(text.slice(start));
     } catch (error) {

@@ -197,7 +197,10 @@ test.each([
   ["process,type,f,value,node\n0,ok,read,[1,2]", "line 2: a list that contains the separator must be in quotes"],
   ["client,op,start,end,value\n0,write,1,2,val-17\n0,read,3,4,val", "line 3: the last line seems to be cut off"],
   ["3,1,invoke,write,1\n4,1,ok,write,1", "line 1: no line names the columns: add one above the first"],
-  ['[[0,"invoke","write",1],[0,"ok","write",1]]', "line 1: the operations are lists, whose parts have no names"],
+  ['[[0,"invoke","write","x",1],[0,"ok","write","x",1]]', "line 1: the operations are lists, whose parts have no"],
+  ["client,op,value,Start,End\n0,write,5,,2\n1,read,5,3,4", "line 2: Start is empty: write the time at which"],
+  ["client,op,value,call,return\n0,write,5,,2\n1,read,5,3,4", "line 2: call is empty"],
+  ["client,type,value,start,end\n0,write,5,1,2\n1,read,5,-,4\n", "line 3: start is empty"],
   ["(0, 'write', 5, 1.5, 2.5)", "line 1: the operations are lists, whose parts have no names"],
   ["client,op,number,start,end\n0,write,5,1,2", "line 2: write has no value in a known field: if number holds it"],
 ])("a table that could be misread is rejected: %#", (text, reason) => {

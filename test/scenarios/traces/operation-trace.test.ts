@@ -446,3 +446,40 @@ describe("clients that replay a trace", () => {
     expect(() => traceScenario("mine", "nothing")).toThrow(OperationTraceError);
   });
 });
+
+describe("times from a spreadsheet", () => {
+  const timesOf = (times: readonly string[], unit?: "d" | "ms"): number[] => {
+    const text = `time;op;key\n${times.map((time) => `${time};get;k\n`).join("")}`;
+    return parseOperationTrace(text, unit === undefined ? {} : { unit }).map(({ time }) => time / 1e9);
+  };
+
+  test.each([
+    ["31.01.2025 23:59:59", "01.02.2025 00:00:01"],
+    ["9.3.2025, 9:59:59", "9.3.2025, 10:00:01"],
+    ["2025/3/9 9:59:59", "2025/3/9 10:00:01"],
+  ])("%s is two seconds before %s", (...times) => {
+    expect(timesOf(times)).toEqual([0, 2]);
+  });
+
+  test("a date whose day and month cannot be told apart is refused with an example", () => {
+    expect(() => timesOf(["03/09/2025 10:00:01"])).toThrow("or a date such as 2026-03-24 10:00:01.250");
+  });
+
+  test.each([
+    ["day numbers", ["45700,25", "45700,2500231481", "45701,25"], [0, 2, 86_400]],
+    ["fractions of a day", ["0,25", "0,2500231481", "0,2500289352"], [0, 2, 2.5]],
+  ])("%s need their unit", (_, times, seconds) => {
+    expect(() => timesOf(times)).toThrow(/^line 2: .* --unit d for the day numbers of a spreadsheet/);
+    expect(timesOf(times, "d")).toEqual(seconds);
+    expect(timesOf(times, "ms")).toHaveLength(3);
+  });
+
+  test("milliseconds of the same size need none", () => {
+    expect(timesOf(["45700,25", "46200,25"])).toEqual([0, 0.5]);
+  });
+});
+
+test("a size may have an exponent, but no separator that may stand between thousands", () => {
+  expect(parseOperationTrace("time;op;key;size\n1;put;k;2,5E+03\n")).toMatchObject([{ size: 2_500 }]);
+  expect(() => parseOperationTrace("time;op;key;size\n1;put;k;4.000\n")).toThrow("line 2: value size may be 4 or 4000");
+});

@@ -1,0 +1,56 @@
+import { describe, expect, test } from "vitest";
+import {
+  checkLinearizable,
+  checkListAppend,
+  judge,
+  models,
+  operationsOf,
+  parseHistory,
+  type HistoryModel,
+} from "../../checkers/index.ts";
+import { render } from "../../report/messages/render.ts";
+
+const model = (name: string): HistoryModel => models.get(name) as HistoryModel;
+
+describe.each(["kv", "cas-register", "faultline"])("a scan under the model %s", (name) => {
+  const judged = (from: string, limit: number, keys: string) =>
+    judge(
+      model(name),
+      operationsOf([
+        ...["p", "q", "r"].flatMap((key) =>
+          (["invoke", "ok"] as const).map((type) => ({ process: 0, type, f: "write", key, value: "v" })),
+        ),
+        { process: 1, type: "invoke", f: "scan", value: { from, limit } },
+        { process: 1, type: "ok", f: "scan", value: keys.split("").map((key) => [key, "v"]) },
+      ]),
+    );
+
+  test("is valid if it returns the next keys in order", () => {
+    expect(judged("q", 2, "qr").verdict).toBe("valid");
+  });
+
+  test.each([
+    ["q", 5, "pqr", "the key p, although it was to begin at q"],
+    ["p", 5, "pqqr", "the key q twice"],
+    ["p", 5, "prq", "the key q after r"],
+    ["p", 2, "pqr", "more keys (3) than its limit of 2"],
+  ])("from %s with limit %i must not return %s, although each value is right", (from, limit, keys, reason) => {
+    const { verdict, violations } = judged(from, limit, keys);
+    expect(verdict).toBe("invalid");
+    expect(violations.map(({ message }) => render(message))).toEqual([expect.stringContaining(reason)]);
+  });
+});
+
+test.each<[string, () => unknown]>([
+  ["did you mean 'linearizable'", () => judge(model("set-full"), [], { linearisable: true } as never)],
+  ["did you mean 'total'", () => model("bank").check([], { totl: 5 } as never)],
+  ["did you mean 'init'", () => checkLinearizable([], "register", { initial: 0 } as never)],
+  ["did you mean 'model'", () => checkListAppend([], { consistency: "serializable" } as never)],
+  ["did you mean 'keyed'", () => parseHistory("[]", { keyd: true } as never)],
+  ["did you mean 'value'", () => parseHistory("[]", { columns: { vlaue: "n" } })],
+  ["'serialisable' is not one of", () => checkListAppend([], { model: "serialisable" as never })],
+  ["'snapshot' is not one of", () => judge(model("rw-register"), [], { consistency: ["snapshot"] } as never)],
+  ["'' is not one of", () => judge(model("list-append"), [], { consistency: [] })],
+])("a slip in the options does not weaken the check: %s", (said, call) => {
+  expect(call).toThrow(said);
+});
