@@ -13,7 +13,11 @@ import { CallStack } from "./call-stack.ts";
  * test is over before it fires, nothing is left untested.
  */
 const ENDS_SOMETHING = /\b(heal|resume|abort|destroy|terminate|close|end|reject)\b/;
-const CHECKS = /\b(assert|expect|throw|await|fetch)\b|\.then\b/;
+const CHECKS = /\b(assert|expect|throw|await|fetch)\b|\.then\b|[eE]qual\b/;
+
+const BODY_READERS = ["text", "json", "arrayBuffer", "bytes", "blob"];
+
+const followedClasses = new WeakSet<object>();
 
 /** Takes the result of a call on the test's machine, and returns what the test gets. */
 type Follower = (node: NodeProcess, stack: CallStack, call: (args: unknown[]) => never, args: never) => unknown;
@@ -30,7 +34,9 @@ export function patchStarts(patches: Patches): void {
   }
   follow(promised, "setTimeout", sleep);
   follow(promised.scheduler, "wait", sleep);
-  follow(globalThis, "fetch", ({ world }, stack, call, args: unknown[]) => {
+  follow(globalThis, "fetch", (node, stack, call, args: unknown[]) => {
+    const { world } = node;
+    followBodies(node);
     const address: unknown = Reflect.get(Object(args[0]) as object, "url") ?? args[0];
     return world.ownWork.follow(call(args), { what: `a request to ${String(address)}`, stack });
   });
@@ -43,6 +49,21 @@ export function patchStarts(patches: Patches): void {
     ownWork.add({ what: "a connection that is being made", stack, isPending, starter, mayServe: true, step });
     return socket;
   });
+}
+
+/** Each process has its own class of responses, which ends with it. */
+function followBodies({ loader, world }: NodeProcess): void {
+  const { prototype } = loader.undici["Response"] as { readonly prototype: Record<string, RealFunction | undefined> };
+  if (followedClasses.has(prototype)) return;
+  followedClasses.add(prototype);
+  for (const name of BODY_READERS) {
+    const read = prototype[name];
+    if (read === undefined) continue;
+    prototype[name] = function followed(this: unknown) {
+      const what = `the reading of a response by ${name}()`;
+      return world.ownWork.follow(read.call(this) as Promise<unknown>, { what, stack: new CallStack(followed) });
+    };
+  }
 }
 
 function timer(name: string): Follower {

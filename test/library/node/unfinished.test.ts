@@ -7,9 +7,9 @@ import { expect, test } from "vitest";
 import { simulate, type Sim } from "../../../library/node/index.ts";
 import { failureOf, folderWith, script } from "./support/programs.ts";
 
-/** It never answers /never, echoes on port 7, and has a timer of its own. */
+/** It never answers /never, never ends /slow, echoes on port 7, and has a timer of its own. */
 const SERVER = `
-require("node:http").createServer((request, response) => request.url === "/never" || response.end("ok")).listen(80);
+require("node:http").createServer((request, response) => request.url === "/never" || response[request.url === "/slow" ? "write" : "end"]("ok")).listen(80);
 require("node:net").createServer((socket) => socket.on("error", () => {}).pipe(socket)).listen(7);
 setInterval(() => {}, 1000);`;
 
@@ -50,6 +50,7 @@ test.for<[string, Story]>([
   ["a request to http://a/", () => void fetch("http://a/").then(check)],
   ["a request to http://a/never", (sim) => (void fetch("http://a/never").catch(ignore), sim.sleep(100))],
   ["a request to http://a/x", () => void http.get("http://a/x", check)],
+  ["the reading of a response by text()", async () => void (await fetch("http://a/slow")).text().then(check)],
   ["a connection that is being made", () => void net.connect(7, "a", check)],
   ["a timer of setTimeout()", () => void setTimeout(check, 100)],
   ["a timer of setTimeout()", (sim) => void setTimeout(() => sim.kill("a"), 100)],
