@@ -53,6 +53,8 @@ export function patchHttpServers(patches: Patches): void {
       return real.call(this, status, [...fields, ...(isFlat ? date : [date])]);
     },
   );
+  // With any but a native handle, this would abort the test's process.
+  patches.replace(HTTPParser.prototype, "consume", (node) => node.refuse("let an HTTP parser read a socket natively"));
   patches.replace(HTTPParser.prototype, "initialize", function (this: Parser, node, args: unknown[], real) {
     real.apply(this, args);
     freeAfterRun(node, this);

@@ -1,6 +1,8 @@
 /** Gives each `net.Socket` a simulated handle. All else is Node's own code. */
 import net, { type Socket } from "node:net";
-import { hiddenField, nodeBinding, type Patches, type RealFunction } from "../patches/patches.ts";
+import tls from "node:tls";
+import { nodeBinding, type Patches, type RealFunction } from "../patches/patches.ts";
+import { discardHandle } from "../patches/tripwire.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { delayOf, Timeout } from "../process/timers.ts";
 import { hostNamed, isInvalidName } from "./addresses.ts";
@@ -24,10 +26,25 @@ interface ConnectOptions {
 /** The methods by which a socket uses its handle. */
 const USES = ["_read", "_final", "_destroy", "resetAndDestroy", "setKeepAlive", "ref", "unref"];
 
+const SET_HANDLE = symbolOf(net.Socket.prototype, "kReinitializeHandle");
+
+function symbolOf(owner: object, name: string): symbol {
+  return Object.getOwnPropertySymbols(owner).find(({ description }) => description === name) ?? Symbol(name);
+}
+
 export function patchSockets(patches: Patches): void {
   const { prototype } = net.Socket;
+  const TCP = nodeBinding("tcp_wrap")["TCP"] as { readonly prototype: object };
+  // If a name has several addresses, Node makes a new handle for each attempt after the first.
+  for (const owner of [prototype, tls.TLSSocket.prototype]) {
+    patches.replace(owner, SET_HANDLE, function (this: NodeSocket, node, [handle]: [{ close(): void }], real) {
+      if (Object.getPrototypeOf(handle) !== TCP.prototype) return real.call(this, handle);
+      discardHandle(handle);
+      return real.call(this, new TcpHandle(node));
+    });
+  }
   // Node asks this before it resets a socket, or listens on the handle of another server.
-  patches.set(nodeBinding("tcp_wrap")["TCP"] as object, Symbol.hasInstance, function (this: object, value: object) {
+  patches.set(TCP, Symbol.hasInstance, function (this: object, value: object) {
     if (value instanceof TcpHandle || value instanceof ListenHandle) return true;
     return Function.prototype[Symbol.hasInstance].call(this, value);
   });
@@ -78,10 +95,7 @@ function connect(this: NodeSocket, node: NodeProcess, args: unknown[], real: Rea
   }
   if (this.destroyed) Object.assign(this, { _handle: null, _peername: null });
   requireOwn(node, this);
-  if (!this._handle) {
-    const setHandle = hiddenField(net.Socket.prototype, /^kReinitializeHandle$/) as RealFunction;
-    setHandle.call(this, new TcpHandle(node));
-  }
+  if (!this._handle) (Reflect.get(net.Socket.prototype, SET_HANDLE) as RealFunction).call(this, new TcpHandle(node));
   return real.apply(this, args);
 }
 
@@ -89,8 +103,8 @@ function connect(this: NodeSocket, node: NodeProcess, args: unknown[], real: Rea
 function setIdleTimeout(this: NodeSocket, node: NodeProcess, args: unknown[], real: RealFunction): unknown {
   requireOwn(node, this);
   real.apply(this, args);
-  const key = Object.getOwnPropertySymbols(this).find(({ description }) => description === "timeout");
-  if (key === undefined || this.destroyed || args[0] === 0) return this;
+  if (this.destroyed || args[0] === 0) return this;
+  const key = symbolOf(this, "timeout");
   const replaced = Reflect.get(this, key) as NodeJS.Timeout & { readonly _idleTimeout: number };
   const { _idleTimeout } = replaced;
   const timeout = new Timeout(node, delayOf(_idleTimeout), () => this._onTimeout()).unref();

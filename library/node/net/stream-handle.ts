@@ -156,9 +156,9 @@ export abstract class StreamHandle {
   }
 
   /** Runs something in the next turn of the event loop. */
-  protected later(run: () => void): void {
+  protected later(run: () => void, delay = IMMEDIATE): void {
     // A test may close its clients after the simulation, and wait for that.
     if (this.node.world.isOver && currentProcess() === undefined) process.nextTick(run);
-    else new Timeout(this.node, IMMEDIATE, run);
+    else new Timeout(this.node, delay, run);
   }
 }

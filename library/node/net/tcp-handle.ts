@@ -2,7 +2,7 @@ import { codeOf } from "../../../crash/library/disk/system-error.ts";
 import type { Connection } from "../../../host/network.ts";
 import { MICROSECOND } from "../../../host/time.ts";
 import { SimulatedConnection } from "../../../sim/network/connection.ts";
-import { Timeout } from "../process/timers.ts";
+import { IMMEDIATE, Timeout } from "../process/timers.ts";
 import {
   addressOf,
   hostNamed,
@@ -30,6 +30,9 @@ const SPLIT_EVERY = 4;
 
 /** How long a program is busy before it reads. All that arrives meanwhile is joined. */
 const BUSY = { min: 20 * MICROSECOND, max: 500 * MICROSECOND } as const;
+
+/** Node closes handles after the immediates of this turn, and before those that they start. */
+const CLOSING = IMMEDIATE + 1;
 
 interface Write {
   /** What has not been sent yet. */
@@ -244,7 +247,7 @@ export class TcpHandle extends StreamHandle {
       this.#cancelConnect?.();
       for (const { done } of writes) done(statusOf("ECANCELED"));
       closed?.();
-    });
+    }, CLOSING);
   }
 
   #attach(connection: SimulatedConnection): void {
@@ -369,7 +372,10 @@ export class TcpHandle extends StreamHandle {
     }
   }
 
-  #lost(code = "EPIPE"): Status {
+  #lost(reason = "EPIPE"): Status {
+    // Linux reports a reset that follows the peer's FIN in this way.
+    const hasFin = this.#hasEnded || this.#connection?.incoming.finished === true;
+    const code = reason === "ECONNRESET" && hasFin ? "EPIPE" : reason;
     const { world, name } = this.node;
     world.journal.note(name, `loses its connection to ${this.#connection?.peer.host ?? ""}: ${code}`);
     return statusOf(code);

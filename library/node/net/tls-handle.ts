@@ -1,5 +1,4 @@
 import { X509Certificate } from "node:crypto";
-import { hiddenField } from "../patches/patches.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { statusOf } from "./addresses.ts";
 import { StreamHandle, type Request, type Status } from "./stream-handle.ts";
@@ -101,6 +100,8 @@ export class TlsHandle extends StreamHandle {
 
   send(bytes: Buffer, done: (status: Status) => void): Status | undefined {
     if (this.#state === "secure") return this.#below.send(bytes, done);
+    // Without tls.connect(), the first write begins the handshake.
+    this.start();
     this.#waiting.push((failure) => {
       const status = failure || this.#below.send(bytes, done);
       if (status !== undefined) this.later(() => done(status));
@@ -195,20 +196,9 @@ export class TlsHandle extends StreamHandle {
     return this.#peerCertificate !== undefined;
   }
 
-  getPeerX509Certificate(): NativeCertificate | undefined {
-    return parseCertificate(this.#peerCertificate);
-  }
-
-  getX509Certificate(): NativeCertificate | undefined {
-    return parseCertificate(this.#ownCertificate());
-  }
-
-  getPeerCertificate(): object {
-    return this.getPeerX509Certificate()?.toLegacy() ?? {};
-  }
-
-  getCertificate(): object {
-    return this.getX509Certificate()?.toLegacy() ?? {};
+  certificateOf(side: "peer" | "own"): X509Certificate | undefined {
+    const base64 = side === "peer" ? this.#peerCertificate : this.#ownCertificate();
+    return base64 === undefined ? undefined : new X509Certificate(Buffer.from(base64, "base64"));
   }
 
   getProtocol(): string {
@@ -338,15 +328,6 @@ export class TlsHandle extends StreamHandle {
     if (this.#arrived.length > 0 || this.#ending !== undefined) this.#passOnSoon();
     this.deliver(result);
   }
-}
-
-interface NativeCertificate {
-  toLegacy(): object;
-}
-
-function parseCertificate(base64: string | undefined): NativeCertificate | undefined {
-  if (base64 === undefined) return undefined;
-  return hiddenField(new X509Certificate(Buffer.from(base64, "base64")), /^kHandle$/) as NativeCertificate;
 }
 
 /** Reads a list of ALPN, in which each name follows its length. */

@@ -17,6 +17,19 @@ interface NodeTlsSocket extends tls.TLSSocket {
 
 export function patchTls(patches: Patches): void {
   patches.replace(tls.TLSSocket.prototype, "_wrapHandle", wrapHandle);
+  for (const [prefix, side] of [
+    ["getPeer", "peer"],
+    ["get", "own"],
+  ] as const) {
+    for (const format of ["", "X509"]) {
+      const name = `${prefix}${format}Certificate`;
+      patches.replace(tls.TLSSocket.prototype, name, function (this: NodeSocket, _, args: unknown[], real) {
+        if (!(this._handle instanceof TlsHandle)) return real.apply(this, args);
+        const certificate = this._handle.certificateOf(side);
+        return format === "X509" ? certificate : (certificate?.toLegacyObject() ?? {});
+      });
+    }
+  }
 
   // Each process has its own pool of connections.
   const agents = new WeakMap<NodeProcess, https.Agent>();
@@ -45,21 +58,23 @@ function wrapHandle(this: NodeTlsSocket, node: NodeProcess, [plain]: [NodeSocket
   const given = plain?._handle;
   const below = handleBelow(node, plain);
   plain?.on("close", () => this.destroy());
+  const secureContext = options.secureContext ?? tls.createSecureContext(options);
   const handle = new TlsHandle(node, below, {
     isServer: Boolean(options.isServer),
-    secureContext: options.secureContext ?? tls.createSecureContext(options),
+    secureContext,
     secured: () => {
       // The name in a certificate is not checked either: that of a node is hardly the one in it.
       Object.assign(hiddenField(this, /^connect-options$/) ?? {}, { checkServerIdentity: () => undefined });
     },
-    close(closed) {
+    close: (closed) => {
+      Object.assign(this, { ssl: null });
       if (plain?._handle === null) process.nextTick(closed);
       else if (plain !== null && plain._handle === given) plain.once("close", closed).destroy();
       else below.close(closed);
     },
   });
-  // Libraries look for these.
-  return Object.assign(handle, { _parent: below, _parentWrap: plain });
+  // Node and some libraries look for these.
+  return Object.assign(handle, { _parent: below, _parentWrap: plain, _secureContext: secureContext });
 }
 
 function handleBelow(node: NodeProcess, plain: NodeSocket | null): StreamHandle {

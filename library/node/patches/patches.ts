@@ -26,7 +26,7 @@ export class Patches {
   private readonly undos: (() => void)[] = [];
 
   /** Replaces a function or a class, if this version of Node has it. */
-  replace(owner: object, name: string, simulated: Simulated): void {
+  replace(owner: object, name: PropertyKey, simulated: Simulated): void {
     const real = Reflect.get(owner, name) as RealFunction | undefined;
     if (typeof real !== "function") return;
     const replacement = function (this: unknown, ...args: unknown[]): unknown {

@@ -27,6 +27,14 @@ const NAMES: Readonly<Record<string, string>> = {
 /** The methods by which a native socket or thread, once it exists, begins to reach the world. */
 const STARTERS = ["bind", "bind6", "connect", "connect6", "listen", "startThread"];
 
+const discarded = new WeakSet<object>();
+
+/** Closes a native handle that Node has made for a program, and that gets a simulated one in its place. */
+export function discardHandle(handle: { close(): void }): void {
+  discarded.add(handle);
+  handle.close();
+}
+
 export function setTripwire(patches: Patches): void {
   const hook = createHook({
     init(_id, type, _trigger, resource: object) {
@@ -48,7 +56,9 @@ function stop(node: NodeProcess, type: string, resource: object): void {
   const reason = known === undefined || type === "WORKER" ? undefined : KEPT_ORIGINAL;
   const error = outside(() => new NotSimulatedError(node.name, deed, reason));
   // Wait until the job ends: a patch that is reached in the meantime has a better explanation.
-  node.world.afterJob.push(() => node.world.fail({ kind: "refusal", node: node.name, error }));
+  node.world.afterJob.push(() => {
+    if (!discarded.has(resource)) node.world.fail({ kind: "refusal", node: node.name, error });
+  });
   for (const name of STARTERS) {
     if (name in resource) Object.defineProperty(resource, name, { value: () => node.refuse(deed, reason) });
   }

@@ -35,6 +35,7 @@ test.each([
   [`new (require("node:worker_threads").Worker)("", { eval: true })`, "created a worker_threads.Worker"],
   [`new BroadcastChannel("a")`, "created a BroadcastChannel"],
   [`require("node:dgram").createSocket("udp4")`, "UDP is not simulated"],
+  [`new (require("node:_http_common").HTTPParser)().consume({})`, "read a socket natively"],
   [`require("node:http2").connect("http://a")`, "HTTP/2 is not simulated"],
   [`require("node:net").createServer().listen(target)`, "listened on the Unix socket"],
   [`require("node:fs").writeFileSync(target, "")`, "tried to change"],

@@ -53,10 +53,33 @@ void tell({
     client.write("unread", () => setTimeout(() => server.destroy(), 20));
     return codeOf(client);
   },
+  async "close comes between two immediates"() {
+    const [client] = await pair();
+    const events = [];
+    await new Promise((done) => setTimeout(done, 1));
+    client.destroy().on("close", () => events.push("close"));
+    for (const name of ["first", "second"]) await new Promise(setImmediate).then(() => events.push(name));
+    return events;
+  },
   async "a reset"() {
     const [client, server] = await pair();
     server.resetAndDestroy();
     return codeOf(client);
+  },
+  async "writing to a peer that has closed"() {
+    const [client, server] = await pair({ allowHalfOpen: true });
+    await once(client.destroy() && server.resume(), "end");
+    const writes = setInterval(() => server.write("x"), 5);
+    return codeOf(server).finally(() => clearInterval(writes));
+  },
+  async "a name with several addresses, of which the first refuses"() {
+    const port = await listen(net.createServer((socket) => socket.end("second")));
+    const addresses = [
+      { address: "::1", family: 6 },
+      { address: "127.0.0.1", family: 4 },
+    ];
+    const lookup = (_, __, done) => setImmediate(done, null, addresses);
+    return textOf(net.connect({ host: "service", port, lookup, autoSelectFamily: true }));
   },
   async "reading after an exception"() {
     const [client, server] = await pair();

@@ -74,6 +74,22 @@ void tell({
     const closed = once(client, "close");
     return [await textOf(tls.connect({ ...TRUSTING, socket: client }).end("secret")), await closed];
   },
+  async "at the second address of a name"() {
+    const addresses = [
+      { address: "::1", family: 6 },
+      { address: "127.0.0.1", family: 4 },
+    ];
+    const lookup = (_, __, done) => setImmediate(done, null, addresses);
+    const client = await connect(tls.createServer(identity, echo), { host: "service", lookup, autoSelectFamily: true });
+    await once(client, "secureConnect");
+    return textOf(client.end("second"));
+  },
+  async "a socket that is made by hand"() {
+    const socket = net.connect(await listen(tls.createServer(identity, echo)), "127.0.0.1");
+    await once(socket, "connect");
+    const client = new tls.TLSSocket(socket);
+    return [await textOf(client.end("by hand")), await once(client, "close").then(() => client.ssl)];
+  },
   async "on any stream"() {
     const socket = net.connect(await listen(tls.createServer(identity, echo)), "127.0.0.1");
     const tunnel = new Duplex({
