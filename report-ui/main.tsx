@@ -1,10 +1,12 @@
 import { render } from "preact";
 import { designOf } from "../report/comparison/grades.ts";
 import { render as renderMessage } from "../report/messages/render.ts";
+import type { PackedRun } from "../report/recording/saved-run.ts";
 import { readSuiteReport, ReportFormatError, type SuiteReport } from "../report/suite-report.ts";
 import type { RecordedRun } from "../report/timeline/recorded-run.ts";
 import type { Plan } from "../runs/plan.ts";
 import { parsePlan, PlanShapeError } from "../runs/plan-schema.ts";
+import { comparison } from "../scenarios/comparison-suite.ts";
 import { EngineRoom } from "./engine-room/engine-room.ts";
 import { RecordedRunScreen } from "./run/recorded-run-screen.tsx";
 import { App } from "./shell/app.tsx";
@@ -35,15 +37,21 @@ async function readPlans(): Promise<readonly Plan[]> {
   return text === undefined ? [] : (JSON.parse(text) as unknown[]).map(parsePlan);
 }
 
+async function readSavedRuns(): Promise<readonly PackedRun[]> {
+  const text = await embeddedText("saved-runs");
+  return text === undefined ? [] : (JSON.parse(text) as PackedRun[]);
+}
+
 /** Reads the run that `simulate` of "faultline/node" has put into the page. */
 async function readRecordedRun(): Promise<RecordedRun | undefined> {
   const text = await embeddedText("recorded-run");
   return text === undefined ? undefined : (JSON.parse(text) as RecordedRun);
 }
 
-function show([report, plans, run]: readonly [
+function show([report, plans, savedRuns, run]: readonly [
   SuiteReport | undefined,
   readonly Plan[],
+  readonly PackedRun[],
   RecordedRun | undefined,
 ]): void {
   if (run !== undefined) {
@@ -52,14 +60,14 @@ function show([report, plans, run]: readonly [
     return;
   }
   const designs = new Set(report?.entries.map(({ topology }) => designOf(topology)));
-  // Whoever has tested a single design is not choosing one.
-  if (designs.size === 1 && location.hash === "") location.replace("#verdicts");
+  // Whoever has tested a single design is not choosing one, unless `faultline start` has put it beside ours.
+  if (designs.size === 1 && report?.suite !== comparison.name && location.hash === "") location.replace("#verdicts");
   const preferences = loadPreferences(document.documentElement);
-  const page = new Page({ preferences, makeEngine: () => new EngineRoom(startWorker), report, plans, build });
+  const page = new Page({ preferences, makeEngine: () => new EngineRoom(startWorker), report, plans, savedRuns, build });
   render(<App page={page} />, document.getElementById("page") as HTMLElement);
 }
 
-Promise.all([readReport(), readPlans(), readRecordedRun()]).then(show, (error: unknown) => {
+Promise.all([readReport(), readPlans(), readSavedRuns(), readRecordedRun()]).then(show, (error: unknown) => {
   const known = [EmbeddedDataError, ReportFormatError, PlanShapeError, SyntaxError];
   if (!(error instanceof Error) || !known.some((kind) => error instanceof kind)) throw error;
   const language = loadPreferences(document.documentElement).language.value;

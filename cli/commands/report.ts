@@ -4,7 +4,7 @@ import { openCommand } from "../terminal/open-command.ts";
 import { writeOutput } from "../files/output-file.ts";
 import { reportPage } from "../files/report-page.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_HTML, REPORT_JSON } from "../files/saved-report.ts";
-import { ownPlans } from "../files/own-plans.ts";
+import { ownParts } from "../run/report-extras.ts";
 import { defineCommand } from "../terminal/command.ts";
 
 export const report = defineCommand({
@@ -21,10 +21,12 @@ export const report = defineCommand({
   ],
   maxWords: 1,
 
-  async run({ values, words: given }, { out, err }) {
-    const saved = readSavedReport(given[0] ?? join(REPORT_FOLDER, REPORT_JSON));
+  async run({ values, words: given }, context) {
+    const { out } = context;
+    const path = given[0] ?? join(REPORT_FOLDER, REPORT_JSON);
+    const saved = readSavedReport(path);
     const target = values.out ?? join(REPORT_FOLDER, REPORT_HTML);
-    const page = reportPage(saved, await ownPlans(saved, err));
+    const page = reportPage(saved, await ownParts(saved, context, path));
     writeOutput(target, page);
     const megabytes = (page.length / 1e6).toFixed(2);
     out.write(`${out.say("report-written", { path: target, megabytes, build: saved.build })}\n\n`);

@@ -1,8 +1,9 @@
 import { createServer, type Server } from "node:http";
 import { join } from "node:path";
+import { changedSource } from "../../report/changed-source.ts";
 import { wholeNumber } from "../terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
-import { ownPlans } from "../files/own-plans.ts";
+import { ownParts } from "../run/report-extras.ts";
 import { reportPage } from "../files/report-page.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
@@ -24,11 +25,13 @@ export const ui = defineCommand({
   ],
   maxWords: 1,
 
-  async run({ values, words: given }, { out, err, interrupted }) {
+  async run({ values, words: given }, context) {
+    const { out, interrupted } = context;
     const port = values.port === undefined ? DEFAULT_PORT : wholeNumber("port", values.port, 0, 65_535);
     const path = given[0] ?? join(REPORT_FOLDER, REPORT_JSON);
     // Report a damaged file here rather than in the browser.
-    const plans = await ownPlans(readSavedReport(path), err);
+    const first = readSavedReport(path);
+    const own = await ownParts(first, context, path);
     const server = createServer((request, response) => {
       // Another site could point its own name at this machine, and then read the report.
       if (!isOwnHost(request.headers.host)) {
@@ -40,7 +43,10 @@ export const ui = defineCommand({
         return;
       }
       try {
-        const page = reportPage(readSavedReport(path), plans);
+        const report = readSavedReport(path);
+        // A report that was written since then may be of changed code, whose runs differ from the recorded ones.
+        const isSame = changedSource(first.sources, report.sources) === undefined;
+        const page = reportPage(report, isSame ? own : { ...own, runs: [] });
         response.writeHead(200, { "content-type": "text/html; charset=utf-8", "cache-control": "no-store" }).end(page);
       } catch (error) {
         const message = error instanceof Error ? error.message : String(error);

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import type { PackedRun } from "../../report/recording/saved-run.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { RecordedRun } from "../../report/timeline/recorded-run.ts";
@@ -27,14 +28,21 @@ export class PageError extends MessageError {
   override readonly name = "PageError";
 }
 
+/** What a page contains in place of the user's code. */
+export interface OwnParts {
+  /** The plans of the user's scenarios, which the page cannot draw itself. */
+  readonly plans: readonly Plan[];
+  /** Runs of the user's designs, which the page cannot repeat. */
+  readonly runs: readonly PackedRun[];
+}
+
 /**
  * Returns the report as a single, self-contained HTML file.
  *
- * @param plans of the user's own scenario, which the page cannot draw itself
  * @throws PageError if the page's program is missing, or cannot be rebuilt from changed sources in a checkout
  */
-export function reportPage(report: SuiteReport, plans: readonly Plan[] = []): string {
-  return pageWith({ report, plans });
+export function reportPage(report: SuiteReport, own: OwnParts = { plans: [], runs: [] }): string {
+  return pageWith({ report, plans: own.plans, "saved-runs": own.runs });
 }
 
 /** Returns a page that shows only the timeline of one run. @throws PageError */

@@ -15,8 +15,8 @@ export class HtmlReporter implements Reporter {
 
   result(): void {}
 
-  end(report: SuiteReport, { plans = [] }: ReportExtras = {}): void {
+  end(report: SuiteReport, { own }: ReportExtras = {}): void {
     // Print it as it is: the page's policy names the hashes of its programs and styles.
-    this.out.command(reportPage(report, plans));
+    this.out.command(reportPage(report, own));
   }
 }

@@ -1,6 +1,6 @@
 import type { Story } from "../../report/story/story.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { OwnParts } from "../files/report-page.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 
 /** Describes a run in its first line: "compaction-race · single · 200 seeds · 2 workers". */
@@ -19,8 +19,7 @@ export interface ExplainedSeed {
 
 /** What some reporters show besides the report itself. */
 export interface ReportExtras {
-  /** The plans of a user's own scenario, which the report page cannot draw itself. */
-  readonly plans?: readonly Plan[];
+  readonly own?: OwnParts | undefined;
   readonly explained?: readonly ExplainedSeed[];
 }
 

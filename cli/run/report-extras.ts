@@ -2,6 +2,8 @@ import type { Story } from "../../report/story/story.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { ownPlans } from "../files/own-plans.ts";
+import { ownRuns } from "../files/own-runs.ts";
+import type { OwnParts } from "../files/report-page.ts";
 import { readSubject } from "../files/read-case.ts";
 import type { ExplainedSeed, ReportExtras } from "../reporters/reporter.ts";
 import type { ReporterSet } from "../reporters/reporter-set.ts";
@@ -21,9 +23,14 @@ export async function extrasFor(
   context: CommandContext,
 ): Promise<ReportExtras> {
   return {
-    plans: reporters.has("html") ? await ownPlans(report, context.err) : [],
+    own: reporters.has("html") ? await ownParts(report, context) : undefined,
     explained: reporters.has("github") ? await explainViolations(report, context) : [],
   };
+}
+
+/** Collects what a page needs in place of the user's code. @param path of the report, if it was read from a file */
+export async function ownParts(report: SuiteReport, context: CommandContext, path?: string): Promise<OwnParts> {
+  return { plans: await ownPlans(report, context.err), runs: await ownRuns(report, context, path) };
 }
 
 /** Replays an unexpected violation of each entry, and returns what `faultline replay` prints. */

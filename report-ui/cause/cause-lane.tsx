@@ -4,7 +4,7 @@ import { describeCause } from "../../report/describe-cause.ts";
 import { formatMoment } from "../../report/format.ts";
 import { shareOf, spanOf, type Cause } from "../../runs/cause.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { RunOutcome } from "../engine-room/messages.ts";
+import type { RunOutcome } from "../../report/recording/run-outcome.ts";
 import { usePage } from "../shell/page.ts";
 import { useSize } from "../shell/use-size.ts";
 import type { RunView } from "../timeline/run-view.ts";

@@ -1,14 +1,7 @@
 import type { Plan } from "../../runs/plan.ts";
 import type { Attempt, Ruling } from "../challenges/attempt.ts";
-import type {
-  RunOutcome,
-  RunPhase,
-  RunSubject,
-  ShrinkProgress,
-  Stretch,
-  StretchRequest,
-  ToEngineRoom,
-} from "./messages.ts";
+import type { RunOutcome, RunPhase } from "../../report/recording/run-outcome.ts";
+import type { RunSubject, ShrinkProgress, Stretch, StretchRequest, ToEngineRoom } from "./messages.ts";
 
 /** Why a request has no result. */
 export type NoAnswer = { readonly type: "refused"; readonly reason: string } | { readonly type: "cancelled" };

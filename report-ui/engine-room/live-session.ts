@@ -10,7 +10,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import { nextAppTurn, planOfSession } from "../playground/session-plan.ts";
 import { isBusy, MAX_UNTIL, topologyOf, type Session } from "../playground/session.ts";
 import type { Stretch, StretchRequest } from "./messages.ts";
-import { StateRecorder } from "./state-recorder.ts";
+import { StateRecorder } from "../../report/recording/state-recorder.ts";
 
 interface Kept {
   /** With the acts that the run knows. */

@@ -1,6 +1,6 @@
 import { formatRoughly } from "../../report/format.ts";
 import { Distribution } from "../../runs/metrics/distribution.ts";
-import type { Recording } from "../engine-room/messages.ts";
+import type { Recording } from "../../report/recording/run-outcome.ts";
 
 /** The measured system from which lessons take all figures that compare designs. */
 export const SYSTEM = "one-rack";

@@ -3,7 +3,7 @@ import { roundValue } from "../../report/format-figure.ts";
 import { render, type Language } from "../../report/messages/render.ts";
 import { decisiveStep } from "../../report/story/story.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { Recording } from "../engine-room/messages.ts";
+import type { Recording } from "../../report/recording/run-outcome.ts";
 import { figuresOf, figureText, SYSTEM, type Figure, type Figures } from "./figures.ts";
 import type { LessonMoment, LessonText } from "./lesson.ts";
 

@@ -1,7 +1,9 @@
 import { useMemo } from "preact/hooks";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { formatTime } from "../../report/format.ts";
 import { textOfLine, type Line } from "../../report/twin/describe-acts.ts";
-import type { Recording, RunOutcome, RunSubject } from "../engine-room/messages.ts";
+import type { Recording, RunOutcome } from "../../report/recording/run-outcome.ts";
+import type { RunSubject } from "../engine-room/messages.ts";
 import type { Mark } from "../picture/marks.ts";
 import { Picture } from "../picture/picture.tsx";
 import type { Playback } from "../picture/playback.ts";
@@ -93,7 +95,7 @@ export function PairedRun({
           </p>
         ) : state.is === "refused" ? (
           <p class="bad" role="alert">
-            {page.say("run-refused")} {state.reason}
+            {isOwnDesign(topology) ? page.say("own-not-recorded-short") : `${page.say("run-refused")} ${state.reason}`}
           </p>
         ) : (
           <p role="status">

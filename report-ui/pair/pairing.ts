@@ -6,7 +6,7 @@ import { compareRuns, type Difference } from "../../report/twin/compare-runs.ts"
 import type { Contrast } from "../../report/twin/contrast.ts";
 import type { Line } from "../../report/twin/describe-acts.ts";
 import { VERIFIER } from "../../runs/machine-names.ts";
-import type { Recording } from "../engine-room/messages.ts";
+import type { Recording } from "../../report/recording/run-outcome.ts";
 import { focusOf, operationOf } from "../story/steps.ts";
 import { actsOfRecording } from "./recorded-acts.ts";
 

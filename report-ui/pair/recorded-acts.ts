@@ -1,6 +1,6 @@
 import type { TraceValue } from "../../host/trace.ts";
 import { actsOf, type Act, type StateAct } from "../../report/twin/acts.ts";
-import type { Recording } from "../engine-room/messages.ts";
+import type { Recording } from "../../report/recording/run-outcome.ts";
 
 /** Lists what the machines of a recorded run did. Of their states, the page has the roles and `fields`. */
 export function actsOfRecording({ records, states, causes: { offsets, causes } }: Recording): Act[] {

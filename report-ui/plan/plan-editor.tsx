@@ -7,7 +7,7 @@ import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
 import { FAULT_KINDS, type FaultKind } from "../../topologies/fault-model.ts";
-import type { RunOutcome } from "../engine-room/messages.ts";
+import type { RunOutcome } from "../../report/recording/run-outcome.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { useSize } from "../shell/use-size.ts";
 import { boxAt, type Layout } from "../timeline/layout.ts";

@@ -1,6 +1,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { familyOf } from "../../report/designs/family.ts";
+import { ownDesignsOf } from "../../report/designs/family.ts";
 import { modeName } from "../../report/designs/names.ts";
 import { fileReplay } from "../../report/replay-command.ts";
 import { Challenges } from "../challenges/challenges.tsx";
@@ -49,6 +50,7 @@ export function PlaygroundScreen() {
   useEffect(() => () => live.dispose(), [live]);
   // Each act changes the address, and would draw the long lists of this form again.
   const otherRuns = useMemo(() => <OtherRuns />, []);
+  const own = ownDesignsOf(page.report);
   const choose = (next: Session): void => {
     begin(next);
     page.set(settingsOf(next));
@@ -58,6 +60,11 @@ export function PlaygroundScreen() {
       <header>
         <h1>{page.say("screen-playground")}</h1>
         <p class="lead">{page.say("playground-lead")}</p>
+        {own.length > 0 && (
+          <p class="hint" role="note">
+            {page.say("own-no-playground", { designs: own.join(page.say("list-comma")) })}
+          </p>
+        )}
       </header>
       {page.settings["lesson"] !== undefined && <ExerciseNote name={page.settings["lesson"]} />}
       {invalid !== undefined && (

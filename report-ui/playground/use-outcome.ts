@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { SECOND } from "../../host/time.ts";
-import type { RunOutcome } from "../engine-room/messages.ts";
+import type { RunOutcome } from "../../report/recording/run-outcome.ts";
 import { usePage } from "../shell/page.ts";
 import type { LiveRun } from "./live-run.ts";
 import { planOfSession } from "./session-plan.ts";

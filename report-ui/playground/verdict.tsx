@@ -6,7 +6,7 @@ import { faultName } from "../../report/messages/render.ts";
 import { countedData } from "../../runs/data-tally.ts";
 import { mainHarm } from "../../runs/judge/data-outcome.ts";
 import { harmOf } from "../../runs/judge/harms.ts";
-import type { RunOutcome } from "../engine-room/messages.ts";
+import type { RunOutcome } from "../../report/recording/run-outcome.ts";
 import { capitalise, DataSign } from "../shell/data-words.tsx";
 import { planAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";

@@ -1,10 +1,12 @@
 import type { ComponentChildren } from "preact";
 import { CauseButton } from "../cause/cause-lane.tsx";
-import type { RunOutcome } from "../engine-room/messages.ts";
+import type { RunOutcome } from "../../report/recording/run-outcome.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { formatCount, formatTime } from "../../report/format.ts";
 import { glyphLabel } from "../../report/timeline/glyph-label.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { perfettoTrace } from "../../report/timeline/perfetto.ts";
+import { RecordedNote } from "./own-design.tsx";
 import { PlannedFaults } from "./planned-faults.tsx";
 import { replayLine } from "./replay-line.ts";
 import { fileStem, savedFile } from "../playground/saved-file.ts";
@@ -83,8 +85,14 @@ export function RunTools({ opened }: { readonly opened: OpenedRun }) {
       <a class="button" href={pairAddress(opened.subject, onAnotherDesign(opened.subject))}>
         {page.say("run-pair")}
       </a>
+      {outcome !== undefined && isOwnDesign(outcome.plan.topology) ? (
+        <RecordedNote opened={opened} />
+      ) : (
+        <>
       {outcome !== undefined && view !== undefined && <CauseButton view={view} outcome={outcome} />}
       {outcome?.verdict === "violated" && <Shrink opened={opened} outcome={outcome} />}
+        </>
+      )}
     </div>
   );
 }

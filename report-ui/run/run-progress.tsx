@@ -1,5 +1,6 @@
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { usePage } from "../shell/page.ts";
-import { replayLine } from "./replay-line.ts";
+import { NotRecorded } from "./own-design.tsx";
 import { nameOf, type OpenedRun, type RunState } from "./run-session.ts";
 
 /** Shows the progress of a run or the reason why it failed, with a button to cancel or repeat it. */
@@ -23,29 +24,19 @@ export function RunProgress({ opened, state }: { readonly opened: OpenedRun; rea
       );
     case "cancelled":
     case "refused":
+      if (isOwnDesign(nameOf(opened.subject).topology)) return <NotRecorded opened={opened} />;
       return (
         <div class="run-progress" role="alert">
           <p class={state.is === "refused" ? "bad" : ""}>
             {page.say(state.is === "refused" ? "run-refused" : "run-cancelled")}
             {state.is === "refused" && <span class="refusal-detail mono">{state.reason}</span>}
           </p>
-          {isOwnDesign(nameOf(opened.subject).topology) ? (
-            <p>
-              {page.say("run-own-design")} <code>{replayLine(opened, page)}</code>
-            </p>
-          ) : (
-            <button type="button" onClick={() => void run.open(opened)}>
-              {page.say("run-again")}
-            </button>
-          )}
+          <button type="button" onClick={() => void run.open(opened)}>
+            {page.say("run-again")}
+          </button>
         </div>
       );
     default:
       return null;
   }
-}
-
-/** Returns whether a topology is a module of the user's, whose code the page does not have. */
-function isOwnDesign(topology: string): boolean {
-  return /\.[cm]?[jt]s$/i.test(topology);
 }

@@ -1,7 +1,8 @@
 import { effect } from "@preact/signals";
 import { useEffect } from "preact/hooks";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { CauseLane } from "../cause/cause-lane.tsx";
-import type { RunOutcome } from "../engine-room/messages.ts";
+import type { RunOutcome } from "../../report/recording/run-outcome.ts";
 import { Events } from "../events/events.tsx";
 import { PlanEditor } from "../plan/plan-editor.tsx";
 import { AskAnotherRun } from "../shell/ask-another-run.tsx";
@@ -20,7 +21,7 @@ const SCREENS: Readonly<
 > = {
   timeline: ({ view, outcome }) => (
     <Timeline view={view}>
-      {(layout) => (
+      {(layout) => !isOwnDesign(outcome.plan.topology) && (
         <>
           <PlanEditor view={view} layout={layout} outcome={outcome} />
           <CauseLane view={view} />

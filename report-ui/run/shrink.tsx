@@ -1,7 +1,8 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { planSize } from "../../runs/shrink/items.ts";
-import type { RunOutcome, ShrinkProgress } from "../engine-room/messages.ts";
+import type { RunOutcome } from "../../report/recording/run-outcome.ts";
+import type { ShrinkProgress } from "../engine-room/messages.ts";
 import { usePage } from "../shell/page.ts";
 import type { OpenedRun } from "./run-session.ts";
 

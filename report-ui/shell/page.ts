@@ -5,10 +5,12 @@ import type { Message } from "../../checkers/message.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, type Language } from "../../report/messages/render.ts";
 import { momentAtTime, timeOf } from "../../report/picture/history.ts";
+import type { PackedRun } from "../../report/recording/saved-run.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import type { Engine, LiveEngine, Referee } from "../engine-room/engine.ts";
+import { withSavedRuns } from "../engine-room/saved-runs.ts";
 import { nameOf, RunSession, topicOf, type OpenedRun } from "../run/run-session.ts";
 import { knownRunOf } from "./known-runs.ts";
 import type { MomentCode, RunScreen } from "../../report/timeline/moment-code.ts";
@@ -27,6 +29,8 @@ export interface PageParts {
   readonly report: SuiteReport | undefined;
   /** The plans of a scenario that is not part of this build, one for each seed. */
   readonly plans: readonly Plan[];
+  /** The recorded runs of the user's designs. Default: none. */
+  readonly savedRuns?: readonly PackedRun[];
   readonly build: string;
 }
 
@@ -46,6 +50,7 @@ export class Page {
   /** Judges the attempts at challenges. */
   readonly referee: Referee;
   readonly run: RunSession;
+  readonly savedRuns: readonly PackedRun[];
   /** A file that the reader has dropped on the page; the playground opens it. */
   readonly dropped = signal<File | undefined>(undefined);
   private readonly plans: readonly Plan[];
@@ -55,7 +60,7 @@ export class Page {
   /** Runs with a plan of their own that were shown so far, by the code of the plan: an address does not contain their results. */
   private readonly shown = new Map<string, OpenedRun>();
 
-  constructor({ preferences, makeEngine, report, plans, build }: PageParts) {
+  constructor({ preferences, makeEngine, report, plans, savedRuns = [], build }: PageParts) {
     this.language = preferences.language;
     this.theme = preferences.theme;
     this.projector = preferences.projector;
@@ -65,7 +70,8 @@ export class Page {
     this.report = report;
     this.plans = plans;
     this.build = build;
-    this.engine = makeEngine();
+    this.savedRuns = savedRuns;
+    this.engine = withSavedRuns(makeEngine(), savedRuns);
     this.helpers = Array.from({ length: Math.min(navigator.hardwareConcurrency, MAX_HELPERS) }, makeEngine);
     this.live = makeEngine();
     this.referee = makeEngine();

@@ -4,7 +4,7 @@ import type { MessageId } from "../../report/messages/english.ts";
 import { decisiveStep, MAX_STEPS, type StoryStep } from "../../report/story/story.ts";
 import { messageOf } from "../../report/timeline/record-message.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { Recording } from "../engine-room/messages.ts";
+import type { Recording } from "../../report/recording/run-outcome.ts";
 import type { Mark, Target } from "../picture/marks.ts";
 
 /** With more nodes, a story shows only those that it names. Up to here, the others show who has the majority. */

@@ -1,7 +1,7 @@
 import { testedLines } from "../../report/describe-tested.ts";
 import type { Story } from "../../report/story/story.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
-import type { RunOutcome } from "../engine-room/messages.ts";
+import type { RunOutcome } from "../../report/recording/run-outcome.ts";
 import { onTopology, pairAddress } from "../pair/pair-address.ts";
 import { topicOf } from "../run/run-session.ts";
 import { CopyButton } from "../shell/copy-button.tsx";

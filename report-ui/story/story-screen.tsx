@@ -5,7 +5,7 @@ import { formatMoment } from "../../report/format.ts";
 import { Film } from "../../report/picture/film.ts";
 import { timeOf } from "../../report/picture/history.ts";
 import { decisiveStep, type StoryStep } from "../../report/story/story.ts";
-import type { Recording, RunOutcome } from "../engine-room/messages.ts";
+import type { Recording, RunOutcome } from "../../report/recording/run-outcome.ts";
 import { Picture } from "../picture/picture.tsx";
 import { Playback } from "../picture/playback.ts";
 import { stateOfStory } from "../shell/data-words.tsx";

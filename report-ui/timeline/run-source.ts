@@ -2,7 +2,7 @@ import type { Message } from "../../checkers/message.ts";
 import { decisiveStep } from "../../report/story/story.ts";
 import type { StateChange } from "../../report/timeline/moments.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { Recording, RunSummary } from "../engine-room/messages.ts";
+import type { Recording, RunSummary } from "../../report/recording/run-outcome.ts";
 import type { Shown } from "./timeline-model.ts";
 
 /** A run with everything that its screens show. */

@@ -286,9 +286,9 @@ function labelOf({ verdict, entry: { data } }: MatrixCell): MessageId {
   return data === undefined && verdict === "violated" ? "data-broken" : dataLabel(data);
 }
 
-/** Returns the run that a cell leads to, or undefined for a case whose file is not part of this build. */
+/** Returns the run that a cell leads to, or undefined for a case that the page does not contain. */
 function runOf(
-  { report, build }: Page,
+  { report, build, savedRuns }: Page,
   { name, scenario, isCase }: MatrixRow,
   topology: string,
   seed: number,
@@ -297,6 +297,8 @@ function runOf(
     const subject = { scenario, topology, seed };
     return { subject, known: knownRunOf(report, subject) };
   }
+  const saved = savedRuns.find((run) => run.case?.file === name && run.topology === topology)?.case;
+  if (saved !== undefined) return { file: name, subject: { plan: saved.plan } };
   const kept = keptCases().get(name);
   if (kept === undefined) return undefined;
   return keptRun(name, kept, build);

@@ -8,3 +8,13 @@ export function familyOf(topology: string): Family {
   const [name] = topology.split(/[:+]/, 1);
   return FAMILIES.find((family) => family === name) ?? "other";
 }
+
+/** Returns whether a topology is a module of the user's. It is then named by the path of its file. */
+export function isOwnDesign(topology: string): boolean {
+  return /[/\\]|\.[cm]?[jt]s$/i.test(topology);
+}
+
+/** Returns the user's designs that a report has run. */
+export function ownDesignsOf(report: { readonly entries: readonly { readonly topology: string }[] } | undefined): string[] {
+  return [...new Set(report?.entries.map(({ topology }) => topology))].filter(isOwnDesign);
+}

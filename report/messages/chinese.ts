@@ -22,6 +22,7 @@ import { faultsChinese } from "./faults.ts";
 import { filesChinese } from "./files.ts";
 import { firstStepsChinese } from "./first-steps.ts";
 import { hardwareChinese } from "./hardware.ts";
+import { ownDesignsChinese } from "./own-designs.ts";
 import { hazardsChinese } from "./hazards.ts";
 import { helpChinese } from "./help.ts";
 import { lessonsChinese } from "./lessons.ts";
@@ -261,6 +262,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...filesChinese,
   ...hardwareChinese,
   ...hazardsChinese,
+  ...ownDesignsChinese,
   ...helpChinese,
   ...firstStepsChinese,
   ...lessonsChinese,

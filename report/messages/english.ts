@@ -21,6 +21,7 @@ import { faultsEnglish } from "./faults.ts";
 import { filesEnglish } from "./files.ts";
 import { firstStepsEnglish } from "./first-steps.ts";
 import { hardwareEnglish } from "./hardware.ts";
+import { ownDesignsEnglish } from "./own-designs.ts";
 import { hazardsEnglish } from "./hazards.ts";
 import { helpEnglish } from "./help.ts";
 import { lessonsEnglish } from "./lessons.ts";
@@ -276,6 +277,7 @@ const messages = {
   ...filesEnglish,
   ...hardwareEnglish,
   ...hazardsEnglish,
+  ...ownDesignsEnglish,
   ...helpEnglish,
   ...firstStepsEnglish,
   ...lessonsEnglish,

@@ -62,7 +62,6 @@ export const pageEnglish = {
   "run-cancel": "Cancel",
   "run-cancelled": "Cancelled.",
   "run-refused": "This run could not start.",
-  "run-own-design": "The page does not contain designs of your own. Run this seed in a terminal:",
   "run-shown-by":
     "This plan breaks a promise even without the faults that the design does not claim to tolerate. Below is the run without them.",
   "run-again": "Run again",
@@ -211,7 +210,6 @@ export const pageChinese: Readonly<Record<keyof typeof pageEnglish, string>> = {
   "run-cancel": "取消",
   "run-cancelled": "已取消。",
   "run-refused": "无法运行。",
-  "run-own-design": "页面不包含你自己的方案。请在终端中运行这个种子：",
   "run-shown-by": "去掉超出该方案容错范围的故障后，此计划仍有违例。下面是去掉之后的运行。",
   "run-again": "重新运行",
   "run-copy-code": "复制定位码",

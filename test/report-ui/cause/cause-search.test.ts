@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { CauseSearch } from "../../../report-ui/cause/cause-search.ts";
 import type { Engine, EngineAnswer } from "../../../report-ui/engine-room/engine.ts";
-import type { RunOutcome, ToEngineRoom } from "../../../report-ui/engine-room/messages.ts";
+import type { RunOutcome } from "../../../report/recording/run-outcome.ts";
+import type { ToEngineRoom } from "../../../report-ui/engine-room/messages.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";

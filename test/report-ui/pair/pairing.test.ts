@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
-import type { Recording } from "../../../report-ui/engine-room/messages.ts";
+import type { Recording } from "../../../report/recording/run-outcome.ts";
 import type { Case } from "../../../runs/case.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { pairingsOf, type Pairing } from "../../../report-ui/pair/pairing.ts";

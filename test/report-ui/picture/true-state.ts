@@ -1,6 +1,6 @@
 /** Runs a plan, and notes after its steps what the simulator and the nodes themselves say. Nothing here reads the recording. */
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { StateRecorder } from "../../../report-ui/engine-room/state-recorder.ts";
+import { StateRecorder } from "../../../report/recording/state-recorder.ts";
 import { InsidesRecorder } from "../../../report/picture/insides-recorder.ts";
 import type { RecordedRun } from "../../../report/picture/run-index.ts";
 import { NewsReader, type RunNews } from "../../../report/picture/run-news.ts";

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Engine, LiveEngine } from "../../../report-ui/engine-room/engine.ts";
-import type { RunOutcome } from "../../../report-ui/engine-room/messages.ts";
+import type { RunOutcome } from "../../../report/recording/run-outcome.ts";
 import { Page } from "../../../report-ui/shell/page.ts";
 import { causalGraph } from "../../../report/timeline/causality.ts";
 import type { Language } from "../../../report/messages/render.ts";

@@ -1,6 +1,6 @@
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
-import type { Recording, RunOutcome } from "../../../report-ui/engine-room/messages.ts";
+import type { Recording, RunOutcome } from "../../../report/recording/run-outcome.ts";
 
 const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
 const known = new Map<string, RunOutcome>();

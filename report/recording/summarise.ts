@@ -4,7 +4,7 @@ import { traceOfAnswer } from "../../runs/judge/operation-trace.ts";
 import { registerHistory } from "../../runs/judge/registers.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { RunSummary } from "./messages.ts";
+import type { RunSummary } from "./run-outcome.ts";
 
 /** Measures what a reader may want to know of a run even if it breaks no promise. */
 export function summarise(operations: readonly RecordedOperation[], records: readonly TraceRecord[]): RunSummary {

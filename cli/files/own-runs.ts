@@ -1,0 +1,123 @@
+import { relative } from "node:path";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
+import { recordRun, type Surroundings } from "../../report/recording/record-run.ts";
+import { savedRunText, type PackedRun, type SavedRun } from "../../report/recording/saved-run.ts";
+import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { ownTopologies } from "../../scenarios/own-topologies.ts";
+import { build } from "../build.ts";
+import { changedSince } from "../run/sources.ts";
+import type { CommandContext } from "../terminal/command.ts";
+import { labelled } from "../terminal/terminal.ts";
+import { text, UsageError, wordsOf, type Text } from "../terminal/usage-error.ts";
+import { chooseAny } from "./choose.ts";
+import { findTopology } from "./find-topology.ts";
+import { topologyFound } from "./found-again.ts";
+import { packForPage } from "./pack-for-page.js";
+import { readSubject } from "./read-case.ts";
+import { placeOfCrash } from "./thrown-at.ts";
+
+/** Limits on the recordings in one page, so that it is made in seconds and can be sent by mail. */
+const MAX_RUNS = 24;
+const MAX_BYTES = 6_000_000;
+
+interface WantedRun {
+  readonly entry: SuiteReportEntry;
+  readonly seed: number;
+}
+
+const SURROUNDINGS: Omit<Surroundings, "drain"> = {
+  build,
+  now: () => performance.now(),
+  onProgress: () => undefined,
+  placeOfCrash(crashes, finding) {
+    // The folders of the author's machine mean nothing to whoever gets the page.
+    const place = placeOfCrash(crashes, finding);
+    return place && relative(process.cwd(), place);
+  },
+};
+
+/**
+ * Repeats and records the most important runs of the user's designs in a report, for a page that contains none of their code.
+ * If the code is missing or has changed, a note says so.
+ *
+ * @param path of the report, if it was read from a file. The designs are also looked for above it
+ */
+export async function ownRuns(
+  report: SuiteReport,
+  { err, interrupted }: Pick<CommandContext, "err" | "interrupted">,
+  path = ".",
+): Promise<PackedRun[]> {
+  const wanted = wantedRuns(report).slice(0, MAX_RUNS);
+  const notes = new Set<string>();
+  const note = (reason: Text): void => {
+    const line = err.say("report-no-runs", { reason: wordsOf(reason, err.language) });
+    if (!notes.has(line)) err.write(`${labelled(err.say("replay-note"), err.yellow, line)}\n`);
+    notes.add(line);
+  };
+  const changed = wanted.length === 0 ? undefined : changedSince({ name: path, report });
+  if (changed !== undefined) {
+    note(text("report-source-changed", { path: changed }));
+    return [];
+  }
+  const runs: PackedRun[] = [];
+  let room = MAX_BYTES;
+  for (const { entry, seed } of wanted) {
+    if (interrupted.aborted) break;
+    try {
+      const plan = await planOf(report, { entry, seed }, path);
+      const packed = packForPage(savedRunText(await savedRun(plan)));
+      if (packed.length > room) {
+        if (runs.length === 0) note(text("report-run-too-long", { seed, scenario: entry.scenario }));
+        break;
+      }
+      room -= packed.length;
+      const { scenario, topology, case: file } = entry;
+      runs.push({ scenario, topology, seed: plan.seed, case: file === null ? undefined : { file, plan }, packed });
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      note(error.said);
+    }
+  }
+  return runs;
+}
+
+/**
+ * Lists the runs to which the page leads, the most important first: those with broken promises, then those with harms,
+ * then the others behind a cell. Runs that could not be judged are left out, because they may never end.
+ */
+function wantedRuns({ entries }: SuiteReport): WantedRun[] {
+  const own = entries.filter(({ topology }) => isOwnDesign(topology));
+  const ranks: readonly ((entry: SuiteReportEntry) => readonly number[])[] = [
+    ({ data, counts }) => (data !== undefined && counts.findings.length > 0 ? [data.smallestSeed] : []),
+    ({ counts }) => counts.findings.map(({ smallestSeed }) => smallestSeed),
+    ({ data }) => data?.harms.map(({ smallestSeed }) => smallestSeed) ?? [],
+    ({ data }) => (data === undefined ? [] : [data.smallestSeed]),
+  ];
+  const all = ranks.flatMap((seedsOf) => own.flatMap((entry) => seedsOf(entry).map((seed) => ({ entry, seed }))));
+  return all
+    .filter(({ entry, seed }, at) => all.findIndex((other) => other.entry === entry && other.seed === seed) === at)
+    .filter(({ entry, seed }) => !entry.unexpected.some((run) => run.seed === seed && run.verdict === "failed"));
+}
+
+/** Returns the plan of a run, and loads its design under the name that the report has for it. @throws UsageError */
+async function planOf(report: SuiteReport, { entry, seed }: WantedRun, path: string): Promise<Plan> {
+  const { topology } = entry;
+  const file = topologyFound(topology, path);
+  const plan =
+    entry.case === null
+      ? drawPlan((await chooseAny("report", scenarioWord(report, entry.scenario), file)).scenario, file, seed)
+      : (await readSubject(entry.case, file)).plan;
+  ownTopologies.add(topology, findTopology(file));
+  return { ...plan, topology };
+}
+
+async function savedRun(plan: Plan): Promise<SavedRun> {
+  const { outcome, tell } = await recordRun(plan, "recording", { ...SURROUNDINGS, drain: new NodeDrain() });
+  const topics = new Set([...outcome.findings.map(({ kind }) => kind), ...outcome.data.harms.map(({ harm }) => harm)]);
+  const stories: SavedRun["stories"][number][] = [];
+  for (const topic of topics) stories.push([topic, await tell(topic)]);
+  return { outcome, stories };
+}

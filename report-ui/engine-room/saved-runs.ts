@@ -1,0 +1,28 @@
+import { isOwnDesign } from "../../report/designs/family.ts";
+import { outcomeAbout, parseSavedRun, type PackedRun } from "../../report/recording/saved-run.ts";
+import { unpackText } from "../shell/embedded.ts";
+import { codeOf } from "../shell/plan-address.ts";
+import type { Engine } from "./engine.ts";
+import type { ToEngineRoom } from "./messages.ts";
+
+/** Returns an engine that shows the runs of users' designs from their recordings, and leaves all others to `engine`. */
+export function withSavedRuns(engine: Engine, runs: readonly PackedRun[]): Engine {
+  return {
+    async run(request, onProgress) {
+      const { subject, finding } = request;
+      if (!isOwnDesign(("plan" in subject ? subject.plan : subject).topology)) return engine.run(request, onProgress);
+      engine.cancel();
+      const found = runs.find((run) => isRunOf(run, subject));
+      if (found === undefined) return { type: "refused", reason: "" };
+      return { type: "done", outcome: outcomeAbout(parseSavedRun(await unpackText(found.packed)), finding) };
+    },
+    shrink: (subject, onProgress) => engine.shrink(subject, onProgress),
+    cancel: () => engine.cancel(),
+  };
+}
+
+function isRunOf(run: PackedRun, subject: ToEngineRoom["subject"]): boolean {
+  if ("plan" in subject) return run.case !== undefined && codeOf(run.case.plan) === codeOf(subject.plan);
+  if ("draft" in subject || run.case !== undefined) return false;
+  return run.scenario === subject.scenario && run.topology === subject.topology && run.seed === subject.seed;
+}

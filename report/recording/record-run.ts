@@ -1,0 +1,158 @@
+import type { Message } from "../../checkers/message.ts";
+import type { Drain } from "../../host/drain.ts";
+import { conclusionOf } from "../../runs/gaps.ts";
+import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { Plan } from "../../runs/plan.ts";
+import type { RunReport } from "../../runs/run.ts";
+import { selectFinding, type Expectation, type Finding } from "../../runs/scenario.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
+import type { NodeCrash } from "../../sim/machine.ts";
+import { gapMessage } from "../describe-tested.ts";
+import { isMessageId } from "../messages/english.ts";
+import { InsidesRecorder } from "../picture/insides-recorder.ts";
+import type { Story } from "../story/story.ts";
+import { storyOfRun } from "../story/story-of-run.ts";
+import { findingNamed } from "../story/topic.ts";
+import { causalGraph } from "../timeline/causality.ts";
+import type { OutcomeFinding, Recording, RunOutcome, RunPhase } from "./run-outcome.ts";
+import { StateRecorder } from "./state-recorder.ts";
+import { summarise } from "./summarise.ts";
+
+/** The number of events between two progress reports. */
+const REPORT_EVERY = 20_000;
+
+export interface Surroundings {
+  readonly drain: Drain;
+  readonly build: string;
+  /** Returns milliseconds. Only differences are used. */
+  readonly now: () => number;
+  readonly onProgress: (events: number, phase: RunPhase) => void;
+  /** Finds the line of code that threw the error of a finding. A browser cannot. */
+  readonly placeOfCrash?: (crashes: readonly NodeCrash[], finding: Finding | undefined) => string | undefined;
+}
+
+/** Tells the story of a kind of finding or of a harm; by default, and if the run has none of it, of the most important one. */
+type Teller = (topic: string | undefined) => Promise<Story | undefined>;
+
+/**
+ * Runs a plan, and returns its outcome as plain data.
+ *
+ * @param wanted "recording" includes everything that the screens show, with the story of `topic`
+ * @throws PlanError for an unknown topology
+ */
+export async function recordRun(
+  plan: Plan,
+  wanted: "verdict" | "recording",
+  around: Surroundings,
+  topic?: string,
+): Promise<{ readonly outcome: RunOutcome; readonly tell: Teller }> {
+  const begun = around.now();
+  const first = await run(plan, wanted === "recording", around);
+  const { report } = first;
+  // If the problem shows only when some of the faults are left out, show the run without them.
+  const { recording, tell } =
+    report.shownBy === undefined || first.recording === undefined ? first : await run(report.shownBy, true, around);
+  const story = await tell(topic);
+  const { verdict, gaps } = conclusionOf(report);
+  const outcome = {
+    build: around.build,
+    plan,
+    data: report.data,
+    verdict,
+    fingerprint: report.fingerprint,
+    events: report.events,
+    time: report.time,
+    elapsed: around.now() - begun,
+    findings: report.findings.map(inWords),
+    undecided: [...report.undecided, ...gaps.map(gapMessage)],
+    tested: report.tested,
+    faults: report.faults,
+    faultsFrom: report.faultsFrom ?? readyBefore(report.operations, plan),
+    healedAt: report.healedAt,
+    failure: report.failure?.message,
+    shownBy: report.shownBy,
+    recording: recording && { ...recording, story },
+  };
+  return { outcome, tell };
+}
+
+/**
+ * Returns when the cluster was ready at the latest. Without faults nobody watches for that moment, but clients wait for it
+ * before their first step.
+ */
+function readyBefore(operations: readonly RecordedOperation[], { clients }: Plan): number {
+  const first = operations.find(({ by }) => by === "client");
+  return first === undefined ? 0 : first.invoked - (clients[first.process]?.steps[0]?.wait ?? 0);
+}
+
+interface Carried {
+  readonly report: RunReport;
+  readonly recording: Omit<Recording, "story"> | undefined;
+  readonly tell: Teller;
+}
+
+async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCrash }: Surroundings): Promise<Carried> {
+  const topology = topologyOf(plan);
+  const disks = disksOf(topology, plan);
+  const nodes = lanesOf(topology, plan).filter((name) => !disks.includes(name));
+  let [next, last] = [REPORT_EVERY, 0];
+  const crashes: NodeCrash[] = [];
+  const watched = {
+    drain,
+    onEvent: (events: number) => {
+      last = events;
+      if (events < next) return;
+      next = events + REPORT_EVERY;
+      onProgress(events, "running");
+    },
+    onEnd: (some: readonly NodeCrash[]) => {
+      crashes.push(...some);
+      onProgress(last, "judging");
+    },
+  };
+  if (!recorded) return { report: await runPlan(plan, watched), recording: undefined, tell: () => Promise.resolve(undefined) };
+  const clients = clientsOf(plan);
+  const trace = new InsidesRecorder([...nodes, ...disks, ...clients]);
+  const recorder = new StateRecorder(trace.records, nodes);
+  const report = await runPlan(plan, {
+    ...watched,
+    trace,
+    onStep: (inspect, now) => {
+      recorder.sample(inspect);
+      trace.sample(inspect, now);
+    },
+  });
+  const recording = {
+    records: trace.records,
+    causes: causalGraph((trace.records.at(-1)?.event ?? 0) + 1, (event) => trace.causesOf(event)),
+    machines: { nodes, disks, clients },
+    insides: trace.insides,
+    states: recorder.states,
+    operations: report.operations,
+    summary: summarise(report.operations, trace.records),
+    metrics: report.metrics,
+  };
+  const tell: Teller = (topic) => {
+    const finding = chosenFinding(plan, report, topic);
+    return storyOfRun({ topology, plan, report, trace, thrownAt: placeOfCrash?.(crashes, finding) }, finding, { drain });
+  };
+  return { report, recording, tell };
+}
+
+/** Returns the requested kind of finding or harm, or else the most important finding. */
+function chosenFinding(plan: Plan, report: RunReport, kind: string | undefined): Finding | undefined {
+  const expectation: Expectation = scenarios.get(plan.scenario)?.expectations.get(plan.topology) ?? { kind: "holds" };
+  return findingNamed(report, kind) ?? selectFinding(report.findings, expectation);
+}
+
+function inWords(finding: Finding): OutcomeFinding {
+  const { kind, claim, host, time, message } = finding;
+  return { kind, claim, host, time, title: titleOf(finding), message };
+}
+
+function titleOf({ kind }: Finding): Message {
+  const id = `title-${kind}`;
+  return { id: isMessageId(id) ? id : kind, params: {} };
+}
