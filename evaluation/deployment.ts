@@ -1,6 +1,7 @@
 /** How a design is set up on a system: its machines, its settings, and the failures that can strike it. */
 
-import type { ClusterConfig, ClusterSettings, Placement, Topology } from "../topologies/topology.ts";
+import type { Duration } from "../host/time.ts";
+import type { ClusterConfig, ClusterSettings, NodePlacement, Placement, Topology } from "../topologies/topology.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "./system.ts";
 import { timeoutSettingsOf } from "./timeouts.ts";
 
@@ -61,9 +62,11 @@ export function placementOf(topology: Topology, system: System): Placement {
 /** Returns how many machines a design needs, including the server of a shared disk. */
 export function machinesOf(topology: Topology, system: System): number {
   const { count, shards, copies } = system.machines;
-  if (isSharded(topology)) return Math.min(count, shards + copies);
   const { nodes, sharedDisk } = placementOf(topology, system);
-  return nodes.length + (sharedDisk === undefined ? 0 : 1);
+  const placed = nodes.length + (sharedDisk === undefined ? 0 : 1);
+  // Only a part of a large cluster is simulated. But a user's design may place a number of its own.
+  const isAsAsked = placed === clusterOf(topology, system).replicas + 1;
+  return isSharded(topology) && isAsAsked ? Math.min(count, shards + copies) : placed;
 }
 
 /** Returns how many machines besides the primary serve each key. */
@@ -73,8 +76,12 @@ export function replicasOf(topology: Topology, system: System): number {
 
 /** Returns how many disks store each part of the data. Machines with a shared disk use the same copy. */
 export function copiesOf(topology: Topology, system: System): number {
-  const isLocal = placementOf(topology, system).nodes.some(({ mounts }) => mounts.includes("local"));
-  return isLocal ? replicasOf(topology, system) + 1 : 1;
+  const own = placementOf(topology, system).nodes.filter(hasOwnDisk).length;
+  return Math.max(1, Math.min(own, replicasOf(topology, system) + 1));
+}
+
+export function hasOwnDisk({ mounts }: NodePlacement): boolean {
+  return mounts.includes("local");
 }
 
 /**
@@ -86,16 +93,21 @@ export function frequencyOf(kind: FailureKind, topology: Topology, system: Syste
   if (!canStrike(kind, topology, system)) return 0;
   const primaries = primariesOf(topology, system);
   if (kind === "zone") return failuresAYear.zone * Math.min(primaries, machines.zones);
-  if (kind === "disk" && placementOf(topology, system).sharedDisk !== undefined) return failuresAYear.sharedDisk;
+  const isShared = kind === "sharedDisk" || (kind === "disk" && !placementOf(topology, system).nodes.some(hasOwnDisk));
+  if (isShared) return failuresAYear.sharedDisk;
   if (kind !== "replica") return failuresAYear[kind] * primaries;
   const others = isSharded(topology) ? machinesOf(topology, system) - primaries : replicasOf(topology, system);
   return failuresAYear.machine * others;
 }
 
-/** Whether a design has what a failure strikes. Every design has a disk, of its own or shared. */
+/** Whether a design has what a failure strikes. */
 export function canStrike(kind: FailureKind, topology: Topology, system: System): boolean {
   if (kind === "replica") return replicasOf(topology, system) > 0;
-  return kind !== "storageServer" || placementOf(topology, system).sharedDisk !== undefined;
+  const { nodes, sharedDisk } = placementOf(topology, system);
+  const [hasOwn, hasShared] = [nodes.some(hasOwnDisk), sharedDisk !== undefined];
+  if (kind === "sharedDisk") return hasOwn && hasShared;
+  if (kind === "disk" || kind === "diskFull" || kind === "diskStall") return hasOwn || hasShared;
+  return kind !== "storageServer" || hasShared;
 }
 
 /** Returns the kinds of failures that a design has to expect on a system. */
@@ -106,4 +118,10 @@ export function exposureOf(topology: Topology, system: System): FailureKind[] {
 /** Whether any design could work during a failure. None can if all machines are in the zone that is lost. */
 export function isSurvivable(kind: FailureKind, system: System): boolean {
   return kind !== "zone" || system.machines.zones > 1;
+}
+
+/** Returns how old the acknowledged writes are at most that a design may lose; undefined if it promises no such bound. */
+export function lossBoundOf({ promises }: Topology): Duration | undefined {
+  const bounds = promises.flatMap((promise) => (promise.property === "loss-bounded" ? [promise.bound] : []));
+  return bounds.length === 0 ? undefined : Math.max(...bounds);
 }

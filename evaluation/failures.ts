@@ -10,11 +10,13 @@
  * - `everything`: 1 if data from before the run is gone too, so that only a backup helps.
  */
 
-import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
+import { MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { Plan } from "../runs/plan.ts";
-import { canStrike, isSurvivable, machinesOf, placementOf, shardsOf } from "./deployment.ts";
+import { ownTopologies } from "../scenarios/own-topologies.ts";
+import type { NodePlacement, Topology } from "../topologies/topology.ts";
+import { canStrike, hasOwnDisk, isSurvivable, lossBoundOf, machinesOf, placementOf, shardsOf } from "./deployment.ts";
 import type { FailureKind, System } from "./system.ts";
 import { failoverTimeoutOf, type Setting } from "./timeouts.ts";
 import {
@@ -54,6 +56,10 @@ const REACTION: Duration = SECOND;
 const PRIMARY: FaultSubject = { role: "primary", choice: 0 };
 /** The primary's own disk, or the shared one. */
 const DISK: FaultSubject = { role: "disk", choice: 0 };
+const SHARED_DISK: FaultSubject = { role: "shared-disk", choice: 0 };
+
+/** A user's design has had this time for a backup before a run begins, or twice the loss that it promises if that is more. */
+const IDLE: Duration = 120 * MINUTE;
 
 interface Failure {
   readonly fault: Fault;
@@ -72,6 +78,7 @@ const FAILURES: Readonly<Record<FailureKind, Failure>> = {
   machine: { fault: { kind: "power-loss" }, on: PRIMARY, repair: "machine", lags: true },
   replica: { fault: { kind: "power-loss" }, on: { role: "replica", choice: 0 }, repair: "machine" },
   disk: { fault: { kind: "wipe" }, on: DISK, repair: "machine", lags: true },
+  sharedDisk: { fault: { kind: "wipe" }, on: SHARED_DISK, repair: "machine" },
   diskFull: { fault: { kind: "disk-full" }, on: DISK, repair: "diskFull" },
   diskStall: { fault: { kind: "disk-stall" }, on: DISK, repair: "diskStall" },
   link: { fault: { kind: "partition", shape: "isolate" }, on: PRIMARY, repair: "link", lags: true },
@@ -102,7 +109,9 @@ function planWith(trial: Trial, kind: FailureKind): Plan {
   const { system, topology, seed } = trial;
   // Periods grow with the system's time limits, and rates with the number of shards, of which a failure stops only some.
   const unit = retryOf(system);
-  const shards = shardsOf(topology, system);
+  // A user's design may spread its keys over its disks without saying so, and unevenly.
+  const disks = isOwn(topology) ? placementOf(topology, system).nodes.filter(hasOwnDisk).length : 0;
+  const shards = Math.max(shardsOf(topology, system), disks);
   const perUnit = (writes: number): number => Math.max(1, Math.round((writes * SECOND) / unit));
   const busy = system.replication.lag + 2 * slowRequestOf(system);
   const timeout = failoverTimeoutOf(topology, system)?.value ?? 0;
@@ -122,9 +131,10 @@ function planWith(trial: Trial, kind: FailureKind): Plan {
     reads: 0,
     keys: KEYS,
     bytes: BYTES,
+    ...(isOwn(topology) ? { idle: Math.max(IDLE, 2 * (lossBoundOf(topology) ?? 0)) } : {}),
     warmUp: at - busy,
     duration: busy + watched,
-    recovery: { from: at, writes: Math.max(8, 5 * shards) },
+    recovery: { from: at, writes: Math.max(8, 5 * shards, 10 * disks) },
   });
   return {
     ...plan,
@@ -149,14 +159,30 @@ function faultsOf(trial: Trial, kind: FailureKind, at: Duration): PlannedFault[]
   // Where zones differ in size, chance must not decide whether the largest is lost. It is that of the first node.
   const isUneven = nodes.length > zones && nodes.length % zones !== 0;
   const zone: FaultSubject = isUneven ? { role: "node", choice: 0, zones } : { ...on, zones };
-  const struck = { ...failure, on: kind === "zone" ? zone : on, fault };
+  if (on === DISK && isOwn(topology) && nodes.some(hasOwnDisk)) {
+    const disks = [ownDiskOf(nodes), ...(kind === "disk" || sharedDisk === undefined ? [] : [SHARED_DISK])];
+    return [...before, ...disks.map((disk) => ({ ...failure, on: disk, fault }))];
+  }
+  const subject = on === DISK && isOwn(topology) ? SHARED_DISK : on;
+  const struck = { ...failure, on: kind === "zone" ? zone : subject, fault };
   if (sharedDisk === undefined) return [...before, struck];
   // The server of a shared disk stands in the primary's zone.
   if (kind === "zone") return [...before, struck, { ...failure, on, fault: FAILURES.storageServer.fault }];
-  if (kind !== "disk") return [...before, struck];
+  if (kind !== "disk" && kind !== "sharedDisk") return [...before, struck];
   // Machines have to start again before they can use a new disk.
   const all: FaultSubject = { role: "node", choice: 0, count: nodes.length };
   return [...before, struck, { ...failure, on: all, fault: FAILURES.machine.fault }];
+}
+
+/** A user's design need not have the role "disk", and may have both kinds of disks. So the trial names each disk itself. */
+function isOwn({ id }: Topology): boolean {
+  return ownTopologies.named(id) !== undefined;
+}
+
+/** Returns the primary, unless the first machine has no disk: that is a router, which may well count as the primary. */
+function ownDiskOf(nodes: readonly NodePlacement[]): FaultSubject {
+  const choice = nodes.findIndex(hasOwnDisk);
+  return choice === 0 ? PRIMARY : { role: "node", choice };
 }
 
 /** Returns a number from 0 to 1. A step that has no divisor in common with 1,000 spreads the seeds evenly. */

@@ -117,7 +117,8 @@ export interface System {
  * - `process`: the program ends and is started again.
  * - `machine`: loses power; its disk keeps what was synced.
  * - `replica`: the same for a machine that does not accept writes. It happens as often to each of them.
- * - `disk`: all its data is gone.
+ * - `disk`: all its data is gone. It is the primary's own disk, or the shared one if no machine has its own.
+ * - `sharedDisk`: the same for the shared disk of a design that has both kinds.
  * - `diskFull`, `diskStall`: the disk has no free space, or does not answer.
  * - `link`: the machine reaches nobody.
  * - `storageServer`: that of the shared disk restarts.
@@ -128,6 +129,7 @@ export const FAILURE_KINDS = [
   "machine",
   "replica",
   "disk",
+  "sharedDisk",
   "diskFull",
   "diskStall",
   "link",

@@ -63,7 +63,14 @@ function show([report, plans, savedRuns, run]: readonly [
   // Whoever has tested a single design is not choosing one, unless `faultline start` has put it beside ours.
   if (designs.size === 1 && report?.suite !== comparison.name && location.hash === "") location.replace("#verdicts");
   const preferences = loadPreferences(document.documentElement);
-  const page = new Page({ preferences, makeEngine: () => new EngineRoom(startWorker), report, plans, savedRuns, build });
+  const page = new Page({
+    preferences,
+    makeEngine: () => new EngineRoom(startWorker),
+    report,
+    plans,
+    savedRuns,
+    build,
+  });
   render(<App page={page} />, document.getElementById("page") as HTMLElement);
 }
 

@@ -9,7 +9,7 @@ import { HAZARDS, type Hazard, type HazardId } from "../scenarios/hazards/all.ts
 import { hazardsOfCase } from "../scenarios/hazards/of-case.ts";
 import { keptCases } from "../scenarios/kept-cases.ts";
 import { designRows, figureIn, type DesignRow } from "./designs/design-rows.ts";
-import { familyOf, type Family } from "./designs/family.ts";
+import { familyOf, ownDesignsOf, type Family } from "./designs/family.ts";
 import recordedHazards from "./recorded-hazards.json" with { type: "json" };
 
 export type { HazardId };
@@ -52,11 +52,13 @@ export interface HazardCell {
   readonly run: CellRun | undefined;
 }
 
+type Outcome = Omit<HazardCell, "hazard" | "address">;
+
 export interface HazardRow {
   readonly topology: string;
   readonly family: Family;
   /** Neighbouring rows of a group share a heading. */
-  readonly group: keyof typeof COMPARED_MODES;
+  readonly group: keyof typeof COMPARED_MODES | "own";
   /** Counted from 1. */
   readonly number: number;
   readonly cells: readonly HazardCell[];
@@ -64,6 +66,8 @@ export interface HazardRow {
   readonly figures: DesignRow | undefined;
   /** Whether one failure of the trial lost all its data. No cell shows that: no hazard destroys the only copy. */
   readonly hasOneCopy: boolean;
+  /** For a user's design: its worst broken promise in the report's other scenarios, if that is worse than every cell. */
+  readonly elsewhere: Outcome | undefined;
 }
 
 export interface HazardTable {
@@ -94,8 +98,12 @@ export function buildHazardTable(
       ? scenario === hazard.scenario.name
       : data?.state === "broken" && hazardsOfCase(scenario, cases.get(file)?.plan.faults ?? []).includes(hazard.id);
   const figures = designRows(measurements, [...HAZARD_FIGURES, "lost-writes"]);
-  const groups = Object.keys(COMPARED_MODES) as HazardRow["group"][];
-  const modes = groups.flatMap((group) => COMPARED_MODES[group].map((topology) => ({ group, topology })));
+  const groups = Object.keys(COMPARED_MODES) as (keyof typeof COMPARED_MODES)[];
+  // The user's designs come last, so that the cells of ours keep their addresses.
+  const modes = [
+    ...groups.flatMap((group) => COMPARED_MODES[group].map((topology) => ({ group, topology }))),
+    ...ownDesignsOf(report).map((topology) => ({ group: "own" as const, topology })),
+  ];
   const rows = modes.map(({ group, topology }, at): HazardRow => {
     const cells = HAZARDS.map((hazard, column): HazardCell => {
       const counted = entries.filter((entry) => entry.topology === topology && countsFor(entry, hazard));
@@ -103,20 +111,38 @@ export function buildHazardTable(
     });
     const measured = figures.find(({ design }) => design === topology);
     const hasOneCopy = measured !== undefined && figureIn(measured, "lost-writes")?.value === Infinity;
-    return { topology, family: familyOf(topology), group, number: at + 1, cells, figures: measured, hasOneCopy };
+    const worst = worstOf(group === "own" ? own.filter((entry) => entry.topology === topology) : [], own);
+    const elsewhere =
+      worst.state === "broken" && cells.every((cell) => rankOf(worst) < rankOf(cell)) ? worst : undefined;
+    return {
+      topology,
+      family: familyOf(topology),
+      group,
+      number: at + 1,
+      cells,
+      figures: measured,
+      hasOneCopy,
+      elsewhere,
+    };
   });
   const recorded = rows.some(({ cells }) => cells.some((cell) => cell.recorded));
   return { hazards: HAZARDS.map(({ id }) => id), rows, recorded };
+}
+
+/** Returns the cell with the worst outcome, among those that have a run. */
+export function worstCell(rows: readonly HazardRow[]): HazardCell | undefined {
+  const cells = rows.flatMap((row) => row.cells).filter(({ run }) => run !== undefined);
+  return cells.sort((a, b) => rankOf(a) - rankOf(b))[0];
 }
 
 function isSameEntry(a: HazardEntry, b: HazardEntry): boolean {
   return a.scenario === b.scenario && a.topology === b.topology && a.case === b.case;
 }
 
-function worstOf(entries: readonly HazardEntry[], own: readonly HazardEntry[]): Omit<HazardCell, "hazard" | "address"> {
+function worstOf(entries: readonly HazardEntry[], own: readonly HazardEntry[]): Outcome {
   // Among equals a seed comes first, because a saved case may not contain the hazard at all.
   const [worst] = [...entries].sort(
-    (a, b) => rankOf(a) - rankOf(b) || Number(a.case !== null) - Number(b.case !== null),
+    (a, b) => rankOf(a.data) - rankOf(b.data) || Number(a.case !== null) - Number(b.case !== null),
   );
   if (worst?.data === undefined) {
     return { state: "untested", harm: undefined, runs: 0, showing: 0, recorded: false, run: undefined };
@@ -133,7 +159,7 @@ function worstOf(entries: readonly HazardEntry[], own: readonly HazardEntry[]): 
 }
 
 /** The worse an outcome, the lower its rank. Within a state, an outcome without harm to data comes last. */
-function rankOf({ data }: HazardEntry): number {
+function rankOf(data: { readonly state: DataState; readonly harm?: Harm | undefined } | undefined): number {
   const harm = data?.harm === undefined ? HARMS.length : HARMS.indexOf(data.harm);
   return DATA_STATES.indexOf(data?.state ?? "untested") * (HARMS.length + 1) + harm;
 }

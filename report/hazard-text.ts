@@ -28,17 +28,36 @@ export function groupName({ group }: HazardRow, language: Language): string {
 
 /** Whether the heading above a row warns that all data is lost with one disk. One measured mode below it is enough. */
 export function warnsOfOneCopy({ rows }: HazardTable, { group }: HazardRow): boolean {
-  return rows.some((row) => row.group === group && row.hasOneCopy);
+  const members = rows.filter((row) => row.group === group);
+  // The user's designs have nothing in common, so the warning must be true of each.
+  return group === "own" ? members.every(({ hasOneCopy }) => hasOneCopy) : members.some(({ hasOneCopy }) => hasOneCopy);
+}
+
+/** Says which rows were not run for this report; undefined if all were. */
+export function recordedNote({ rows, recorded }: HazardTable, language: Language): string | undefined {
+  const ours = rows.filter(({ group }) => group !== "own");
+  const isBeside = ours.length < rows.length && ours.every(({ cells }) => cells.every((cell) => cell.recorded));
+  return recorded ? say(isBeside ? "hazard-recorded-ours" : "hazard-recorded", language) : undefined;
 }
 
 /** Names a row below its heading: "as proposed". */
-export function rowName({ topology }: HazardRow, language: Language): string {
+export function rowName({ topology, group }: HazardRow, language: Language): string {
+  if (group === "own") return topology;
   return say(topology.endsWith(":as-written") ? "hazard-row-as-written" : `hazard-row-${topology}`, language);
 }
 
 /** Names the outcome of a cell: "loses writes". */
-export function cellWords({ state, harm }: HazardCell, language: Language): string {
+export function cellWords({ state, harm }: Pick<HazardCell, "state" | "harm">, language: Language): string {
   return say(dataLabel({ state, harms: harm === undefined ? [] : [{ harm, allowed: state !== "broken" }] }), language);
+}
+
+/** Says which promise a user's design broke outside the hazards: "loses writes in another scenario: blackouts". */
+export function elsewhereText({ elsewhere }: HazardRow, language: Language): string | undefined {
+  if (elsewhere?.run === undefined) return undefined;
+  return say("hazard-elsewhere", language, {
+    outcome: cellWords(elsewhere, language),
+    scenario: elsewhere.run.scenario,
+  });
 }
 
 /** Says what the outcome of a cell rests on: "in 8 of 10 runs". */

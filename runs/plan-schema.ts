@@ -125,7 +125,7 @@ const fault = v.variant(
   ),
 ) as v.GenericSchema<Fault>;
 
-const subjectRole = v.picklist([...roles, "node", "client", "operator"]);
+const subjectRole = v.picklist([...roles, "node", "client", "operator", "shared-disk"]);
 
 const positive = v.pipe(natural, v.minValue(1));
 

@@ -16,9 +16,6 @@ export const NEEDED_OPERATIONS: Readonly<Record<WorkloadKind, readonly Operation
   "list-append": ["txn"],
 };
 
-/** A measuring load begins with a database that is filled by "write-many". */
-const LOAD_OPERATIONS: readonly OperationName[] = ["read", "write", "write-many"];
-
 /** Returns the workloads that a design can run, at least in part. */
 export function supportedWorkloads(design: Declared): WorkloadKind[] {
   return WORKLOAD_KINDS.filter((workload) => undeclared(NEEDED_OPERATIONS[workload], design).length === 0);
@@ -26,7 +23,7 @@ export function supportedWorkloads(design: Declared): WorkloadKind[] {
 
 /** Returns the operations for lack of which nothing of a plan can run on a design; none if something can. */
 export function missingOperations({ clients, load }: Plan, design: Declared): OperationName[] {
-  if (load !== undefined) return undeclared(LOAD_OPERATIONS, design);
+  if (load !== undefined) return undeclared(NEEDED_OPERATIONS.register, design);
   if (clients.some((client) => client.steps.some(supportOf(client, design)))) return [];
   const needed = clients.flatMap(({ workload, steps }) => [
     ...NEEDED_OPERATIONS[workload],

@@ -180,7 +180,11 @@ function missOf({ planned: { fault, on }, fate }: FaultReport, { roles, actions 
   if (fault.kind === "operator" && !actions.some(({ name }) => name === fault.action)) {
     return missed("no-action", fault.action);
   }
-  const hasRole = on.role === "node" || on.role === "client" || roles.some(({ role }) => role === on.role);
+  const hasRole =
+    on.role === "node" ||
+    on.role === "shared-disk" ||
+    on.role === "client" ||
+    roles.some(({ role }) => role === on.role);
   return hasRole ? missed("no-target") : missed("no-role", on.role);
 }
 

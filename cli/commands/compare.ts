@@ -1,17 +1,18 @@
 import { join } from "node:path";
 import { BOUNDS, SINGLE_VARIATIONS, type Variation } from "../../evaluation/costs.ts";
 import { EXPERIMENT_IDS, SPEED_EXPERIMENTS, type ExperimentId } from "../../evaluation/experiments.ts";
-import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { withOnlyOwn, type Measurements } from "../../evaluation/saved/measurements.ts";
 import { withShipped } from "../../evaluation/saved/shipped.ts";
 import type { Size } from "../../evaluation/scale.ts";
 import { MAIN_DESIGNS, STANDARD_NAMES } from "../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
 import { SEEDS, seriesOf } from "../../evaluation/wanted-runs.ts";
 import { designRows, type DesignRow } from "../../report/designs/design-rows.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
-import type { Topology } from "../../topologies/topology.ts";
 import { compareSystem } from "../compare/compare-system.ts";
 import { measureInto, type MeasuringRequest } from "../compare/measure-designs.ts";
+import { loadDesigns, measureOwn, nameOfDesign } from "../compare/own-designs.ts";
 import { printDesigns } from "../compare/print-designs.ts";
 import { printPairs } from "../compare/print-pairs.ts";
 import {
@@ -21,8 +22,6 @@ import {
   readMeasurements,
 } from "../compare/saved-measurements.ts";
 import { readSystemFile, writeTemplate } from "../compare/system-file.ts";
-import { findTopology } from "../files/find-topology.ts";
-import { loadTopology } from "../files/load-topology.ts";
 import { REPORT_FOLDER } from "../files/saved-report.ts";
 import { numberOfWorkers, oneOf, wholeNumber } from "../terminal/arguments.ts";
 import { defineCommand, type CommandContext } from "../terminal/command.ts";
@@ -71,7 +70,9 @@ export const compare = defineCommand({
   ],
   maxWords: Infinity,
 
-  async run({ values, words }, context) {
+  async run({ values, words: typed }, context) {
+    const words = [...new Set(typed.map(nameOfDesign))];
+    const files = words.filter(isOwnDesign);
     const { measure, long, only, vary, from, seeds, workers, system, sweep, template } = values;
     const { out } = context;
     if (template !== undefined) {
@@ -82,20 +83,30 @@ export const compare = defineCommand({
       throw new UsageError(text("error-needs-system", { option: "sweep" }));
     }
     if (measure !== true) {
-      const ofMeasuring = { only, vary, ...(system === undefined ? { seeds, workers, long } : {}) };
+      const ofFiles = files.length === 0 ? { workers } : {};
+      const ofMeasuring = { only, vary, ...(system === undefined ? { seeds, long, ...ofFiles } : {}) };
       const given = Object.entries(ofMeasuring).find(([, value]) => value !== undefined);
       if (given !== undefined) throw new UsageError(text("error-needs-measure", { option: given[0] }));
     }
     if (system === undefined && measure !== true) {
-      for (const name of words) await loadTopology(name);
-      show(out, from === undefined ? withShipped(findMeasurements(DEFAULT_PATH)) : readMeasurements(from), words);
+      if (files.length > 0) {
+        await showOwn(from ?? DEFAULT_PATH, words, numberOfWorkers(workers), context);
+        return context.interrupted.aborted ? ExitCode.INTERRUPTED : ExitCode.AS_EXPECTED;
+      }
+      // The user's designs may have changed since they were measured. Naming them measures them again if so.
+      const saved = from === undefined ? withShipped(findMeasurements(DEFAULT_PATH)) : readMeasurements(from);
+      show(out, from === undefined ? { ...saved, designs: [] } : saved, words);
       return ExitCode.AS_EXPECTED;
     }
     const [one, other] = measure === true ? ["--measure", sweep && "--sweep"] : ["--system", from && "--from"];
     if (other !== undefined) throw new UsageError(text("error-exclusive", { one, other }));
     const file = system === undefined ? undefined : readSystemFile(system);
     const request = {
-      designs: await designsNamed(words),
+      // A choice among the user's designs alone would not say whether one of ours is better.
+      designs: [
+        ...(words.length === 0 || (measure !== true && files.length === words.length) ? MAIN_DESIGNS : []),
+        ...(await loadDesigns(words)),
+      ],
       seeds: seeds === undefined ? undefined : wholeNumber("seeds", seeds, 1, 1_000),
       workers: numberOfWorkers(workers),
     };
@@ -147,10 +158,23 @@ async function measureAndShow(
   if (measured.batches.length > 0) show(out, measured, names.filter(isThere));
 }
 
-/** Returns the designs to measure, which may be a user's own. @throws UsageError */
-async function designsNamed(names: readonly string[]): Promise<readonly Topology[]> {
-  for (const name of names) await loadTopology(name);
-  return names.length === 0 ? MAIN_DESIGNS : names.map(findTopology);
+/** Measures the user's designs unless their code is unchanged, and shows them beside the other named designs, or else beside all. */
+async function showOwn(
+  path: string,
+  names: readonly string[],
+  workers: number,
+  context: CommandContext,
+): Promise<void> {
+  const designs = await loadDesigns(names.filter(isOwnDesign));
+  const ours = names.filter((name) => !isOwnDesign(name));
+  // Report a mistyped name now rather than after the measurement.
+  for (const name of ours) oneOf("design", name, topologies);
+  const measurements = withShipped(withOnlyOwn(await measureOwn(path, { designs, workers }, "all", context), names));
+  const measured = (name: string): boolean =>
+    !isOwnDesign(name) || measurements.batches.some(({ design }) => design === name);
+  if (!context.interrupted.aborted && !designs.some(({ id }) => measured(id)))
+    throw new UsageError(text("error-unmeasured", { design: context.err.list(designs.map(({ id }) => id)) }));
+  show(context.out, measurements, ours.length === 0 ? [] : names.filter(measured));
 }
 
 /** Prints the tables, and how the first of several named designs compares with each of the others. */

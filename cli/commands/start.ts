@@ -1,30 +1,46 @@
 import { join } from "node:path";
+import { withOnlyOwn } from "../../evaluation/saved/measurements.ts";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
+import type { Suite } from "../../runs/suite.ts";
 import { comparison } from "../../scenarios/comparison-suite.ts";
+import { WITHIN_SEEDS } from "../../scenarios/hazards/expectations.ts";
+import { suites } from "../../scenarios/suites.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import { build } from "../build.ts";
+import { loadDesigns, measureOwn } from "../compare/own-designs.ts";
 import { printOverview } from "../compare/print-overview.ts";
 import { findMeasurements, MEASUREMENTS_JSON } from "../compare/saved-measurements.ts";
+import type { OwnEntry } from "../files/load-suite.ts";
 import { checkWritable, writeOutput } from "../files/output-file.ts";
 import { reportPage } from "../files/report-page.ts";
 import { REPORT_FOLDER, REPORT_HTML, REPORT_JSON } from "../files/saved-report.ts";
 import { counted } from "../reporters/wording.ts";
+import { generalEntries, requestOwnSuite } from "../run/own-suite.ts";
+import { ownParts } from "../run/report-extras.ts";
 import { MAX_SEEDS, requestSuite } from "../run/run-options.ts";
 import { seedsToRun, SuiteRun, type SuiteRequest } from "../run/suite-runner.ts";
 import { numberOfWorkers, wholeNumber } from "../terminal/arguments.ts";
 import { defineCommand, type CommandContext } from "../terminal/command.ts";
-import { exitCodeOf } from "../terminal/exit-code.ts";
+import { ExitCode, exitCodeOf } from "../terminal/exit-code.ts";
 import { Progress } from "../terminal/progress.ts";
 import { WORKERS_OPTION } from "../terminal/syntax.ts";
+import { labelled, type Terminal } from "../terminal/terminal.ts";
+import { text, UsageError, wordsOf, type Sentence } from "../terminal/usage-error.ts";
 import { workerProgram } from "../workers/worker-program.ts";
 
-/** Runs all designs under the four hazards, recommends one, and writes a report page with the evidence. */
+/** Runs our designs or the user's under the four hazards, recommends one, and writes a report page with the evidence. */
 export const start = defineCommand({
   name: "start",
   forms: [
     {
       usage: "",
       help: "help-start",
+    },
+    {
+      usage: "DESIGN.mjs...",
+      help: "help-start-own",
       options: {
         seeds: { value: "N", help: "help-start-seeds" },
         workers: WORKERS_OPTION,
@@ -36,13 +52,18 @@ export const start = defineCommand({
       },
     },
   ],
-  maxWords: 0,
+  maxWords: Infinity,
   notes: [{ help: "help-exit-codes-of-run" }],
 
-  async run({ values }, context) {
+  async run({ values, words }, context) {
     const { seeds, workers, out: folder = REPORT_FOLDER } = values;
     checkWritable(folder);
-    const own = findMeasurements(join(folder, MEASUREMENTS_JSON));
+    const path = join(folder, MEASUREMENTS_JSON);
+    let saved = findMeasurements(path);
+    const stranger = words.find((word) => !isOwnDesign(word));
+    if (stranger !== undefined)
+      throw new UsageError(text("error-start-design", { word: stranger }), text("error-start-design-hint"));
+    const designs = await loadDesigns(words);
     const options = {
       seeds: seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS),
       firstSeed: 1,
@@ -51,7 +72,9 @@ export const start = defineCommand({
       topology: null,
     };
     const request: SuiteRequest = {
-      ...requestSuite(comparison, options, undefined),
+      ...(designs.length === 0
+        ? requestSuite(comparison, options, undefined)
+        : await requestOwnSuite(comparison.name, await entriesFor(designs, context.err), options, undefined)),
       claims: [],
       workers: numberOfWorkers(workers),
       listed: true,
@@ -70,14 +93,34 @@ export const start = defineCommand({
       out.write(`${out.yellow(out.say("console-interrupted-after", { done, all: seedsToRun(request) }))}\n`);
       return exitCodeOf(report);
     }
-    const whole: SuiteReport = own === undefined ? report : { ...report, measurements: own };
+    if (designs.length > 0) saved = await measureOwn(path, { designs, workers: request.workers }, "choice", context);
+    // Designs that are not named may have changed since they were measured.
+    const measurements =
+      saved &&
+      withOnlyOwn(
+        saved,
+        designs.map(({ id }) => id),
+      );
+    const whole: SuiteReport = measurements === undefined ? report : { ...report, measurements };
     const [json, html] = [join(folder, REPORT_JSON), join(folder, REPORT_HTML)];
     writeOutput(json, `${JSON.stringify(whole)}\n`);
-    writeOutput(html, reportPage(whole));
+    writeOutput(html, reportPage(whole, await ownParts(whole, context)));
     printOverview(out, report, comparedBy(whole), folder);
-    return exitCodeOf(report);
+    return context.interrupted.aborted ? ExitCode.INTERRUPTED : exitCodeOf(report);
   },
 });
+
+/**
+ * Returns the hazards and the other general scenarios, as far as each design has their operations. The hazards alone would call
+ * many a broken design safe: they were made for the flaws of ours.
+ */
+async function entriesFor(designs: readonly Topology[], err: Terminal): Promise<OwnEntry[]> {
+  const note = (said: Sentence): void =>
+    err.write(`${labelled(err.say("replay-note"), err.yellow, wordsOf(said, err.language))}\n`);
+  const entries: OwnEntry[] = [];
+  for (const { id } of designs) entries.push(...(await generalEntries(suites.get("ci") as Suite, id, note)));
+  return entries.map((entry) => ({ ...entry, seeds: WITHIN_SEEDS }));
+}
 
 async function runQuietly(request: SuiteRequest, { err, interrupted }: CommandContext): Promise<SuiteReport> {
   const progress = new Progress(err, seedsToRun(request));

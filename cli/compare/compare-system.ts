@@ -7,11 +7,12 @@ import { unstatedNeeds } from "../../evaluation/choice/read-system.ts";
 import { helps, largerSystem, looserNeeds, withChanges, type Remedy } from "../../evaluation/choice/remedies.ts";
 import type { Field } from "../../evaluation/choice/system-fields.ts";
 import { EXPERIMENTS } from "../../evaluation/experiments.ts";
-import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { SHIPPED } from "../../evaluation/saved/shipped.ts";
+import { withOnlyOwn, type Measurements } from "../../evaluation/saved/measurements.ts";
+import { SHIPPED, withShipped } from "../../evaluation/saved/shipped.ts";
 import type { Size } from "../../evaluation/scale.ts";
 import { STANDARD_NAMES, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
 import { isSameTrial, measuredPart, type System } from "../../evaluation/system.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { fileReplay, shellWord } from "../../report/replay-command.ts";
 import type { ClusterSettings, Topology } from "../../topologies/topology.ts";
 import { writeOutput } from "../files/output-file.ts";
@@ -91,23 +92,33 @@ async function measureOn(
 ): Promise<Measurements> {
   const { system, size, designs, defaults } = request;
   const shipped = shippedFor(request);
-  if (shipped !== undefined) return { ...shipped, system };
+  const missing = shipped === undefined ? designs : designs.filter(({ id }) => isOwnDesign(id));
+  if (shipped !== undefined && missing.length === 0) return { ...shipped, system };
   const path = `${folderOf(request)}.json`;
   let measurements = openMeasurements(path, system, size, context.err);
+  const all = (): Measurements => {
+    const own = withOnlyOwn(
+      measurements,
+      missing.map(({ id }) => id),
+    );
+    return shipped === undefined ? own : withShipped(own);
+  };
   await measureForChoice(designs, system, unstatedNeeds(defaults), async (only, seeds) => {
-    if (only.length === 0) return measurements;
-    const round = { ...request, only, seeds: request.seeds ?? seeds };
+    if (only.length === 0) return all();
+    const round = { ...request, designs: missing, only, seeds: request.seeds ?? seeds };
     measurements = { ...(await measure(path, measurements, round, context)), size };
-    return measurements;
+    return all();
   });
-  return { ...measurements, system };
+  return { ...all(), system };
 }
 
 function shippedFor({ system, size, designs, seeds, settings }: SystemRequest): Measurements | undefined {
   const name = STANDARD_NAMES.find((each) => isSameTrial(STANDARD_SYSTEMS[each], system));
   if (name === undefined || size !== "quick" || seeds !== undefined || settings !== undefined) return undefined;
   const shipped = SHIPPED[name];
-  return designs.every(({ id }) => shipped.batches.some(({ design }) => design === id)) ? shipped : undefined;
+  return designs.every(({ id }) => isOwnDesign(id) || shipped.batches.some(({ design }) => design === id))
+    ? shipped
+    : undefined;
 }
 
 function folderOf({ system, size, settings }: SystemRequest): string {

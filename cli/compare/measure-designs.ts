@@ -3,12 +3,15 @@ import { EXPERIMENTS } from "../../evaluation/experiments.ts";
 import {
   isSameSeries,
   seedsOf,
+  withOutline,
   withSeed,
   type Measurements,
   type Series,
 } from "../../evaluation/saved/measurements.ts";
+import { outlineOf } from "../../evaluation/saved/outline.ts";
 import type { Trial } from "../../evaluation/trial.ts";
 import { hasSystemLoad, isOverloaded, seedCountOf, seriesOf } from "../../evaluation/wanted-runs.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import type { ClusterSettings, Topology } from "../../topologies/topology.ts";
 import { build } from "../build.ts";
 import { sourcesOf } from "../run/sources.ts";
@@ -50,15 +53,23 @@ export async function measureInto(
   request: MeasuringRequest,
   { err, interrupted }: CommandContext,
 ): Promise<Measurements> {
-  const tasks = missingSeeds(before, request);
+  let measurements: Measurements = request.designs
+    .filter(({ id }) => isOwnDesign(id))
+    .reduce<Measurements>((all, own) => withOutline(all, outlineOf(own, before.system), buildOf(own.id)), before);
+  const tasks = missingSeeds({ ...measurements, size: before.size }, request);
+  const reasons = new Set<string>();
   const progress = new Progress(err, tasks.length);
-  let measurements: Measurements = before;
-  const take = ({ trial, by, ...series }: Task, { failure, metrics }: SeedResult): void => {
+  const take = ({ trial, by, ...series }: Task, { failure, metrics, tested }: SeedResult): void => {
     const { seed } = trial;
-    if (failure !== undefined) {
+    const { design, experiment } = series;
+    // Without its failure, a run would lose nothing.
+    const isSpared = tested?.missedFaults.some(({ reason }) => reason === "no-role" || reason === "no-target") === true;
+    const reason = failure?.message ?? (isSpared && isOwnDesign(design) ? err.say("own-not-struck") : undefined);
+    if (reason !== undefined) {
       progress.clear();
-      const { design, experiment } = series;
-      err.write(`${err.say("designs-not-measured", { design, experiment, seed, reason: failure.message })}\n`);
+      if (!reasons.has(`${design} ${reason}`))
+        err.write(`${err.say("designs-not-measured", { design, experiment, seed, reason })}\n`);
+      reasons.add(`${design} ${reason}`);
     } else {
       const values = EXPERIMENTS[series.experiment].values(metrics, trial);
       const date = new Date().toISOString().slice(0, "2026-12-23".length);

@@ -39,7 +39,8 @@ export function printChoice(out: Terminal, answer: Answer): void {
   const { choice, measurements, partial } = answer;
   const { system } = measurements;
   const { language } = out;
-  line(out, "", systemText(system, language));
+  const designs = [...choice.fitting, ...choice.others].map(({ topology }) => topology);
+  line(out, "", systemText(system, language, designs));
   out.write("\n");
   const headline = recommendationText(choice, language);
   const sentences = [

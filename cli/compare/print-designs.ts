@@ -19,7 +19,12 @@ interface Column {
 
 /** Prints all figures of designs, each with its interval, and says what they rest on. */
 export function printDesigns(out: Terminal, rows: readonly DesignRow[], measurements: Measurements): void {
-  out.write(`${wrap(systemText(measurements.system, out.language), out.width, "  ").join("\n")}\n`);
+  const heading = systemText(
+    measurements.system,
+    out.language,
+    rows.map(({ topology }) => topology),
+  );
+  out.write(`${wrap(heading, out.width, "  ").join("\n")}\n`);
   for (const { group, ids } of tablesOf(rows)) {
     out.write(`\n${out.bold(out.say(`figures-${group}`))}\n`);
     const facts = FACT_GROUPS[group].map((id) => {

@@ -4,10 +4,12 @@ import { settingText } from "../../report/designs/figure-text.ts";
 import { columnLetter, HAZARD_FIGURES, type HazardRow, type HazardTable } from "../../report/hazard-table.ts";
 import {
   cellWords,
+  elsewhereText,
   figureHead,
   groupName,
   hazardName,
   legendOf,
+  recordedNote,
   rowFigure,
   rowName,
   warnsOfOneCopy,
@@ -33,7 +35,8 @@ interface Column {
 export function printHazards(out: Terminal, table: HazardTable, rate: number): void {
   const { rows } = table;
   const labels = rows.map((row) => `${String(row.number).padStart(2)} ${rowName(row, out.language)}`);
-  const labelWidth = Math.max(...labels.map(displayWidth));
+  // A long path gets a line of its own, rather than pushing the figures out of the window.
+  const labelWidth = Math.max(...labels.filter((_, at) => rows[at]?.group !== "own").map(displayWidth));
   const columns = [...hazardColumns(out, table), ...figureColumns(out, table)];
   const spare = (): number => columns.reduce((rest, column) => rest - 1 - widthOf(column), out.width - labelWidth);
   while (spare() < 0 && columns.length > table.hazards.length) columns.pop();
@@ -49,17 +52,25 @@ export function printHazards(out: Terminal, table: HazardTable, rate: number): v
   for (const line of [0, 1]) printLine("", (column) => aligned(column, column.head[line] ?? "", out.bold));
   for (const [at, row] of rows.entries()) {
     if (row.group !== rows[at - 1]?.group) printHeading(out, table, row);
-    printLine(labels[at] ?? "", (column) => {
+    const label = labels[at] ?? "";
+    const isWide = displayWidth(label) > labelWidth;
+    if (isWide) out.write(`${label}\n`);
+    printLine(isWide ? "" : label, (column) => {
       const state = column.states?.[at];
       return aligned(column, column.texts[at] ?? "", state && paintOf(out, state));
     });
+    const elsewhere = elsewhereText(row, out.language);
+    if (elsewhere !== undefined)
+      out.write(
+        `${fit("", labelWidth)}${gaps[0] ?? ""}${paintOf(out, "broken")(`${DATA_MARKS.broken} ${elsewhere}`)}\n`,
+      );
   }
   printLegend(out, table);
   const notes = [
     out.say("hazard-as-proposed"),
     ...(columns.length > table.hazards.length ? [out.say("hazard-figures", { rate }), ...timeoutNote(out, table)] : []),
-    ...(table.recorded ? [out.say("hazard-recorded")] : []),
-  ];
+    recordedNote(table, out.language) ?? [],
+  ].flat();
   for (const line of notes.flatMap((note) => wrap(note, out.width, ""))) out.write(`${out.dim(line)}\n`);
 }
 

@@ -6,6 +6,7 @@ import { savedRunText, type PackedRun, type SavedRun } from "../../report/record
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
+import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { ownTopologies } from "../../scenarios/own-topologies.ts";
 import { build } from "../build.ts";
 import { changedSince } from "../run/sources.ts";
@@ -85,14 +86,17 @@ export async function ownRuns(
 }
 
 /**
- * Lists the runs to which the page leads, the most important first: those with broken promises, then those with harms,
- * then the others behind a cell. Runs that could not be judged are left out, because they may never end.
+ * Lists the runs to which the page leads, the most important first: those with broken promises, those of the table
+ * of hazards, those with other harms, and one of each remaining entry. Runs that could not be judged are left out, because they may never end.
  */
 function wantedRuns({ entries }: SuiteReport): WantedRun[] {
-  const own = entries.filter(({ topology }) => isOwnDesign(topology));
+  const isInTable = ({ scenario }: SuiteReportEntry): number =>
+    Number(HAZARDS.some((each) => each.scenario.name === scenario));
+  const own = entries.filter(({ topology }) => isOwnDesign(topology)).sort((a, b) => isInTable(b) - isInTable(a));
   const ranks: readonly ((entry: SuiteReportEntry) => readonly number[])[] = [
     ({ data, counts }) => (data !== undefined && counts.findings.length > 0 ? [data.smallestSeed] : []),
     ({ counts }) => counts.findings.map(({ smallestSeed }) => smallestSeed),
+    (entry) => (entry.data !== undefined && isInTable(entry) === 1 ? [entry.data.smallestSeed] : []),
     ({ data }) => data?.harms.map(({ smallestSeed }) => smallestSeed) ?? [],
     ({ data }) => (data === undefined ? [] : [data.smallestSeed]),
   ];

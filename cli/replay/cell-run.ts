@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { buildHazardTable, type CellRun } from "../../report/hazard-table.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
+import { topologyFound } from "../files/found-again.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
@@ -24,5 +25,5 @@ export function cellRun(address: string, path: string | undefined): CellRun & { 
   const cell = cells.find((each) => each.address === address.toUpperCase());
   if (cell?.run === undefined)
     throw new UsageError(text("error-no-cell", { address, last: cells.at(-1)?.address ?? "" }));
-  return { ...cell.run, harm: cell.harm };
+  return { ...cell.run, topology: topologyFound(cell.run.topology, place), harm: cell.harm };
 }

@@ -1,5 +1,6 @@
+import { SECOND, type Duration } from "../../host/time.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { frequencyOf, isSurvivable, replicasOf } from "../deployment.ts";
+import { frequencyOf, isSurvivable, lossBoundOf, replicasOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
 import { rtoOf, testedFailures, unverifiedFailures, type FigureId } from "../figures/definitions.ts";
 import type { Figure } from "../figures/figures.ts";
@@ -61,6 +62,10 @@ export interface LimitJudgement extends Judged {
   readonly need: Exclude<Need, "consistency">;
   readonly figure: Figure;
   readonly limit: number;
+  /** The loss that the design's promise allows, if that is what misses the limit. */
+  readonly bound?: Duration;
+  /** Whether the design's promises say nothing about a lost disk, which the system expects. */
+  readonly lacksWipe?: true;
   /** Undefined for a loss, which promises decide, and for a limit that the reader did not state. */
   readonly robustness?: Robustness;
 }
@@ -269,12 +274,26 @@ export class NeedsJudge {
     // A number of writes is calculated for the system's rate, so the run itself may have lost fewer than allowed.
     const proven = byTime || limit === 0 || figure.value === Infinity;
     if (figure.value > limit) return { ...common, is: "missed", proven };
-    if (durabilityOf(this.topology, this.failures) === "keeps-writes") {
-      const [unverified] = unverifiedFailures(this.topology, this.measurements);
-      return { ...common, is: unverified === undefined ? "met" : "unsure", failure: unverified, proven: false };
+    const durability = durabilityOf(this.topology, this.failures);
+    const [unverified] = unverifiedFailures(this.topology, this.measurements);
+    const promised = { is: unverified === undefined ? "met" : "unsure", failure: unverified, proven: false } as const;
+    if (durability === "keeps-writes" && figure.value === 0) return { ...common, ...promised };
+    const bound = durability === "one-copy" ? undefined : lossBoundOf(this.topology);
+    if (bound !== undefined && limit > 0 && time.value <= bound) {
+      // Runs last seconds, so they cannot lose as much as the promise allows.
+      const judged = { ...common, figure: time, limit: this.allowedLossTime() };
+      return bound <= judged.limit ? { ...judged, ...promised } : { ...judged, is: "missed", bound, proven: false };
     }
     // Luck in a few runs is no promise.
-    return { ...common, is: limit === 0 ? "missed" : "unsure", proven: false };
+    const is = limit === 0 ? "missed" : "unsure";
+    return { ...common, is, proven: false, ...(durability === "one-copy" ? { lacksWipe: true } : {}) };
+  }
+
+  /** Returns the RPO as a time. A number of writes counts as the time in which the load makes them. */
+  private allowedLossTime(): Duration {
+    const { needs, load } = this.measurements.system;
+    const ofWrites = Math.floor((needs.lost * SECOND) / (load.rate * (1 - load.reads)));
+    return Math.min(...[needs.lostTime, ofWrites].filter((time) => time > 0));
   }
 
   /** Judges the longest outage, among the failures that some design could survive. */

@@ -71,6 +71,7 @@ export const DEFINITIONS = {
   "writes-back": value("machine", "down"),
   "rto-replica": value("replica", "down"),
   "rto-disk": value("disk", "down"),
+  "rto-sharedDisk": value("sharedDisk", "down"),
   "rto-diskFull": value("diskFull", "down"),
   "rto-diskStall": value("diskStall", "down"),
   "rto-link": value("link", "down"),

@@ -7,11 +7,13 @@ import { maxUnseen, shareInterval, type Interval } from "../../runs/metrics/inte
 import { intervalOf } from "../../runs/metrics/resampling.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { variedSystem, type Variation } from "../costs.ts";
+import { lossBoundOf } from "../deployment.ts";
 import { SPEED_EXPERIMENTS } from "../experiments.ts";
 import { repairOf, repairSettingOf } from "../failures.ts";
 import { seedsOf, type MeasuredSeed, type Measurements } from "../saved/measurements.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "../system.ts";
 import { failoverTimeoutOf, type Setting } from "../timeouts.ts";
+import { slowRequestOf } from "../trial.ts";
 import { DEFINITIONS, rtoOf, type Definition, type FigureId, type Unit } from "./definitions.ts";
 
 /** Seeds below which an interval would be too narrow, and no design can be told from another. */
@@ -37,7 +39,7 @@ export interface Figure {
   readonly runs: { readonly showing: number; readonly of: number } | undefined;
   /** For the time until writes work again: the time of the system that it consists of, if no run shows it. */
   readonly assumes: "repair" | "person" | undefined;
-  /** The input that causes the figure, to be shown beside it: a timeout, the replicas' lag, a repair, or a person's reaction. */
+  /** The input that causes the figure, to be shown beside it: a timeout, the replicas' lag, a promised bound, a repair, or a person's reaction. */
   readonly setting: Setting | undefined;
   /** The builds that measured it, each with the day of its last seed. */
   readonly builds: readonly { readonly build: string; readonly date: string }[];
@@ -100,8 +102,17 @@ export function figureOf(
     interval: showing === 0 ? { low: 0, high: maxUnseen(verified.length) } : shareInterval(showing, verified.length),
     runs: { showing, of: verified.length },
     assumes: undefined,
-    setting: worst > 0 && worst < Infinity ? { path: "replication.lag", value: system.replication.lag } : undefined,
+    setting: worst > 0 && worst < Infinity ? causeOfLoss(verified, topology, system) : undefined,
   };
+}
+
+/** Returns undefined for a loss that the lag does not explain, and that no promise bounds. A longer run might lose more. */
+function causeOfLoss(runs: readonly MeasuredSeed[], topology: Topology, system: System): Setting | undefined {
+  const bound = lossBoundOf(topology);
+  if (bound !== undefined) return { path: "loss-bounded", value: bound };
+  const { lag } = system.replication;
+  const isLag = runs.every(({ values }) => (values["lostTime"] ?? 0) <= lag + 2 * slowRequestOf(system));
+  return isLag ? { path: "replication.lag", value: lag } : undefined;
 }
 
 function settingOf(

@@ -6,6 +6,7 @@ import { SIZES, type Size } from "../scale.ts";
 import { systemSchema } from "../system-schema.ts";
 import type { System } from "../system.ts";
 import type { SeedValues } from "../trial.ts";
+import { outlineSchema, type Outline } from "./outline.ts";
 
 /**
  * Format version of {@link Measurements}. Earlier ones had no variations, and fewer fields in a system. Version 1 had `lengths`
@@ -24,6 +25,8 @@ export interface Measurements {
   /** "burst" for those of version 1: short runs on a database in memory, with fewer kinds of failures. */
   readonly size: Size | "burst";
   readonly batches: readonly Batch[];
+  /** The user's own designs among those measured. Missing if there are none, and in older files. */
+  readonly designs?: readonly Outline[] | undefined;
 }
 
 /** Seeds of one experiment on one design that the same build has measured. */
@@ -100,6 +103,24 @@ export function withSeed(measurements: Measurements, series: Series, added: Meas
   return { ...measurements, batches: [...others, ...batches].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)) };
 }
 
+/** Notes a user's design as it is now. Seeds of any other build are of other code, and are removed. */
+export function withOutline(measurements: Measurements, outline: Outline, build: string): Measurements {
+  const { batches, designs = [] } = measurements;
+  return {
+    ...measurements,
+    designs: [...designs.filter(({ id }) => id !== outline.id), outline].sort((a, b) => (a.id < b.id ? -1 : 1)),
+    batches: batches.filter((batch) => batch.design !== outline.id || batch.build === build),
+  };
+}
+
+/** Returns the measurements without the user's designs, apart from those named. */
+export function withOnlyOwn({ designs = [], ...rest }: Measurements, named: readonly string[]): Measurements {
+  const isKept = (design: string): boolean => named.includes(design) || !designs.some(({ id }) => id === design);
+  const kept = designs.filter(({ id }) => isKept(id));
+  const batches = rest.batches.filter(({ design }) => isKept(design));
+  return { ...rest, ...(kept.length === 0 ? {} : { designs: kept }), batches };
+}
+
 /** The schema of {@link Measurements}, for files. */
 export const measurementsSchema: v.GenericSchema<unknown, Measurements> = v.pipe(
   v.object({
@@ -107,6 +128,7 @@ export const measurementsSchema: v.GenericSchema<unknown, Measurements> = v.pipe
     schema: v.picklist([1, 2, SCHEMA]),
     system: systemSchema,
     size: v.optional(v.picklist([...SIZES, "burst"]), "burst"),
+    designs: v.exactOptional(v.array(outlineSchema)),
     batches: v.array(
       v.pipe(
         v.object({

@@ -3,7 +3,7 @@ import { chooseDesign } from "../../evaluation/choice/choose.ts";
 import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
 import { looserNeeds } from "../../evaluation/choice/remedies.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
+import { designsToChooseFrom, ownDesignsIn } from "../../report/choice/own-designs.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { Decision } from "../decision/decision.tsx";
 import { chosenSystem, currentSettings, systemsOf, withNeeds } from "../decision/question.ts";
@@ -23,7 +23,8 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const known = useMemo(() => new KnownFigures(), [measured]);
   const { figure, design = "" } = page.settings;
   const measurements = { ...measured, system: withNeeds(measured.system, currentSettings(page.settings)) };
-  const choice = chooseDesign(MAIN_DESIGNS, measurements, { known });
+  const own = useMemo(() => ownDesignsIn(report, measured), [report, measured]);
+  const choice = chooseDesign(designsToChooseFrom(own), measurements, { known });
   return (
     <article class="comparison">
       <Decision
@@ -32,6 +33,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
         choice={choice}
         remedy={looserNeeds(choice, measurements, { known })}
         report={report}
+        own={own}
       />
       <HazardTable report={report} measurements={measured} chosen={choice.fitting[0]?.topology.id} />
       <ChoiceReasons choice={choice} measurements={measurements} />

@@ -1,6 +1,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import { DEFINITIONS, type FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { playablePlan, runsBehind } from "../../report/designs/figure-runs.ts";
 import { roundValue } from "../../report/format-figure.ts";
 import { isMessageId } from "../../report/messages/english.ts";
@@ -69,7 +70,9 @@ export function FigureRuns({
           </p>
         );
       })}
-      <p class="hint">{page.say(isPlayable ? "runs-playable" : "runs-heavy")}</p>
+      <p class="hint">
+        {page.say(isPlayable ? "runs-playable" : isOwnDesign(topology.id) ? "own-runs-of-figure" : "runs-heavy")}
+      </p>
       <p class="figure-command">
         <code class="mono">{command}</code> <CopyButton label={page.say("run-copy-command")} text={() => command} />
       </p>

@@ -8,7 +8,6 @@ import { FACT_GROUPS, factText, type FactId } from "../../report/designs/design-
 import { bestIn, designRows, figureIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/figure-text.ts";
 import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
-import { topologyNamed } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../decision/question.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { usePage } from "../shell/page.ts";
@@ -28,14 +27,18 @@ export function FigureTables({
   if (rows.length === 0) return null;
   const language = page.language.value;
   const runsOf = (id: FigureId, design: string): ComponentChildren => {
-    const topology = topologyNamed(design);
+    const topology = rows.find((row) => row.design === design)?.topology;
     return topology && <FigureRuns id={id} topology={topology} system={system} measurements={measurements} />;
   };
   return (
     <section class="designs">
       <h2>{page.say("designs-title")}</h2>
       <p class="compare-note">
-        {systemText(measurements.system, language)}
+        {systemText(
+          measurements.system,
+          language,
+          rows.map(({ topology }) => topology),
+        )}
         <span class="screen-only"> · {page.say("runs-how")}</span>
       </p>
       {tablesOf(rows).map(({ group, ids }) => (

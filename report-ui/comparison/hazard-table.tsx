@@ -1,3 +1,4 @@
+import { Fragment } from "preact";
 import { useMemo } from "preact/hooks";
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
@@ -15,11 +16,13 @@ import {
 import {
   cellRuns,
   cellWords,
+  elsewhereText,
   figureHead,
   groupName,
   hazardName,
   hazardSummary,
   legendOf,
+  recordedNote,
   rowName,
   warnsOfOneCopy,
 } from "../../report/hazard-text.ts";
@@ -31,7 +34,7 @@ import { currentSettings } from "../decision/question.ts";
 import { capitalise, DataSign } from "../shell/data-words.tsx";
 import { Fold } from "../shell/fold.tsx";
 import { figureAddress, planAddress, seedAddress } from "../shell/links.ts";
-import { usePage } from "../shell/page.ts";
+import { usePage, type Page } from "../shell/page.ts";
 import "./hazard-table.css";
 
 /** The length of a column's longest bar, in pixels. */
@@ -82,32 +85,39 @@ export function HazardTable({
         {groups.map((members) => (
           <tbody key={members[0]?.group} data-design={members[0]?.family}>
             {members.map((row, place) => (
-              <tr key={row.topology} data-topology={row.topology} class={row.topology === chosen ? "chosen" : ""}>
-                {place === 0 && (
-                  <th scope="rowgroup" rowSpan={members.length} class="hazards-design design-label">
-                    {groupName(row, language)} {warnsOfOneCopy(table, row) && <OneCopy />}
-                  </th>
-                )}
-                <th scope="row" class="hazards-mode" title={row.topology}>
-                  {rowName(row, language)}
-                  {row.topology === chosen && (
-                    <span role="img" aria-label={page.say("card-is-chosen")}>
-                      {" ★"}
-                    </span>
+              <Fragment key={row.topology}>
+                <tr data-topology={row.topology} class={row.topology === chosen ? "chosen" : ""}>
+                  {place === 0 && (
+                    <th
+                      scope="rowgroup"
+                      rowSpan={members.length + members.filter(({ elsewhere }) => elsewhere !== undefined).length}
+                      class="hazards-design design-label"
+                    >
+                      {groupName(row, language)} {warnsOfOneCopy(table, row) && <OneCopy />}
+                    </th>
                   )}
-                </th>
-                {row.cells.map((cell) => (
-                  <Cell key={cell.hazard} row={row} cell={cell} />
-                ))}
-                <Promised row={row} />
-                {row.figures === undefined ? (
-                  <td colSpan={HAZARD_FIGURES.length} class="hazards-unmeasured">
-                    {page.say("card-is-unmeasured")}
-                  </td>
-                ) : (
-                  HAZARD_FIGURES.map((id) => <Figure key={id} id={id} row={row} rows={rows} />)
-                )}
-              </tr>
+                  <th scope="row" class="hazards-mode" title={row.topology}>
+                    {rowName(row, language)}
+                    {row.topology === chosen && (
+                      <span role="img" aria-label={page.say("card-is-chosen")}>
+                        {" ★"}
+                      </span>
+                    )}
+                  </th>
+                  {row.cells.map((cell) => (
+                    <Cell key={cell.hazard} row={row} cell={cell} />
+                  ))}
+                  <Promised row={row} />
+                  {row.figures === undefined ? (
+                    <td colSpan={HAZARD_FIGURES.length} class="hazards-unmeasured">
+                      {page.say("card-is-unmeasured")}
+                    </td>
+                  ) : (
+                    HAZARD_FIGURES.map((id) => <Figure key={id} id={id} row={row} rows={rows} />)
+                  )}
+                </tr>
+                <Elsewhere row={row} />
+              </Fragment>
             ))}
           </tbody>
         ))}
@@ -127,7 +137,7 @@ export function HazardTable({
           </li>
         )}
       </ul>
-      {recorded && <p class="hazards-recorded">{page.say("hazard-recorded")}</p>}
+      {recorded && <p class="hazards-recorded">{recordedNote(table, language)}</p>}
       <Fold name="hazards" title={page.say("table-explain")}>
         {() => (
           <ul>
@@ -150,12 +160,30 @@ export function HazardTable({
 
 function Promised({ row }: { readonly row: HazardRow }) {
   const page = usePage();
-  const topology = topologies.get(row.topology);
+  const topology = topologies.get(row.topology) ?? row.figures?.topology;
   const { value, below } = (topology && promiseText(topology, "primary", page.language.value)) ?? {};
   return (
     <td class="hazards-promise" title={below} data-title={page.say("table-promised")}>
       {value}
     </td>
+  );
+}
+
+/** A row of safe cells would mislead if the design broke a promise in another scenario. */
+function Elsewhere({ row }: { readonly row: HazardRow }) {
+  const page = usePage();
+  if (row.elsewhere === undefined) return null;
+  const address = addressOf(row.elsewhere, page);
+  const link = address === undefined ? {} : { href: address };
+  return (
+    <tr class="hazards-elsewhere">
+      <td />
+      <td colSpan={row.cells.length} class="hazards-hazard">
+        <a class="hazard-cell" data-state="broken" data-harm={row.elsewhere.harm} {...link}>
+          <DataSign state="broken" /> {elsewhereText(row, page.language.value)}
+        </a>
+      </td>
+    </tr>
   );
 }
 
@@ -168,7 +196,7 @@ function Cell({ row, cell }: { readonly row: HazardRow; readonly cell: HazardCel
   const language = page.language.value;
   const { state, harm, hazard } = cell;
   const runs = cellRuns(cell, language);
-  const address = addressOf(cell, page.build);
+  const address = addressOf(cell, page);
   const shown = { class: "hazard-cell", "data-state": state, "data-harm": harm, title: runs };
   const words = (
     <>
@@ -198,10 +226,10 @@ function Cell({ row, cell }: { readonly row: HazardRow; readonly cell: HazardCel
 }
 
 /** Returns the address of a cell's story. It names the harm, because the run may have others too. */
-function addressOf({ run, harm }: HazardCell, build: string): string | undefined {
+function addressOf({ run, harm }: Pick<HazardCell, "run" | "harm">, { build, savedRuns }: Page): string | undefined {
   if (run === undefined) return undefined;
   if (run.case === null) return seedAddress(run, build, harm);
-  const kept = keptCases().get(run.case);
+  const kept = savedRuns.find((saved) => saved.case?.file === run.case)?.case ?? keptCases().get(run.case);
   return kept && planAddress(kept.plan, run.case, harm);
 }
 

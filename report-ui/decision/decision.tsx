@@ -1,8 +1,9 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import type { OwnDesign } from "../../report/choice/own-designs.ts";
 import { remedyText, sacrificeText } from "../../report/choice/recommendation.ts";
-import { headlineOf, verdictsOf } from "../../report/choice/verdicts.ts";
+import { headlineOf, ownVerdictOf, verdictsOf } from "../../report/choice/verdicts.ts";
 import { nameBeside } from "../../report/designs/names.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { usePage } from "../shell/page.ts";
@@ -19,6 +20,7 @@ export function Decision({
   choice,
   remedy,
   report,
+  own,
 }: {
   readonly systems: Systems;
   /** Those of the chosen system, with its own needs. */
@@ -27,6 +29,7 @@ export function Decision({
   /** The looser needs that help if no design fits. */
   readonly remedy: Remedy | undefined;
   readonly report: SuiteReport | undefined;
+  readonly own: readonly OwnDesign[];
 }) {
   const page = usePage();
   const language = page.language.value;
@@ -49,6 +52,9 @@ export function Decision({
       </div>
       <NeedsForm systems={systems} system={measured.system} />
       <ul class="design-cards">
+        {own.map((each) => (
+          <DesignCard key={each.id} verdict={ownVerdictOf(choice, each, language)} measured={measured} />
+        ))}
         {verdictsOf(choice, language).map((verdict) => (
           <DesignCard key={verdict.family} verdict={verdict} measured={measured} />
         ))}

@@ -4,7 +4,7 @@ import { parseValue, SYSTEM_FIELDS, withValue, type Field } from "../../evaluati
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { comparedBy, SHIPPED } from "../../evaluation/saved/shipped.ts";
 import { STANDARD_NAMES, type StandardSystem } from "../../evaluation/standard-systems.ts";
-import type { System } from "../../evaluation/system.ts";
+import { isSameTrial, type System } from "../../evaluation/system.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Settings } from "../shell/route.ts";
 
@@ -26,8 +26,15 @@ export function systemsOf(report: Pick<SuiteReport, "measurements">): Systems {
     return STANDARD_NAMES.find((name) => JSON.stringify(SHIPPED[name]) === content) ?? "report";
   };
   const { measurements: own } = report;
-  if (own !== undefined && own.batches.length > 0 && nameOf(own) === "report") all.set("report", own);
-  return { all, usual: nameOf(comparedBy(report)) };
+  const compared = comparedBy(report);
+  const usual = nameOf(compared);
+  if (usual !== "report") {
+    if (own !== undefined && own.batches.length > 0 && nameOf(own) === "report") all.set("report", own);
+    return { all, usual };
+  }
+  // A user's design on a standard system joins ours there, and needs no system of its own in the list.
+  const joined = own?.designs && STANDARD_NAMES.find((name) => isSameTrial(SHIPPED[name].system, compared.system));
+  return { all: all.set(joined ?? "report", compared), usual: joined ?? "report" };
 }
 
 /** An unknown name, as in a link to another report, stands for the usual system. */

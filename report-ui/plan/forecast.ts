@@ -33,7 +33,7 @@ function hasTarget(kind: FaultKind, role: PlannedFault["on"]["role"], plan: Plan
   if (role === "operator") return strikes === "network";
   if (role === "client")
     return strikes === "network" || strikes === "clock" || (strikes === "process" && crash !== true);
-  if (role === "disk" && sharedDisk !== undefined) {
+  if ((role === "disk" || role === "shared-disk") && sharedDisk !== undefined) {
     return strikes === "disk" || strikes === "network" || "strikeDiskServer" in definition;
   }
   if (role !== "node" && !topology.roles.some((rule) => rule.role === role)) return false;

@@ -89,8 +89,8 @@ export function RunTools({ opened }: { readonly opened: OpenedRun }) {
         <RecordedNote opened={opened} />
       ) : (
         <>
-      {outcome !== undefined && view !== undefined && <CauseButton view={view} outcome={outcome} />}
-      {outcome?.verdict === "violated" && <Shrink opened={opened} outcome={outcome} />}
+          {outcome !== undefined && view !== undefined && <CauseButton view={view} outcome={outcome} />}
+          {outcome?.verdict === "violated" && <Shrink opened={opened} outcome={outcome} />}
         </>
       )}
     </div>

@@ -21,12 +21,14 @@ const SCREENS: Readonly<
 > = {
   timeline: ({ view, outcome }) => (
     <Timeline view={view}>
-      {(layout) => !isOwnDesign(outcome.plan.topology) && (
-        <>
-          <PlanEditor view={view} layout={layout} outcome={outcome} />
-          <CauseLane view={view} />
-        </>
-      )}
+      {(layout) =>
+        !isOwnDesign(outcome.plan.topology) && (
+          <>
+            <PlanEditor view={view} layout={layout} outcome={outcome} />
+            <CauseLane view={view} />
+          </>
+        )
+      }
     </Timeline>
   ),
   story: StoryScreen,

@@ -11,6 +11,7 @@ import { partsOf } from "../../evaluation/costs.ts";
 import { copiesOf, machinesOf } from "../../evaluation/deployment.ts";
 import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
 import { consistencyOf, type System } from "../../evaluation/system.ts";
+import { isOwnDesign } from "../designs/family.ts";
 import { roundFigure, roundValue } from "../format-figure.ts";
 import type { Language } from "../messages/render.ts";
 import { reasonText, sayIn } from "./reason.ts";
@@ -199,6 +200,7 @@ export function caveatsOf(choice: Choice, system: System, language: Language): s
   // Without a clock, a replica can vouch for its data only by asking the primary, which the measured reads do not make it do.
   const isConfirmed = !guarantees.assumesClocks && !boundsAgeByClock(first.topology, readsFrom);
   return [
+    ...(isOwnDesign(first.topology.id) ? [say("own-promises-trusted", { design: first.topology.id })] : []),
     ...judgements
       .filter(({ is }) => is === "waived")
       .map((each) =>

@@ -8,6 +8,7 @@ import { settingText } from "../designs/figure-text.ts";
 import { roundValue } from "../format-figure.ts";
 import { designName, modeName, shortName } from "../designs/names.ts";
 import type { Language } from "../messages/render.ts";
+import type { OwnDesign } from "./own-designs.ts";
 import { reasonText, sayIn } from "./reason.ts";
 import { dependenceOf } from "./recommendation.ts";
 
@@ -18,39 +19,56 @@ export type Replicated = (typeof REPLICATED)[number];
 
 /** How a design stands, judged by its mode that suits the needs best. */
 export interface DesignVerdict {
-  readonly family: Replicated;
-  /** "unsure": it misses no need for certain, but may. */
-  readonly standing: "chosen" | "fits" | "unsure" | "misses" | "unmeasured";
+  readonly family: Replicated | "other";
+  /** The name of a design of ours, or the file of the user's. */
+  readonly name: string;
+  /** "unsure": it misses no need for certain, but may. The last two are for a user's design, which is then left out. */
+  readonly standing: "chosen" | "fits" | "unsure" | "misses" | "unmeasured" | "broken" | "untested";
   readonly best: Candidate | undefined;
   readonly sentence: string;
 }
 
 export function verdictsOf(choice: Choice, language: Language): DesignVerdict[] {
+  return REPLICATED.map((family) =>
+    verdictOf(choice, { family, name: designName(family, language), best: bestMode(choice, family) }, language),
+  );
+}
+
+/** Says how a user's design stands. */
+export function ownVerdictOf(choice: Choice, { id, is }: OwnDesign, language: Language): DesignVerdict {
+  const best = [...choice.fitting, ...choice.others].find(({ topology }) => topology.id === id);
+  const design = { family: "other", name: id, best } as const;
+  if (is !== "broken" && is !== "untested") return verdictOf(choice, design, language);
+  return { ...design, standing: is, sentence: sayIn(language)(`card-${is}`) };
+}
+
+function verdictOf(
+  choice: Choice,
+  design: Pick<DesignVerdict, "family" | "name" | "best">,
+  language: Language,
+): DesignVerdict {
   const say = sayIn(language);
   const [chosen] = choice.fitting;
-  return REPLICATED.map((family): DesignVerdict => {
-    const best = bestMode(choice, family);
-    const verdict = (standing: DesignVerdict["standing"], ...sentences: string[]): DesignVerdict => ({
-      family,
-      standing,
-      best,
-      sentence: sentences.join(language === "zh-CN" ? "" : " "),
-    });
-    if (best === undefined) return verdict("unmeasured", say("card-no-figures"));
-    const [missed] = missedBy(best);
-    const mode = modeName(best.topology.id, language) ?? best.topology.id;
-    if (missed !== undefined) {
-      return verdict("misses", say(`card-misses-${family}`, { mode, reason: reasonText(missed, language) }));
-    }
-    const idea = say(`card-idea-${family}`, { mode });
-    if (chosen === undefined || best === chosen) {
-      return verdict("chosen", idea, say("card-achieves"));
-    }
-    const [unsure] = doubtsOf(best);
-    return unsure === undefined
-      ? verdict("fits", idea, ...differences(best, chosen, language))
-      : verdict("unsure", say("card-may-miss", { reason: reasonText(unsure, language) }));
+  const { family, best } = design;
+  const verdict = (standing: DesignVerdict["standing"], ...sentences: string[]): DesignVerdict => ({
+    ...design,
+    standing,
+    sentence: sentences.join(language === "zh-CN" ? "" : " "),
   });
+  if (best === undefined) return verdict("unmeasured", say("card-no-figures"));
+  const [missed] = missedBy(best);
+  const mode = modeName(best.topology.id, language) ?? best.topology.id;
+  if (missed !== undefined) {
+    return verdict("misses", say(`card-misses-${family}`, { mode, reason: reasonText(missed, language) }));
+  }
+  const idea = say(`card-idea-${family}`, { mode });
+  if (chosen === undefined || best === chosen) {
+    return verdict("chosen", idea, say("card-achieves"));
+  }
+  const [unsure] = doubtsOf(best);
+  return unsure === undefined
+    ? verdict("fits", idea, ...differences(best, chosen, language))
+    : verdict("unsure", say("card-may-miss", { reason: reasonText(unsure, language) }));
 }
 
 /** Names the recommended design and its mode, and says what a failure costs with it. */

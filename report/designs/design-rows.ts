@@ -9,6 +9,7 @@ import {
 } from "../../evaluation/figures/definitions.ts";
 import { compareFigures, figureOf, MIN_SEEDS, type Figure } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { outlinedDesign } from "../../evaluation/saved/outline.ts";
 import { FAILURE_KINDS, type FailureKind } from "../../evaluation/system.ts";
 import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
 import type { Topology } from "../../topologies/topology.ts";
@@ -50,7 +51,8 @@ export function designRows(measurements: Measurements, ids = FIGURE_IDS): Design
   const measured = new Set(measurements.batches.map(({ design }) => design));
   const designs = new Set([...[...topologies.keys()].filter((design) => measured.has(design)), ...measured]);
   return [...designs].flatMap((design) => {
-    const topology = known(design);
+    const outline = measurements.designs?.find(({ id }) => id === design);
+    const topology = outline === undefined ? known(design) : outlinedDesign(outline);
     return topology === undefined ? [] : [rowOf(topology, measurements, ids)];
   });
 }

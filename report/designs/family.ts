@@ -15,6 +15,8 @@ export function isOwnDesign(topology: string): boolean {
 }
 
 /** Returns the user's designs that a report has run. */
-export function ownDesignsOf(report: { readonly entries: readonly { readonly topology: string }[] } | undefined): string[] {
+export function ownDesignsOf(
+  report: { readonly entries: readonly { readonly topology: string }[] } | undefined,
+): string[] {
   return [...new Set(report?.entries.map(({ topology }) => topology))].filter(isOwnDesign);
 }

@@ -6,6 +6,7 @@ import { seedsOf, type Measurements } from "../../evaluation/saved/measurements.
 import { FAILURE_KINDS } from "../../evaluation/system.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import { isOwnDesign } from "./family.ts";
 
 /** The runs of one experiment, each with what it contributes to a figure. */
 export interface ExperimentRuns {
@@ -25,14 +26,15 @@ export function runsBehind(id: FigureId, topology: Topology, measurements: Measu
 }
 
 /**
- * Returns the plan of a run if a browser can show it. Runs under load have too many events, and this build cannot repeat the
- * runs of measurements of version 1.
+ * Returns the plan of a run if a browser can show it. Runs under load have too many events, a page has no code of
+ * a user's design, and this build cannot repeat the runs of measurements of version 1.
  */
 export function playablePlan(
   topology: Topology,
   { experiment, seed }: { readonly experiment: ExperimentId; readonly seed: number },
   { system, size }: Measurements,
 ): Plan | undefined {
-  if (size === "burst" || !FAILURE_KINDS.some((kind) => kind === experiment)) return undefined;
+  if (size === "burst" || isOwnDesign(topology.id) || !FAILURE_KINDS.some((kind) => kind === experiment))
+    return undefined;
   return EXPERIMENTS[experiment].plan({ system, topology, size, seed });
 }

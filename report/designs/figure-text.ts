@@ -46,10 +46,17 @@ export function figureText(figure: Figure, language: Language): FigureText {
   return { value, below: interval === undefined ? `(${range})` : range };
 }
 
-/** Names the timeout or the lag that causes a figure; undefined if there is none, or if the figure is itself an assumed time. */
-export function settingText({ setting, assumes }: Figure, language: Language): string | undefined {
+const SETTING_TEXTS: Readonly<Record<string, string>> = {
+  "replication.lag": "setting-lag",
+  "loss-bounded": "measured-promised-loss",
+};
+
+/** Names the timeout, the lag or the promise that causes a figure; undefined if there is none, or if the figure is itself an assumed time. */
+export function settingText({ setting, assumes, runs, value }: Figure, language: Language): string | undefined {
+  const isOpenLoss = setting === undefined && runs !== undefined && value > 0 && value < Infinity;
+  if (isOpenLoss) return render({ id: "measured-loss-or-more", params: {} }, language);
   if (setting === undefined || assumes !== undefined) return undefined;
-  const id = setting.path === "replication.lag" ? "setting-lag" : "setting-timeout";
+  const id = SETTING_TEXTS[setting.path] ?? "setting-timeout";
   return render({ id, params: { value: roundValue(setting.value, "ns", language) } }, language);
 }
 

@@ -3,25 +3,47 @@ import { loadReductionOf } from "../../evaluation/performance.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { scaleOf } from "../../evaluation/scale.ts";
 import type { System } from "../../evaluation/system.ts";
-import { MAX_SIMULATED_MACHINES } from "../../evaluation/deployment.ts";
+import { machinesOf, MAX_SIMULATED_MACHINES } from "../../evaluation/deployment.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { sayIn } from "../choice/reason.ts";
 import type { MessageId } from "../messages/english.ts";
 import { render, type Language } from "../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
+import { isOwnDesign } from "./family.ts";
 import { roundValue } from "../format-figure.ts";
 
 /** Marks the best design of a column, and those that cannot be told apart from it. */
 export const BEST = "*";
 
-/** Describes a system in one line. */
-export function systemText({ machines, roundTrip, load }: System, language: Language): string {
+/** Describes a system in one line. A user's design places its own machines, so it says if one of `designs` has another number. */
+export function systemText(
+  system: System,
+  language: Language,
+  designs: readonly (Topology | undefined)[] = [],
+): string {
+  const say = sayIn(language);
+  const { machines, roundTrip, load } = system;
+  const own = designs.flatMap((design) =>
+    design !== undefined && isOwnDesign(design.id) ? [{ design: design.id, count: machinesOf(design, system) }] : [],
+  );
+  const [shared, ...others] = new Set(own.map(({ count }) => count));
+  const count = shared !== undefined && others.length === 0 && own.length === designs.length ? shared : machines.count;
   const params = {
-    machines: machines.count,
+    machines: count,
     zones: machines.zones,
     apart: roundValue(roundTrip["node-node"], "ns"),
     rate: load.rate,
     reads: Math.round(load.reads * 100),
   };
-  return render({ id: machines.zones === 1 ? "system-one-zone" : "system-zones", params }, language);
+  return [
+    say(machines.zones === 1 ? "system-one-zone" : "system-zones", params),
+    ...[...new Set(own.map((each) => each.count))]
+      .filter((other) => other !== count)
+      .map((other) => {
+        const names = own.flatMap((each) => (each.count === other ? [each.design] : []));
+        return say("designs-own-machines", { designs: names.join(say("list-comma")), count: other });
+      }),
+  ].join(say("list-semicolon"));
 }
 
 /** Says how to read a table of designs, and what its figures rest on. */

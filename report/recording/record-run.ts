@@ -112,7 +112,8 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCr
       onProgress(last, "judging");
     },
   };
-  if (!recorded) return { report: await runPlan(plan, watched), recording: undefined, tell: () => Promise.resolve(undefined) };
+  if (!recorded)
+    return { report: await runPlan(plan, watched), recording: undefined, tell: () => Promise.resolve(undefined) };
   const clients = clientsOf(plan);
   const trace = new InsidesRecorder([...nodes, ...disks, ...clients]);
   const recorder = new StateRecorder(trace.records, nodes);
@@ -136,7 +137,9 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCr
   };
   const tell: Teller = (topic) => {
     const finding = chosenFinding(plan, report, topic);
-    return storyOfRun({ topology, plan, report, trace, thrownAt: placeOfCrash?.(crashes, finding) }, finding, { drain });
+    return storyOfRun({ topology, plan, report, trace, thrownAt: placeOfCrash?.(crashes, finding) }, finding, {
+      drain,
+    });
   };
   return { report, recording, tell };
 }

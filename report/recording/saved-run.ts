@@ -50,5 +50,7 @@ export function parseSavedRun(text: string): SavedRun {
 export function outcomeAbout({ outcome, stories }: SavedRun, topic: string | undefined): RunOutcome {
   const told = stories.find(([name]) => name === topic);
   const { recording } = outcome;
-  return told === undefined || recording === undefined ? outcome : { ...outcome, recording: { ...recording, story: told[1] } };
+  return told === undefined || recording === undefined
+    ? outcome
+    : { ...outcome, recording: { ...recording, story: told[1] } };
 }

@@ -37,6 +37,8 @@ export interface Population {
   readonly clients: readonly string[];
   /** The machines of the operators who are carrying out a step of the plan, the earliest first. Default none. */
   readonly operators?: ReadonlySet<string>;
+  /** The server of the shared disk. Default none. */
+  readonly sharedDisk?: string | undefined;
   readonly roles: readonly RoleRule[];
   /** The state of the nodes that are up. */
   readonly states: () => ReadonlyMap<string, NodeState>;
@@ -94,7 +96,9 @@ function strikesClients({ strikes, crash }: FaultDefinition): boolean {
 }
 
 /** Returns all hosts that a subject can refer to during a run; none if the topology does not have the role. */
-export function possibleHosts({ role }: FaultSubject, { nodes, clients, roles }: Population): readonly string[] {
+export function possibleHosts({ role }: FaultSubject, population: Population): readonly string[] {
+  const { nodes, clients, roles } = population;
+  if (role === "shared-disk") return holders(role, population);
   if (role === "node") return nodes;
   if (role === "client") return clients;
   const rule = roles.find((each) => each.role === role);
@@ -127,6 +131,7 @@ function holders(role: FaultSubject["role"], population: Population): readonly s
   if (role === "node") return population.nodes;
   if (role === "client") return population.clients;
   if (role === "operator") return [...(population.operators ?? [])];
+  if (role === "shared-disk") return population.sharedDisk === undefined ? [] : [population.sharedDisk];
   const rule = population.roles.find((each) => each.role === role);
   if (rule === undefined) return [];
   const found = rule.holders(population.states());

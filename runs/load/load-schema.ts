@@ -20,6 +20,7 @@ export const loadSchema = v.strictObject({
   reads: v.exactOptional(v.pipe(v.number(), v.minValue(0), v.maxValue(1))),
   bytes: v.exactOptional(between(0, 65_536)),
   keys: v.exactOptional(between(1, 10_000_000)),
+  idle: v.exactOptional(natural),
   warmUp: v.exactOptional(between(0, 10 * MINUTE)),
   opening: v.exactOptional(between(0, 10 * MINUTE)),
   duration: v.exactOptional(between(MILLISECOND, 60 * MINUTE)),

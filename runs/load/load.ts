@@ -20,6 +20,11 @@ export interface Load {
   readonly bytes?: number;
   /** The number of keys, each of which has a value when the run begins. Default 100,000. */
   readonly keys?: number;
+  /**
+   * How long the cluster is left alone once the keys have their values, so that it can do what it does seldom, such as a
+   * backup. A cluster that is never quiet gets less. Default 0.
+   */
+  readonly idle?: Duration;
   /** The time before measuring begins. Default 1 s. */
   readonly warmUp?: Duration;
   /**
@@ -73,7 +78,7 @@ export interface RateChange {
 /** A load with its defaults filled in. */
 export type FullLoad = Required<Omit<Load, WithoutDefault>> & Pick<Load, WithoutDefault>;
 
-type WithoutDefault = "readAge" | "storageNetwork" | "zones" | "inFlight" | "recovery";
+type WithoutDefault = "idle" | "readAge" | "storageNetwork" | "zones" | "inFlight" | "recovery";
 
 /** Fills in the defaults of a load. */
 export function fullLoad(load: Load): FullLoad {

@@ -23,6 +23,10 @@ const LIMIT: Duration = 10 * MINUTE;
 /** Replicas of a design that cannot be asked for their content get this time to receive the last changes. */
 const CATCH_UP_TIME: Duration = 2 * SECOND;
 
+/** The idle time of a load ends after this many events, because hours of heartbeats would take minutes to simulate. */
+const MAX_IDLE_EVENTS = 100_000;
+const IDLE_STEP: Duration = 10 * SECOND;
+
 /** Databases are kept up to this size of their values on all nodes together. The last one used is always kept. */
 const MAX_KEPT_BYTES = 128 << 20;
 
@@ -56,7 +60,7 @@ export class PreparedDatabases {
   ): Promise<PreparedDisks | undefined> {
     if (plan.load === undefined) return undefined;
     const load = fullLoad(plan.load);
-    const key = JSON.stringify([plan.cluster, plan.mount, load.keys, load.bytes]);
+    const key = JSON.stringify([plan.cluster, plan.mount, load.keys, load.bytes, load.idle]);
     const found = this.kept.find((each) => each.topology === topology && each.key === key) ?? {
       topology,
       key,
@@ -105,23 +109,29 @@ async function prepare(
   const hardware = { disks: { local: "nvme", shared: "nvme" }, mount: plan.mount } as const;
   const cluster = new Cluster(simulation, simulation.network, topology, plan.cluster, hardware);
   const machines = [...cluster.machines.values()];
-  const progress = { written: 0, refusal: "the cluster was not ready" };
+  const progress = { written: 0, isSettled: false, refusal: "the cluster was not ready" };
   const loader = simulation.host("loader", async (host) => {
     while (!cluster.ready) await host.clock.sleep(PAUSE);
     await fill(host, topology, plan, load, progress);
     await settle(host, topology, plan, machines.length);
+    progress.isSettled = true;
+    const last = simulation.kernel.event + MAX_IDLE_EVENTS;
+    for (let left = load.idle ?? 0; left > 0 && simulation.kernel.event < last; left -= IDLE_STEP) {
+      await host.clock.sleep(IDLE_STEP);
+    }
     for (const machine of machines) machine.requestStop();
   });
   const { end, failure, crashes } = await simulation.run({
     drain,
     until: () => {
       onEvent?.(simulation.kernel.event);
+      if (!progress.isSettled && simulation.kernel.now > LIMIT) return true;
       return loader.mainFinished && machines.every(({ mainFinished }) => mainFinished);
     },
-    deadline: LIMIT,
+    deadline: LIMIT + (load.idle ?? 0),
   });
   const [crash] = crashes;
-  if (end === "done" && crash === undefined) {
+  if (end === "done" && progress.isSettled && crash === undefined) {
     return new Map([...cluster.disks].map(([name, { volume }]) => [name, saveFiles(volume)]));
   }
   const reason = crash === undefined ? (failure?.message ?? progress.refusal) : `${crash.host}: ${String(crash.error)}`;
@@ -139,16 +149,17 @@ async function fill(
   progress: { written: number; refusal: string },
 ): Promise<void> {
   const client = topology.connect(host, plan.cluster);
-  const together = Math.max(1, Math.min(MAX_PAIRS, Math.floor(REQUEST_BYTES / (bytes + ENTRY_OVERHEAD))));
+  const writesMany = topology.operations?.includes("write-many") ?? true;
+  const fitting = Math.min(MAX_PAIRS, Math.floor(REQUEST_BYTES / (bytes + ENTRY_OVERHEAD)));
+  const together = writesMany ? Math.max(1, fitting) : 1;
   while (progress.written < keys) {
     const count = Math.min(together, keys - progress.written);
-    const operation: ClientOperation = {
-      op: "write-many",
-      pairs: Array.from({ length: count }, (_, index) => {
-        const key = keyNamed(progress.written + index);
-        return [key, paddedValue({ value: preparedLabel(key), bytes })] as const;
-      }),
-    };
+    const pairs = Array.from({ length: count }, (_, index) => {
+      const key = keyNamed(progress.written + index);
+      return [key, paddedValue({ value: preparedLabel(key), bytes })] as const;
+    });
+    const [key, value] = pairs[0] as (typeof pairs)[number];
+    const operation: ClientOperation = writesMany ? { op: "write-many", pairs } : { op: "write", key, value };
     try {
       await client.execute(operation, { role: "primary", choice: 0 });
       progress.written += count;

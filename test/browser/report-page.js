@@ -2,7 +2,7 @@
  * Opens the report that `faultline start` writes in a browser without a network, and uses it like a reader. Visits every
  * screen in both languages, replays a violating seed and compares its fingerprint with Node's, opens copied links, steps
  * back in time and takes the lessons. Then completes the tasks for which readers come within a number of clicks. Also opens
- * malicious files, the report of a user's own scenario, and a report made by a different build.
+ * malicious files, the reports of a user's own scenario and design, and a report made by a different build.
  *
  * The argument FOLDER names the output of an earlier `faultline start` of this build, which saves the time for its runs.
  */
@@ -19,6 +19,7 @@ import { launchChromium } from "./chromium.js";
 import { readHazardTable } from "./hazard-table.js";
 import { inEachLanguage } from "./languages.js";
 import { takeLessons } from "./lessons.js";
+import { readOwnDesign } from "./own-design.js";
 import { usePlayground } from "./playground.js";
 import { doReaderTasks } from "./reader-tasks.js";
 
@@ -538,6 +539,7 @@ try {
       });
       await winChallenges({ check, checkAccess, say: textOf, open: () => openPage(context), address });
       await readStory(context, address, report.build);
+      await readOwnDesign({ check, checkAccess, open: () => openPage(context) }, join(folder, "own-design"));
     }),
     asReader(async (context, browser) => {
       await followCode(context, address, report.build);

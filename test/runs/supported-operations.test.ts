@@ -54,8 +54,10 @@ describe("a design that declares its operations", () => {
     expect(missingOperations(mixed, design)).toEqual([]);
   });
 
-  test("cannot take a measuring load unless its database can be filled", () => {
-    expect(missingOperations(planOf([], { load: { rate: 10 } }), REGISTER)).toEqual(["write-many"]);
+  test("takes a measuring load if it can read and write", () => {
+    const plan = planOf([], { load: { rate: 10 } });
+    expect(missingOperations(plan, { operations: ["read", "write"] })).toEqual([]);
+    expect(missingOperations(plan, { operations: ["increment", "read-counter"] })).toEqual(["read", "write"]);
   });
 
   test.each<WorkloadKind>(["counter", "set", "bank", "list-append"])(

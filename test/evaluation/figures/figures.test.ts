@@ -93,7 +93,8 @@ describe("failures", () => {
       )?.setting?.path;
     expect(settingOf("writes-back", {})).toBe("repair.person");
     expect(settingOf("rto-link", { assumed: 1 })).toBe("repair.link");
-    expect(settingOf("lost-time", {})).toBe("replication.lag");
+    expect(settingOf("lost-time", { lostTime: SECOND / 20 })).toBe("replication.lag");
+    expect(settingOf("lost-time", {})).toBeUndefined();
     expect(settingOf("lost-time", { lost: 0, lostTime: 0 })).toBeUndefined();
     expect(figureOf("writes-back", raftReadIndex, measured({ [raftReadIndex.id]: {} }))?.setting).toEqual({
       path: "timeouts.detection",

@@ -1,0 +1,65 @@
+import { relative, resolve, sep } from "node:path";
+import { EXPERIMENTS } from "../../evaluation/experiments.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { withShipped } from "../../evaluation/saved/shipped.ts";
+import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
+import { missingOperations } from "../../runs/supported-operations.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { findTopology } from "../files/find-topology.ts";
+import { loadTopology } from "../files/load-topology.ts";
+import type { CommandContext } from "../terminal/command.ts";
+import { measureInto, type MeasuringRequest } from "./measure-designs.ts";
+import { measureForChoice } from "./measure-for-choice.ts";
+import { findMeasurements, openMeasurements } from "./saved-measurements.ts";
+
+/**
+ * Loads the designs that a command names, each once. A file gets one name however its path is spelt, because its measurements
+ * are saved under that name.
+ *
+ * @throws UsageError
+ */
+export async function loadDesigns(words: readonly string[]): Promise<Topology[]> {
+  const names = [...new Set(words.map(nameOfDesign))];
+  for (const name of names) await loadTopology(name);
+  return names.map(findTopology);
+}
+
+export function nameOfDesign(word: string): string {
+  if (!isOwnDesign(word)) return word;
+  const path = relative(process.cwd(), resolve(word)).replaceAll(sep, "/");
+  return path.startsWith("../") ? word : `./${path}`.replace(/^\.\/(?=[A-Z]:)/i, "");
+}
+
+/**
+ * Measures what is missing of the user's designs, on the system of the figures that they are to stand beside.
+ *
+ * @param path of the saved measurements, which are continued
+ * @param extent "choice" leaves out the runs that cannot change which design is chosen
+ * @returns the saved measurements, without those that the product contains
+ */
+export async function measureOwn(
+  path: string,
+  request: Pick<MeasuringRequest, "designs" | "workers">,
+  extent: "choice" | "all",
+  context: CommandContext,
+): Promise<Measurements> {
+  const { err } = context;
+  const beside = withShipped(findMeasurements(path));
+  const { system } = beside;
+  const size = beside.size === "full" ? "full" : "quick";
+  const designs = request.designs.filter((topology) => {
+    const missing = missingOperations(EXPERIMENTS.rest.plan({ system, topology, size, seed: 1 }), topology);
+    if (missing.length > 0)
+      err.write(`${err.say("own-cannot-measure", { design: topology.id, operations: err.list(missing) })}\n`);
+    return missing.length === 0;
+  });
+  let saved = openMeasurements(path, system, size, err);
+  const measure = async (only: MeasuringRequest["only"], seeds: number | undefined): Promise<Measurements> => {
+    saved = { ...(await measureInto(path, saved, { ...request, designs, only, seeds }, context)), size };
+    return withShipped(saved);
+  };
+  if (extent === "all") await measure(undefined, undefined);
+  else await measureForChoice([...MAIN_DESIGNS, ...designs], system, [], measure);
+  return saved;
+}

@@ -1,0 +1,56 @@
+/** What figures and the choice need to know about a user's design, as plain data. With it, they need none of its code. */
+
+import * as v from "valibot";
+import { natural } from "../../runs/basic-schemas.ts";
+import { completeTopology } from "../../topologies/design.ts";
+import { FAULT_KINDS } from "../../topologies/fault-model.ts";
+import type { ModePromise } from "../../topologies/promises.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { clusterOf, placementOf } from "../deployment.ts";
+import type { System } from "../system.ts";
+
+export const outlineSchema = v.object({
+  id: v.string(),
+  summary: v.string(),
+  promises: v.array(v.custom<ModePromise>((given) => v.is(v.object({ property: v.string() }), given))),
+  tolerates: v.array(v.tuple([v.picklist(FAULT_KINDS), v.union([v.picklist(["any", "minority"]), v.number()])])),
+  needsOperator: v.boolean(),
+  /** The machines, and the copies of each shard, on the system that the design was measured on. */
+  nodes: v.array(v.object({ name: v.string(), mounts: v.array(v.picklist(["local", "shared"])) })),
+  sharedDisk: v.nullable(v.string()),
+  copies: v.nullable(natural),
+});
+
+export type Outline = v.InferOutput<typeof outlineSchema>;
+
+export function outlineOf(topology: Topology, system: System): Outline {
+  const { nodes, sharedDisk } = placementOf(topology, system);
+  return {
+    id: topology.id,
+    summary: topology.summary,
+    promises: [...topology.promises],
+    tolerates: [...topology.faultModel.within],
+    needsOperator: topology.onCall !== undefined,
+    nodes: nodes.map(({ name, mounts }) => ({ name, mounts: [...mounts] })),
+    sharedDisk: sharedDisk ?? null,
+    copies: topology.copies?.(clusterOf(topology, system)) ?? null,
+  };
+}
+
+/** Returns a topology that answers all questions about the design on its system, but cannot run. */
+export function outlinedDesign(outline: Outline): Topology {
+  const { id, summary, promises, nodes, sharedDisk, copies } = outline;
+  const refuse = (): never => {
+    throw new TypeError(`the code of ${id} is not loaded`);
+  };
+  return completeTopology({
+    id,
+    summary,
+    promises,
+    faultModel: { within: new Map(outline.tolerates) },
+    place: () => ({ nodes, sharedDisk: sharedDisk ?? undefined }),
+    startNode: refuse,
+    ...(outline.needsOperator ? { onCall: refuse } : {}),
+    ...(copies === null ? {} : { copies: () => copies }),
+  });
+}

@@ -1,0 +1,38 @@
+/** Decides which of a report's own designs take part in the choice beside ours. */
+
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { outlinedDesign } from "../../evaluation/saved/outline.ts";
+import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
+import { chooseDesign } from "../../evaluation/choice/choose.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { ownDesignsOf } from "../designs/family.ts";
+import type { SuiteReport } from "../suite-report.ts";
+
+type Report = Pick<SuiteReport, "entries">;
+
+/** A user's design. The choice rests on promises, so it leaves out one whose runs refute them or say nothing about them. */
+export type OwnDesign =
+  | { readonly id: string; readonly is: "broken" | "untested" | "unmeasured" }
+  | { readonly id: string; readonly is: "considered"; readonly topology: Topology };
+
+export function ownDesignsIn(report: Report | undefined, measurements: Measurements): OwnDesign[] {
+  return ownDesignsOf(report).map((id): OwnDesign => {
+    const entries = report?.entries.filter(({ topology }) => topology === id) ?? [];
+    if (entries.some(({ counts }) => counts.verdicts.violated > 0)) return { id, is: "broken" };
+    const isTested = entries.some(({ data }) => data?.state === "safe" || data?.state === "allowed");
+    const isSound = entries.every(
+      ({ counts, nondeterministic }) => counts.verdicts.failed + nondeterministic.length === 0,
+    );
+    if (!isTested || !isSound) return { id, is: "untested" };
+    const outline = measurements.designs?.find((each) => each.id === id);
+    const topology = outline && outlinedDesign(outline);
+    return topology === undefined || chooseDesign([topology], measurements).unmeasured.length > 0
+      ? { id, is: "unmeasured" }
+      : { id, is: "considered", topology };
+  });
+}
+
+/** Returns the designs to choose from. Ours come first, so that they win a tie: far more runs have tested them. */
+export function designsToChooseFrom(own: readonly OwnDesign[]): Topology[] {
+  return [...MAIN_DESIGNS, ...own.flatMap((design) => (design.is === "considered" ? [design.topology] : []))];
+}

@@ -1,0 +1,74 @@
+/** Makes the report of a user's design with a planted bug, deletes the design, and reads the report like a colleague would. */
+import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { run } from "../support/run.js";
+import { inEachLanguage } from "./languages.js";
+
+const root = join(import.meta.dirname, "../..");
+const MARKUP = "<img src=x onerror=alert(1)></template><script>alert(2)</script>";
+const DESIGN = `import { quorumDesign } from "./quorum.mjs";
+export default quorumDesign({ writeQuorum: 1, note: ${JSON.stringify(MARKUP)} });`;
+
+/**
+ * @param {Omit<import("./hazard-table.js").Tools, "address">} tools
+ * @param {string} folder an empty one
+ */
+export async function readOwnDesign({ check, checkAccess, open }, folder) {
+  const [project, file] = [join(folder, "project"), join(folder, "sent.html")];
+  mkdirSync(project, { recursive: true });
+  copyFileSync(join(root, "test/cli/fixtures/quorum-design.mjs"), join(project, "quorum.mjs"));
+  writeFileSync(join(project, "mine.mjs"), DESIGN);
+  const command = [process.execPath, join(root, "cli/faultline.js"), "start", "./mine.mjs", "--seeds", "5"];
+  const { status, stdout } = await run([...command, "--workers", "1"], project);
+  check("start finds the bug of a user's design", status === 1, stdout);
+  copyFileSync(join(project, "out/report.html"), file);
+  rmSync(project, { recursive: true });
+
+  const { page, problems } = await open();
+  page.on("dialog", () => check("the design's text is never executed", false));
+  await page.goto(pathToFileURL(file).href);
+  const row = page.locator('tr[data-topology="./mine.mjs"]');
+  await row.waitFor();
+  check("the design's row has its figures", (await row.locator(".hazards-figure a").count()) === 3);
+  check("its card says that it is not considered", await page.isVisible('.card-broken[data-design="other"]'));
+  await checkAccess(page, "the table with a user's design");
+
+  const links = await page
+    .locator('tbody[data-design="other"] a.hazard-cell')
+    .evaluateAll((all) => all.map((cell) => cell.getAttribute("href")));
+  check("the four cells and the failure in another scenario are links", links.length === 5, links);
+  for (const link of links) {
+    const cell = page.locator(`a.hazard-cell[href="${link}"]`);
+    const state = await cell.getAttribute("data-state");
+    await cell.click();
+    await page.waitForSelector(".story");
+    const isBroken = (await page.locator(".story").getAttribute("data-state")) === "broken";
+    check(`a cell "${state}" of the design opens its recorded run`, isBroken === (state === "broken"), link);
+    await page.click('.page-nav a[href^="#comparison"]');
+  }
+
+  await page.click('[data-design="other"] .card-watch');
+  await page.locator(".story .mark.wrong").first().waitFor();
+  await inEachLanguage(page, async (language) => {
+    const steps = await page.locator(".story-steps li").count();
+    check(`${language}: the failure has steps and a reason`, steps >= 2 && (await page.isVisible(".story-why")), steps);
+  });
+  await checkAccess(page, "the recorded story");
+  await page.locator(".run-tabs a").nth(1).click();
+  await page.waitForSelector(".timeline canvas");
+  const note = (await page.textContent(".run-recorded")) ?? "";
+  check("the timeline says what needs the code", note.includes("--topology ./mine.mjs"), note);
+  await page.locator(".run-tabs a").nth(2).click();
+  await page.locator(".events input").first().fill("onerror");
+  await page.getByText(MARKUP).first().waitFor();
+  check("the design's text stays text", (await page.locator("main img, main script").count()) === 0);
+
+  await page.goto(`${pathToFileURL(file).href}#m1/0/hazard-crash/.%2Fmine.mjs/999/story`);
+  await page.waitForSelector(".run-not-recorded");
+  check("a run without a recording leads to those with one", (await page.locator(".run-not-recorded a").count()) >= 4);
+  await page.click('.page-nav a[href^="#playground"]');
+  await page.locator('.playground header [role="note"]', { hasText: "./mine.mjs" }).waitFor();
+  check("the report of a user's design caused no errors or requests", problems.length === 0, problems);
+  await page.close();
+}
