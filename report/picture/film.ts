@@ -58,9 +58,12 @@ export class Film {
   private endsIdle = false;
   private still: { readonly moment: number; readonly scene: Scene } | undefined;
 
+  private readonly hasUnrelatedLogs: boolean;
+
   constructor(run: RecordedRun, { machines, keys = [] }: Focus = {}) {
     this.index = indexOf(run);
     this.keys = keys;
+    this.hasUnrelatedLogs = run.hasUnrelatedLogs ?? false;
     this.machines = machines;
     this.flights = new Flights({
       isInFocus: (host, moment) => {
@@ -143,7 +146,7 @@ export class Film {
     const started = machines.nodes.filter((host) => index.power.has(host));
     const filesOf = memoized((host: string) => index.files.get(host)?.at(moment, 0) ?? []);
     const lastChange = Math.max(this.cuts.since(moment), ...started.map((host) => index.power.of(host).since(moment)));
-    const view = { index, moment, keys, nodes: this.nodes, lastChange };
+    const view = { index, moment, keys, nodes: this.nodes, lastChange, hasUnrelatedLogs: this.hasUnrelatedLogs };
     const groupOf = memoized((group: number | undefined) => {
       const stores = this.stores.filter((store) => store.group === group);
       return new GroupMoment(stores, view);

@@ -16,6 +16,7 @@ export interface GroupView {
   readonly nodes: readonly string[];
   /** The last moment at which a link was cut or repaired, or a node started or stopped. */
   readonly lastChange: number;
+  readonly hasUnrelatedLogs: boolean;
 }
 
 /** The members of one group at one moment: what the picture of one says about the others. */
@@ -47,7 +48,9 @@ export class GroupMoment {
       lostPower: fall >= log.since && index.power.get(store.host)?.at(fall) === "off",
       isAcknowledged: (pair: Pair, at: number, term: number | undefined) => this.isAcknowledged(pair, at, term),
     };
-    return this.columns.map((column) => cellAt(log, column, context));
+    // Among unrelated logs, a shorter one lacks nothing.
+    const columns = this.view.hasUnrelatedLogs && !store.replicatesAt(moment) ? columnsOf([log], keys) : this.columns;
+    return columns.map((column) => cellAt(log, column, context));
   }
 
   votesOf(store: StoreFilm): Pick<StoreScene, "vote" | "ballots"> {

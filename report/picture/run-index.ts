@@ -15,6 +15,8 @@ export interface RecordedRun {
   readonly machines: Machines;
   readonly states: readonly StateChange[];
   readonly insides: Insides;
+  /** Whether the same place in the engines' logs may hold another write on each node. Default false. */
+  readonly hasUnrelatedLogs?: boolean;
 }
 
 const POWER: ReadonlyMap<string, Power> = new Map([

@@ -10,6 +10,7 @@ import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import type { NodeCrash } from "../../sim/machine.ts";
 import { gapMessage } from "../describe-tested.ts";
+import { isOwnDesign } from "../designs/family.ts";
 import { isMessageId } from "../messages/english.ts";
 import { InsidesRecorder } from "../picture/insides-recorder.ts";
 import type { Story } from "../story/story.ts";
@@ -130,6 +131,7 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCr
     causes: causalGraph((trace.records.at(-1)?.event ?? 0) + 1, (event) => trace.causesOf(event)),
     machines: { nodes, disks, clients },
     insides: trace.insides,
+    hasUnrelatedLogs: isOwnDesign(plan.topology),
     states: recorder.states,
     operations: report.operations,
     summary: summarise(report.operations, trace.records),

@@ -66,6 +66,8 @@ export interface Recording {
   readonly states: readonly StateChange[];
   /** What the picture shows of memory, logs, tables and the network. */
   readonly insides: Insides;
+  /** Whether each node may apply writes in an order of its own, as those of a user's design may. */
+  readonly hasUnrelatedLogs?: boolean;
   /** The operations of clients and of the verifier, ordered by invocation. */
   readonly operations: readonly RecordedOperation[];
   /** The story of a finding; undefined if there is nothing to explain. */

@@ -17,7 +17,7 @@ export default quorumDesign({ writeQuorum: 1, note: ${JSON.stringify(MARKUP)} })
 export async function readOwnDesign({ check, checkAccess, open }, folder) {
   const [project, file] = [join(folder, "project"), join(folder, "sent.html")];
   mkdirSync(project, { recursive: true });
-  copyFileSync(join(root, "test/cli/fixtures/quorum-design.mjs"), join(project, "quorum.mjs"));
+  copyFileSync(join(root, "test/browser/fixtures/quorum-design.mjs"), join(project, "quorum.mjs"));
   writeFileSync(join(project, "mine.mjs"), DESIGN);
   const command = [process.execPath, join(root, "cli/faultline.js"), "start", "./mine.mjs", "--seeds", "5"];
   const { status, stdout } = await run([...command, "--workers", "1"], project);

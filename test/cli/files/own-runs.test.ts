@@ -29,7 +29,7 @@ const SOURCE = readFileSync(join(import.meta.dirname, "../fixtures/memory-design
 );
 const SCENARIO = `export default { plan: {
   clients: [{ name: "client", workload: "register", steps: [
-    { wait: 0, operation: { op: "write", key: "k", value: "v" } },
+    { wait: 0, operation: { op: "write", key: "k", value: "v", bytes: 8 } },
     { wait: 900e6, operation: { op: "read", key: "k" } },
   ] }],
   faults: [{ fault: "kill", on: { role: "node", choice: 0 }, at: 300e6, lasts: 100e6 }],
