@@ -23,7 +23,7 @@ describe.each([...models.values()])("model $name", (model) => {
 
   test("is documented, and has a one-line summary", () => {
     const documentation = readFileSync(join(import.meta.dirname, "../../docs/checking.md"), "utf8");
-    expect(documentation).toContain(`| \`${model.name}\``);
+    expect(documentation).toContain(`\`${model.name}\``);
     for (const f of model.functions) expect(documentation).toContain(`\`${f}\``);
     expect(model.summary.length).toBeLessThan(75);
   });

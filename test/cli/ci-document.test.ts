@@ -20,8 +20,7 @@ function lightened(command: string): string {
   return command
     .replace(" run --suite ci", " run --suite ci --seeds 1 --topology wal-stream:semi:as-written")
     .replace(" run ", " run --workers 1 ")
-    .replace(/--time (10m|8h)/, "--time 0.1s")
-    .replace("--suite raft --seeds 1000", "--suite raft --time 0.1s");
+    .replace(/--time (10m|8h)/, "--time 0.1s");
 }
 
 /** Creates a folder in which `npx faultline` runs this checkout. */
