@@ -16,7 +16,6 @@ type Listener = (...args: unknown[]) => void;
  * to stay as they are.
  */
 class Watcher extends EventEmitter {
-  readonly resourceType = "FSEventWrap";
   private readonly disk: SimulatedDisk;
   private readonly observe: (call: DiskCall) => void;
   /** Only on a simulated machine does it keep its process alive. */

@@ -68,6 +68,7 @@ export class ListenHandle {
     this.#listener.close();
     this.#listener = undefined;
     this.#node.ports.delete(this.#local.port);
+    this.#node.needsAnotherTurn();
   }
 
   ref(): void {

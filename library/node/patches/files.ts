@@ -26,6 +26,10 @@ export function patchFiles(patches: Patches): void {
   replaceFunctions();
   attributeCalls(() => currentProcess()?.files);
   patches.onUndo(() => attributeCalls(undefined));
+  // For a negative time, this would read the real clock.
+  patches.replace(fs, "_toUnixTimestamp", (_, [time, name]: unknown[], real) =>
+    real(typeof time === "number" && time < 0 ? new Date() : time, name),
+  );
   patchOutput(patches);
   patchStreams(patches);
   guardRealFiles(patches);

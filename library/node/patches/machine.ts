@@ -8,11 +8,13 @@ import { codeOf, nodeError, systemError } from "../../../crash/library/disk/syst
 import { isCalledByNode } from "../../../crash/library/node-fs/call-site.ts";
 import { SECOND } from "../../../host/time.ts";
 import { addressOf, LOOPBACK } from "../net/addresses.ts";
+import { ListenHandle } from "../net/server.ts";
+import { TcpHandle } from "../net/tcp-handle.ts";
 import type { NodeProcess } from "../process/node-process.ts";
-import { Timeout } from "../process/timers.ts";
+import { Immediate, Timeout } from "../process/timers.ts";
 import { warn, warnForNode } from "../process/warnings.ts";
 import { exitCodeOf } from "../simulated-node.ts";
-import type { Patches } from "./patches.ts";
+import { hiddenField, type Patches } from "./patches.ts";
 
 const MEBIBYTE = 2 ** 20;
 const MEMORY = { rss: 64 * MEBIBYTE, heapTotal: 32 * MEBIBYTE, heapUsed: 16 * MEBIBYTE, external: 0, arrayBuffers: 0 };
@@ -129,21 +131,23 @@ function patchEvents(patches: Patches): void {
   });
 }
 
-/** What a socket or a server that keeps its process alive says about itself. */
-interface Handle {
-  readonly resourceType?: string;
-  readonly owner?: object;
+function patchResources(patches: Patches): void {
+  patches.replace(process, "getActiveResourcesInfo", ({ busyWith }) => [...busyWith].map(resourceTypeOf));
+  patches.replace(process, "_getActiveRequests", ({ busyWith }) =>
+    [...busyWith].filter((reason) => typeof reason === "function"),
+  );
+  patches.replace(process, "_getActiveHandles", ({ busyWith }) =>
+    [...busyWith].flatMap((reason) => hiddenField(reason, /^owner_symbol$/) ?? []),
+  );
 }
 
-function patchResources(patches: Patches): void {
-  const isRequest = (reason: object): boolean => typeof reason === "function";
-  const typeOf = (reason: Handle): string =>
-    reason instanceof Timeout ? reason.constructor.name : (reason.resourceType ?? "FSReqCallback");
-  patches.replace(process, "getActiveResourcesInfo", ({ busyWith }) => [...busyWith].map(typeOf));
-  patches.replace(process, "_getActiveRequests", ({ busyWith }) => [...busyWith].filter(isRequest));
-  patches.replace(process, "_getActiveHandles", ({ busyWith }) =>
-    [...busyWith].flatMap(({ owner }: Handle) => owner ?? []),
-  );
+/** Returns Node's name for something that keeps a process alive. */
+function resourceTypeOf(reason: object): string {
+  if (reason instanceof Timeout) return reason instanceof Immediate ? "Immediate" : "Timeout";
+  if (reason instanceof TcpHandle) return "TCPSocketWrap";
+  if (reason instanceof ListenHandle) return "TCPServerWrap";
+  // What is left are watchers of files, and the callbacks of work in the background.
+  return typeof reason === "function" ? "FSReqCallback" : "FSEventWrap";
 }
 
 /** @throws TypeError or RangeError, as Node does when the code is set */

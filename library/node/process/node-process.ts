@@ -121,6 +121,11 @@ export class NodeProcess {
     else this.busyWith.delete(reason);
   }
 
+  /** Says that the event loop goes on, for example to close a handle, so that "beforeExit" is emitted once more. */
+  needsAnotherTurn(): void {
+    this.hasEmittedBeforeExit = false;
+  }
+
   /** Returns the host's clocks for the program to read. */
   readClock(): Host["clock"] {
     if (++this.clockReads > MAX_CLOCK_READS) {
@@ -134,7 +139,7 @@ export class NodeProcess {
     this.clockReads = 0;
     this.world.endJob();
     this.timers.arm();
-    if (this.busyWith.size > 0) this.hasEmittedBeforeExit = false;
+    if (this.busyWith.size > 0) this.needsAnotherTurn();
     if (this.busyWith.size > 0 || this.node.isTest) return;
     this.job(() => {
       if (this.busyWith.size > 0) return;
