@@ -15,8 +15,8 @@ export interface TraceClientsOptions {
  * Creates clients that replay a recorded trace. The recorded clients are assigned to them in order of appearance. If
  * the trace has no clients, the operations are assigned in turn.
  *
- * A client runs one operation at a time and pauses before each one for as long as in the trace. If answers take longer
- * than that, it falls behind; with more clients, the replay follows the trace more closely. Every value is unique and
+ * A client runs one operation at a time and pauses after each answer for as long as in the trace. So it falls behind
+ * by the sum of its latencies; with more clients, the replay follows the trace more closely. Every value is unique and
  * has the recorded size, or the smallest size that a unique value can have.
  */
 export function traceClients(
