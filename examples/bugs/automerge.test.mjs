@@ -11,7 +11,7 @@ const nodes = {
 test("a client of automerge-repo 2.5.6 crashes if its server hangs and then goes down", () =>
   finds(
     /client crashed: .*(ECONNRESET|socket hang up)/,
-    simulate({ nodes, modules: { "cbor-extract": false }, tries: 0 }, async (sim) => {
+    simulate({ nodes, tries: 0 }, async (sim) => {
       sim.pause("server");
       sim.resetConnections("client");
       await sim.sleep(sim.random.between(0, 30_000));

@@ -6,7 +6,7 @@ import { finds } from "../finds.mjs";
 const nodes = { redis: { file: "../databases/redis.mjs" } };
 
 const resumesWork = (version, seeds) =>
-  simulate({ nodes, modules: { "msgpackr-extract": false }, seeds, tries: 0 }, async (sim) => {
+  simulate({ nodes, seeds, tries: 0 }, async (sim) => {
     const { Queue, Worker } = await sim.import(`bullmq-${version}`);
     const options = { connection: { host: "redis" } };
     let done = 0;
