@@ -11,20 +11,30 @@ async function connect(sim, clientId) {
   return (await connectAsync("mqtt://broker", { clientId, clean: false })).on("error", () => {});
 }
 
-test("aedes 1.2.0 delivers a completed message again after a burst and a reconnect", () =>
+/** Publishes three messages at once, and later lets the clients reconnect. */
+const publishBurst = (check) =>
+  simulate({ nodes, tries: 0 }, async (sim) => {
+    const [publisher, subscriber] = [await connect(sim, "publisher"), await connect(sim, "subscriber")];
+    const received = [];
+    await subscriber.on("message", (_, message) => received.push(String(message))).subscribeAsync("t", { qos: 2 });
+    await Promise.all(["a", "b", "c"].map((message) => publisher.publishAsync("t", message, { qos: 2 })));
+    await sim.sleep(2000);
+    sim.resetConnections("broker");
+    await sim.sleep(3000);
+    check(received, new Set(received).size);
+  });
+
+// Both have one cause: aedes-persistence takes a pending PUBREL for the next one, and overwrites its packet identifier.
+test("aedes 1.2.0 delivers a message of a burst twice", () =>
   finds(
     /delivered twice/,
-    simulate({ nodes }, async (sim) => {
-      const [publisher, subscriber] = [await connect(sim, "publisher"), await connect(sim, "subscriber")];
-      const received = [];
-      await subscriber.on("message", (_, message) => received.push(String(message))).subscribeAsync("t", { qos: 2 });
-      await Promise.all(["a", "b", "c"].map((message) => publisher.publishAsync("t", message, { qos: 2 })));
-      await sim.sleep(2000);
-      assert.deepEqual(received.toSorted(), ["a", "b", "c"]);
-      sim.resetConnections("broker");
-      await sim.sleep(3000);
-      assert.equal(received.length, 3, `a message was delivered twice: ${received}`);
-    }),
+    publishBurst((received, distinct) => assert.equal(distinct, received.length, `delivered twice: ${received}`)),
+  ));
+
+test("aedes 1.2.0 loses a message of a burst", () =>
+  finds(
+    /delivered only/,
+    publishBurst((received, distinct) => assert.equal(distinct, 3, `delivered only ${received}`)),
   ));
 
 const completesPublishing = (aedes, seeds) =>

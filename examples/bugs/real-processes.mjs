@@ -54,7 +54,8 @@ function syncsAndRenames(t, code) {
   return readFileSync(log, "utf8").match(/(?<=^\d+ +)(\w*sync|rename)(?=\w*\()/gm);
 }
 
-test("aedes delivers a completed message again", async (t) => {
+/** Publishes three messages at once, while the subscriber's acknowledgements are held back or not. */
+async function publishBurst(t, holdsBack) {
   const broker = start(t, ["aedes-broker.cjs"], { HOST: "127.0.0.1", PORT: "0" });
   const url = `mqtt://127.0.0.1:${Number(await once(broker.stdout, "data"))}`;
   const [publisher, subscriber] = await Promise.all(
@@ -63,12 +64,24 @@ test("aedes delivers a completed message again", async (t) => {
   t.after(() => [publisher, subscriber].forEach((client) => client.on("error", () => {}).end(true)));
   const received = [];
   await subscriber.on("message", (_, message) => received.push(String(message))).subscribeAsync("t", { qos: 2 });
+  if (holdsBack) subscriber.stream.cork();
   await Promise.all(["a", "b", "c"].map((message) => publisher.publishAsync("t", message, { qos: 2 })));
+  await sleep(500);
+  if (holdsBack) subscriber.stream.uncork();
   await sleep(2000);
-  assert.equal(received.length, 3);
   subscriber.stream.destroy();
   await sleep(4000);
-  assert.ok(received.length > 3);
+  t.diagnostic(`received: ${received}`);
+  return received;
+}
+
+test("aedes delivers a message twice", async (t) => {
+  const received = await publishBurst(t, false);
+  assert.ok(new Set(received).size < received.length);
+});
+
+test("aedes loses a message if it reads several acknowledgements at once", async (t) => {
+  assert.ok(new Set(await publishBurst(t, true)).size < 3);
 });
 
 test("socket.io delivers an event twice", async (t) => {

@@ -1,5 +1,6 @@
 // antietcd is a replicated key-value store from npm, with Raft elections. With --stale_read 0, it promises strict
 // serializability.
+import assert from "node:assert/strict";
 import { test } from "node:test";
 import { simulate } from "faultline/node";
 import { finds } from "../finds.mjs";
@@ -60,4 +61,15 @@ test("a server of antietcd 1.3.1 crashes when a partition heals", () =>
 
 // It syncs its file and renames it, but does not sync the folder.
 test("antietcd 1.3.1 loses an acknowledged write when the power fails", () =>
-  finds(/breaks the model register/, isLinearizable(["partition", "powerLoss"], { seeds: 200, onCrash: "restart" })));
+  finds(
+    /the write is lost/,
+    simulate({ nodes, tries: 0 }, async (sim) => {
+      await sim.sleep(8000);
+      await write("a", 1);
+      await sim.sleep(sim.random.between(0, 1000));
+      sim.powerLoss(...NAMES);
+      await sim.restart(...NAMES);
+      await sim.sleep(15_000);
+      assert.equal(await read("a"), 1, "the write is lost");
+    }),
+  ));
