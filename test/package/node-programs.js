@@ -18,6 +18,7 @@ import { simulate } from "faultline/node";
 const { fingerprints } = await simulate({ seeds: ${SEEDS}, nodes: { bank: { file: "./server.mjs" } } }, async (sim) => {
   const faults = sim.randomFaults({ duration: 1000, count: 1, kinds: ["drop", "partition", "pause"] });
   await sim.sleep(500);
+  console.log(new Error("this stack must be the same in the first run of a process and in the second").stack);
   await fetch("http://bank/deposit", { method: "POST", signal: AbortSignal.timeout(300) }).catch(() => {});
   await faults;
 });

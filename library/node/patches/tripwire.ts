@@ -2,7 +2,7 @@
  * No list of refused functions is complete. But whatever waits for the real world makes one of Node's asynchronous
  * resources.
  */
-import { createHook } from "node:async_hooks";
+import { createHook, executionAsyncResource } from "node:async_hooks";
 import { currentProcess, outside, OWNER, type Owned } from "../process/current.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { NotSimulatedError } from "../process/refusal.ts";
@@ -36,6 +36,9 @@ export function discardHandle(handle: { close(): void }): void {
 }
 
 export function setTripwire(patches: Patches): void {
+  // After the first call of this function, Node adds a frame to the stack of every callback. That must not happen
+  // between two runs of a seed, since programs print stacks.
+  executionAsyncResource();
   const hook = createHook({
     init(_id, type, _trigger, resource: object) {
       const node = currentProcess();
