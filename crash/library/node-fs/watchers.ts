@@ -12,8 +12,8 @@ import type { Context } from "./sequence.ts";
 type Listener = (...args: unknown[]) => void;
 
 /**
- * What `fs.watch` and `fs.watchFile` return. It learns at once of each change of the simulated disk. Real files are taken
- * to stay as they are.
+ * What `fs.watch` and `fs.watchFile` return. It learns at once of each change of the simulated disk. Real files are
+ * taken to stay as they are.
  */
 class Watcher extends EventEmitter {
   private readonly disk: SimulatedDisk;

@@ -1,6 +1,6 @@
 /**
- * Native addons are not simulated. Many packages work without theirs, so an addon seems to be missing, and only a program
- * that crashes for want of it is refused.
+ * Native addons are not simulated. Many packages work without theirs, so an addon seems to be missing, and only a
+ * program that crashes for want of it is refused.
  */
 import { basename } from "node:path";
 import { nodeError } from "../../../crash/library/disk/system-error.ts";

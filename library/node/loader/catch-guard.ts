@@ -1,6 +1,7 @@
 /**
  * A real process stops on the spot. A simulated one that exits or is killed unwinds its stack with an exception, and a
- * loop that catches everything and tries again would never end. So each `catch` first asks whether the process is alive.
+ * loop that catches everything and tries again would never end. So each `catch` first asks whether the process is
+ * alive.
  */
 import { packageOfNode } from "./packages-of-node.ts";
 import { Edits, forEachChild, type Syntax } from "./syntax.ts";

@@ -1,6 +1,7 @@
 import type { Imported, ModuleShape } from "./es-transform.ts";
 import { ForeignModule } from "./foreign-module.ts";
 import { AMBIGUOUS, Importable, type Getter } from "./importable.ts";
+import { TYPESCRIPT } from "./resolve.ts";
 
 export type AnyModule = EsModule | ForeignModule;
 
@@ -162,6 +163,8 @@ export class EsModule extends Importable {
       throw new SyntaxError(`The requested module '${imported.specifier}' ${problem} '${imported.name}' (${file})`);
     };
     for (const [variable, imported] of shape.imports) this.bindings.get(variable)?.connect(getterOf(imported));
+    // TypeScript may pass on a type, of which nothing is left.
+    if (TYPESCRIPT.test(file)) return;
     for (const origin of shape.exports.values()) if (typeof origin === "object") getterOf(origin);
   }
 

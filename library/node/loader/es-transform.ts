@@ -1,9 +1,9 @@
 /**
- * Turns an ES module into the body of a generator, and keeps its lines. Up to the `yield`, the body hands out getters of
- * its exported variables; the rest is the module. Each use of an imported name calls such a getter.
+ * Turns an ES module into the body of a generator, and keeps its lines. Up to the `yield`, the body hands out getters
+ * of its exported variables; the rest is the module. Each use of an imported name calls such a getter.
  *
- * rolldown's `moduleRunnerTransform` cannot take the place of this. It is meant for Vite only, and awaits one import after
- * the other, so that nothing is linked before it runs, and `require()` could not load an ES module.
+ * rolldown's `moduleRunnerTransform` cannot take the place of this. It is meant for Vite only, and awaits one import
+ * after the other, so that nothing is linked before it runs, and `require()` could not load an ES module.
  */
 import { Edits, forEachChild, type Syntax } from "./syntax.ts";
 

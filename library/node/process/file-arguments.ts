@@ -1,6 +1,7 @@
 /**
- * Node checks the arguments of file calls itself, so that each version refuses what it really does, and in its own words.
- * Its function is called for a file that cannot exist, and the failure of the system call then means that all is well.
+ * Node checks the arguments of file calls itself, so that each version refuses what it really does, and in its own
+ * words. Its function is called for a file that cannot exist, and the failure of the system call then means that all is
+ * well.
  */
 import fs from "node:fs";
 import process from "node:process";

@@ -31,7 +31,8 @@ export function warnOnce(node: NodeProcess, message: string, code: string): void
 
 /**
  * Passes on a warning of Node's own code. Node says only once in the real process that something is deprecated or
- * experimental. A program that heard it would act differently in its first run, so only the account of the run shows it.
+ * experimental. A program that heard it would act differently in its first run, so only the account of the run shows
+ * it.
  */
 export function warnForNode(node: NodeProcess, args: readonly unknown[]): void {
   const warning = warningOf(args);

@@ -130,9 +130,11 @@ test.each(["required.cjs", "required.mjs"])("%s needs an addon, and is told the 
   expect(await outputOf(node, { modules: { native: join(folder, "stand-in.js") } })).toEqual([]);
 });
 
-test("TypeScript may leave out extensions and attributes, and import any property of CommonJS", async () => {
+test("TypeScript may leave out extensions and attributes, pass on types, and import any property of CommonJS", async () => {
   const folder = folderWith({
-    "main.mts": `import { port } from "./settings.json"; import { made } from "./folder"; console.log(port, made);`,
+    "main.mts": `import { port } from "./settings.json"; import { made } from "./folder"; console.log(port, made);
+      export { Shape } from "./shape";`,
+    "shape.ts": `export interface Shape {}\nexport const sides = 3;`,
     "settings.json": `{ "port": 80 }`,
     "folder/index.js": `Object.assign(exports, { made: true });`,
   });
