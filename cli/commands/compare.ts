@@ -169,7 +169,10 @@ async function showOwn(
   const ours = names.filter((name) => !isOwnDesign(name));
   // Report a mistyped name now rather than after the measurement.
   for (const name of ours) oneOf("design", name, topologies);
-  const measurements = withShipped(withOnlyOwn(await measureOwn(path, { designs, workers }, "all", context), names));
+  const own = withOnlyOwn(await measureOwn(path, { designs, workers }, "all", context), names);
+  const joined = withShipped(own);
+  // The product has no figures of another system to put beside them.
+  const measurements = joined.designs === undefined ? own : joined;
   const measured = (name: string): boolean =>
     !isOwnDesign(name) || measurements.batches.some(({ design }) => design === name);
   if (!context.interrupted.aborted && !designs.some(({ id }) => measured(id)))

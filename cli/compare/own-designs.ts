@@ -45,7 +45,9 @@ export async function measureOwn(
   context: CommandContext,
 ): Promise<Measurements> {
   const { err } = context;
-  const beside = withShipped(findMeasurements(path));
+  const found = findMeasurements(path);
+  // A choice needs the figures of ours too. Otherwise the file is continued on its own system, as with --measure.
+  const beside = extent === "all" && found !== undefined && found.size !== "burst" ? found : withShipped(found);
   const { system } = beside;
   const size = beside.size === "full" ? "full" : "quick";
   const designs = request.designs.filter((topology) => {
@@ -59,7 +61,8 @@ export async function measureOwn(
     saved = { ...(await measureInto(path, saved, { ...request, designs, only, seeds }, context)), size };
     return withShipped(saved);
   };
-  if (extent === "all") await measure(undefined, undefined);
+  // Runs at full size take hours, so nobody gets more than one seed of them without asking.
+  if (extent === "all") await measure(undefined, size === "full" ? 1 : undefined);
   else await measureForChoice([...MAIN_DESIGNS, ...designs], system, [], measure);
   return saved;
 }

@@ -9,6 +9,7 @@ import { FAULT_KINDS } from "../../topologies/fault-model.ts";
 import { OPERATION_NAMES } from "../../topologies/operation.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
 import type { OperatorAction, Topology } from "../../topologies/topology.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { isMessageId, type MessageId } from "../../report/messages/english.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { importSettings } from "./import-module.ts";
@@ -21,7 +22,7 @@ const loaded = new Map<string, Promise<void>>();
 
 /** Returns whether a word names a module with a design, rather than a design of this build. */
 export function isTopologyFile(word: string): boolean {
-  return /[/\\]|\.[cm]?[jt]s$/i.test(word);
+  return isOwnDesign(word);
 }
 
 /**

@@ -91,3 +91,22 @@ test("says which file it cannot read, and where it is wrong", async () => {
   expect(await refused(`--from ${path}`)).toContain("system.load.rate");
   expect(await refused("--seeds 3")).toBe("error: faultline compare: --seeds needs --measure");
 });
+
+test("a user's design is measured on the system of a file, once, under one name", { tags: ["slow"] }, async () => {
+  const [path, design] = [join(folder, "own.json"), "test/browser/fixtures/quorum-design.mjs"];
+  const slow = { ...SMALL, load: { ...SMALL.load, rate: 1_000_000 } };
+  writeFileSync(path, JSON.stringify(measured({}, slow)));
+  await answer(`compare --measure ./${design} --only process --seeds 1 --workers 1 --from ${path}`);
+  const first = parseMeasurements(JSON.parse(readFileSync(path, "utf8")));
+  // One real run tells the design's build. Made-up values stand in for the others.
+  const made = measured({ [`./${design}`]: {} }, slow).batches.map((batch) => ({
+    ...batch,
+    build: first.batches[0]?.build,
+  }));
+  const complete = JSON.stringify({ ...first, batches: made });
+  writeFileSync(path, complete);
+  const { code, out } = await answer(`compare ${design} --from ${path}`);
+  expect([code, readFileSync(path, "utf8")]).toEqual([0, complete]);
+  expect(out).toMatch(/^3 machines in one rack.*1,000,000 operations/);
+  expect(out).toContain(`./${design}`);
+});
