@@ -108,6 +108,19 @@ test("socket.io delivers an event twice", async (t) => {
   assert.ok(new Set(received).size < received.length, String(received));
 });
 
+test("redis 3.1.2 blocks its process", () => {
+  const code = `
+    import { createServer } from "node:net"; import redis from "redis-3.1.2";
+    const answer = (socket) => socket.write("$9\\r\\nloading:0\\r\\n", () => socket.resetAndDestroy());
+    const server = createServer((socket) => socket.once("data", () => answer(socket))).listen(0, "127.0.0.1", () => {
+      const client = redis.createClient(server.address().port, "127.0.0.1").on("error", () => {});
+      for (const key of ["a", "b", "c"]) client.get(key, () => {});
+      setTimeout(process.exit, 1000);
+    });`;
+  const options = { cwd, timeout: 5000, killSignal: "SIGINT" };
+  assert.match(String(spawnSync(process.execPath, ["--trace-sigint", ...source(code)], options).stderr), /on_ready/);
+});
+
 test("automerge-repo crashes when a connection that it has given up is reset", async (t) => {
   const { sockets, url } = await silentServer(t);
   const client = start(t, ["automerge-client.mjs", url]);
