@@ -108,7 +108,7 @@ test("socket.io delivers an event twice", async (t) => {
   assert.ok(new Set(received).size < received.length, String(received));
 });
 
-test("redis 3.1.2 blocks its process", () => {
+test("redis 3.1.2 blocks its process", async (t) => {
   const code = `
     import { createServer } from "node:net"; import redis from "redis-3.1.2";
     const answer = (socket) => socket.write("$9\\r\\nloading:0\\r\\n", () => socket.resetAndDestroy());
@@ -117,8 +117,11 @@ test("redis 3.1.2 blocks its process", () => {
       for (const key of ["a", "b", "c"]) client.get(key, () => {});
       setTimeout(process.exit, 1000);
     });`;
-  const options = { cwd, timeout: 5000, killSignal: "SIGINT" };
-  assert.match(String(spawnSync(process.execPath, ["--trace-sigint", ...source(code)], options).stderr), /on_ready/);
+  const client = start(t, ["--trace-sigint", ...source(code)]);
+  const stderr = client.stderr.toArray();
+  await sleep(5000);
+  client.kill("SIGINT");
+  assert.match((await stderr).join(""), /send_offline_queue/);
 });
 
 test("automerge-repo crashes when a connection that it has given up is reset", async (t) => {
