@@ -61,7 +61,8 @@ export class SimulatedFileHandle extends EventEmitter {
   async read(...range: [unknown, unknown?, unknown?, unknown?]): Promise<{ bytesRead: unknown; buffer: unknown }> {
     const [first, ...rest] = range;
     // The buffer may also be among the options, or be left to Node.
-    const args = ArrayBuffer.isView(first) ? [first, ...rest] : [transferOf(first).given, first];
+    const isOptions = !ArrayBuffer.isView(first) && (first === undefined || typeof first === "object");
+    const args = isOptions ? [transferOf(first).given, first] : [first, ...rest];
     return { bytesRead: await this.perform("read", this.fd, ...args), buffer: args[0] };
   }
 

@@ -1,4 +1,5 @@
 import fs from "node:fs";
+import { transferOf } from "./arguments.ts";
 import { callersNow, type Callers } from "./call-site.ts";
 import { SimulatedFileHandle } from "./file-handle.ts";
 import { OPERATIONS } from "./operations.ts";
@@ -86,6 +87,11 @@ export async function performPromised(call: Call): Promise<unknown> {
 }
 
 function* stepsOf({ simulatedProcess: { disk }, name, style, args, isReal = false }: Call): Sequence {
+  if (isReal && name === "read" && style === "promise") {
+    // A handle accepts more forms of arguments than the synchronous function.
+    const { bytes, position } = transferOf(...(args.slice(1) as [unknown]));
+    return originalOf(fs.readSync)(args[0] as number, bytes, 0, bytes.length, position ?? null);
+  }
   if (isReal && !LASTING.test(name)) return originalOf(Reflect.get(fs, `${name}Sync`) as AnyFunction)(...args);
   const result = (OPERATIONS[name] as Operation)({ disk, style, isReal }, ...args);
   const isSequence = Object.prototype.toString.call(result) === "[object Generator]";

@@ -28,7 +28,7 @@ export function patchFiles(patches: Patches): void {
   patches.onUndo(() => attributeCalls(undefined));
   // For a negative time, this would read the real clock.
   patches.replace(fs, "_toUnixTimestamp", (_, [time, name]: unknown[], real) =>
-    real(typeof time === "number" && time < 0 ? new Date() : time, name),
+    real(Number.isFinite(time) && Number(time) < 0 ? new Date() : time, name),
   );
   patchOutput(patches);
   patchStreams(patches);

@@ -114,14 +114,17 @@ function asSynchronous(name: string, style: Style, args: readonly unknown[]): re
   if (name === "cp" && typeof rest[0] === "object") return [target, data, { ...rest[0], filter: () => false }];
   if (style === "sync") return args;
   if (ArrayBuffer.isView(data)) {
-    const [offset, length, position] = rest;
-    const isPositional = name === "read" && (typeof offset !== "object" || offset === null);
-    return isPositional ? [target, data, offset ?? 0, length ?? 0, position ?? null] : args;
+    if (name !== "read") return args;
+    const isNamed = typeof rest[0] === "object" && rest[0] !== null;
+    const { offset, length, position } = isNamed
+      ? (rest[0] as Record<string, unknown>)
+      : { offset: rest[0], length: rest[1], position: rest[2] };
+    return [target, data, { offset: offset ?? 0, length: length ?? undefined, position: position ?? null }];
   }
   const isObject = typeof data === "object" && data !== null;
   if (name === "read" && rest.length === 0 && (isObject || (data ?? null) === null)) {
     const { buffer = new Uint8Array(DEFAULT_READ_BYTES) } = Object(data) as { readonly buffer?: unknown };
-    return [target, buffer, data ?? {}];
+    return ArrayBuffer.isView(buffer) ? asSynchronous(name, style, [target, buffer, data]) : [target, buffer];
   }
   const isStream = style === "promise" && isObject && (Symbol.asyncIterator in data || Symbol.iterator in data);
   return isStream && /^(write|append)File$/.test(name) ? [target, "", ...rest] : args;

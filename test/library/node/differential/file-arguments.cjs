@@ -27,6 +27,7 @@ console.log(calls.map(codeOf), fs.readdirSync("."), fs.promises === require("nod
   }
   await handle.write("text");
   console.log((await handle.read(Buffer.alloc(2), null, 2, 0)).bytesRead, (await handle.read()).bytesRead);
+  console.log((await handle.read(Buffer.alloc(2), { offset: null, position: 1 })).bytesRead);
   await handle.close();
   await fs.promises.cp("file", "copy", { filter: async (from) => console.log(from.split("/").at(-1)) ?? true });
 })();
