@@ -109,7 +109,7 @@ export function metricOf(name: string): Metric | undefined {
   return metrics.get(name) ?? metrics.get(name.slice(0, name.indexOf("/") + 1));
 }
 
-/** The names of all metrics and ratios; the name of a family ends in "/". @internal */
+/** The names of all metrics and ratios; the name of a family ends in "/". */
 export const metricNames: readonly string[] = [...metrics.keys(), ...ratios.keys()];
 
 /** The kinds of trace events that measuring needs. */
