@@ -185,6 +185,8 @@ export default {
   ]),
   options: {
     doNotFollow: { path: "node_modules" },
+    // These are programs under test, some of which import each other in a cycle on purpose.
+    exclude: { path: "^test/library/node/differential/" },
     skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["import", "node", "default"] },
