@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test, vi } from "vitest";
 import { assertHolds, planArbitrary, runPlan } from "../../../library/test/index.ts";
 import { parseCase } from "../../../runs/case.ts";
 import { single } from "../../../topologies/single/single.ts";
@@ -55,6 +55,16 @@ describe("assertHolds", () => {
       );
     },
   );
+
+  test("also finds that file if the option is called design", { tags: ["slow"] }, async () => {
+    // The file of an object is looked for only once, and other tests have given this one as `topology`.
+    vi.resetModules();
+    const fresh = await import("../../../library/test/index.ts");
+    const cases = join(folder, "design");
+    await messageOf(fresh.assertHolds({}, { design: forgetful, cases, tries: 0 }));
+    const saved = parseCase(JSON.parse(readFileSync(join(cases, readdirSync(cases)[0]), "utf8")));
+    expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");
+  });
 
   test("still tells the story if the plan cannot be saved", async () => {
     const cases = join(folder, "file");
