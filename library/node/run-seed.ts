@@ -71,7 +71,7 @@ export async function runSeed(
   const runTest = async (process: NodeProcess): Promise<void> => {
     try {
       await whenReady(process, [...settings.programs.keys()]);
-      await test(createSim(process, faults, history, seed));
+      await world.ownWork.callTest(() => test(createSim(process, faults, history, seed)));
       for (const failure of world.failedStarts.values()) world.fail(failure);
       if (faults.schedules > 0) throw new Error("the test has ended before its faults: await sim.randomFaults()");
       history.requireJudged();

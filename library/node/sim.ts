@@ -31,6 +31,7 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
   };
   const follow = <T>(what: string, promise: Promise<T>): Promise<T> =>
     world.ownWork.follow(promise, { what, stack: new CallStack(follow), isOfSim: true });
+  const sleepFor = async (duration: number): Promise<void> => void (await sleep(test, durationOf(duration)));
   return {
     seed,
     random: new NamedStream(`${seed}/test`),
@@ -68,12 +69,13 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
       faults.schedules--;
       await whenReady(test, names);
     },
-    sleep: async (duration) => void (await follow(`sim.sleep(${duration})`, sleep(test, durationOf(duration)))),
+    sleep: (duration) => follow(`sim.sleep(${duration})`, sleepFor(duration)),
     after: (name, moment, options = {}) =>
       follow(`sim.after("${name}", "${moment}")`, waitForMoment(test, faults, name, moment, options)),
     listening(name, port) {
       const node = world.node(name);
-      return world.until(test, () => node.ports.some((each) => each === (port ?? each)));
+      const isListening = (): boolean => node.ports.some((each) => each === (port ?? each));
+      return follow(`sim.listening("${name}")`, world.until(test, isListening));
     },
     async exited(name) {
       const node = world.node(name);

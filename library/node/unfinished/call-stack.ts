@@ -37,12 +37,12 @@ export class CallStack {
 
   /** The place that made the call itself; undefined if Node made it. */
   get caller(): string | undefined {
-    return this.callerOf(undefined);
+    return this.callerOf();
   }
 
-  /** Like {@link caller}, for a call that has come through a module of Node, such as "node:net". */
-  callerOf(module: string | undefined): string | undefined {
-    const isOfNode = (frame: string): boolean => /\bnode:/.test(frame) && !frame.includes(`${module}:`);
+  /** Like {@link caller}, for a call that has come through modules of Node, such as "node:net". */
+  callerOf(...modules: string[]): string | undefined {
+    const isOfNode = (frame: string): boolean => /\bnode:/.test(frame) && !modules.some((module) => frame.includes(`${module}:`));
     const frame = this.frames.find((each) => isOfNode(each) || placeOf(each).length > 0);
     return placeOf(frame ?? "")[0];
   }

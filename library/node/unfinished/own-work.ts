@@ -3,11 +3,12 @@
  * pending at the end of a good test: the timers of libraries, the losers of races, the timeouts of requests that have
  * been answered. Every run notes cheaply what is pending; if that is anything new, a watched run of the seed judges it.
  */
-import { MILLISECOND } from "../../../host/time.ts";
+import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { TEST } from "../options.ts";
 import { shownPath } from "../process/refusal.ts";
 import type { World } from "../world.ts";
 import type { CallStack } from "./call-stack.ts";
+import { onlyEnds, sequelsOf } from "./callbacks.ts";
 import { dependentsOf, isGivenUp, isPending, PromiseGraph, type Step } from "./promise-graph.ts";
 
 /** Something that was started on the test's machine. */
@@ -22,6 +23,8 @@ export interface Work {
   readonly isOfSim?: boolean;
   /** Whether a client library may be doing this for a request of the test. */
   readonly mayServe?: boolean;
+  /** Whether it ends with an answer, so that a helper in another file starts it for the test, and not for itself. */
+  readonly isRequest?: boolean;
   /** Its place among the promises, in a watched run. */
   readonly step: Step | undefined;
 }
@@ -37,12 +40,23 @@ const MAX_LINES = 8;
 export class OwnWork {
   readonly graph: PromiseGraph | undefined;
   private readonly world: World;
+  /** The files that the test consists of. */
+  private readonly files: Set<string>;
   private started: Work[] = [];
   private capacity = 64;
 
   constructor(world: World) {
     this.world = world;
     this.graph = world.isWatched ? new PromiseGraph(world) : undefined;
+    this.files = new Set(world.settings.testFiles);
+  }
+
+  /** Calls the test's function, which may be in another file than the call of `simulate`. */
+  callTest(test: () => unknown): unknown {
+    if (this.graph === undefined) return test();
+    const [result, steps] = this.graph.stepsDuring(test);
+    for (const { stack } of steps) this.adopt(stack.places.findLast((place) => !isOfPackage(place)));
+    return result;
   }
 
   add(work: Work): void {
@@ -52,12 +66,24 @@ export class OwnWork {
   }
 
   /** Adds work that ends with a promise. @returns the promise to use in its place */
-  follow<T>(promise: Promise<T>, work: Pick<Work, "what" | "stack" | "isOfSim">): Promise<T> {
+  follow<T>(promise: Promise<T>, work: Pick<Work, "what" | "stack" | "isOfSim" | "isRequest">): Promise<T> {
     let isOver = false;
     const followed = promise.finally(() => (isOver = true));
+    // No library knows of `sim`.
+    if (this.graph !== undefined && work.isOfSim === true) this.adopt(work.stack.caller);
     const step = this.graph?.stepOf(followed);
-    this.add({ ...work, isPending: () => !isOver, starter: () => work.stack.caller, step });
+    const sequels = sequelsOf(followed);
+    const isHarmless = (): boolean => work.isRequest !== true && sequels.length > 0 && sequels.every(onlyEnds);
+    this.add({ ...work, isPending: () => !isOver && !isHarmless(), starter: () => work.stack.caller, step });
     return followed;
+  }
+
+  /** Whether the test's machine is connecting, or has had no answer to something that it has sent since then. */
+  awaitsAnswer(since: Duration): boolean {
+    return (
+      this.world.traffic.unanswered(TEST).some(({ time }) => time >= since) ||
+      this.started.some((work) => work.mayServe === true && work.isPending())
+    );
   }
 
   /** Names all that is pending, in words that are the same whenever the same calls have led to it. */
@@ -99,7 +125,7 @@ export class OwnWork {
   /** In a watched run, returns the lines at which the test waits, the innermost first. */
   waitingPlaces(): string[] {
     const places = (this.graph?.openWaits() ?? []).flatMap(({ stack }) => stack.caller ?? []);
-    const own = places.filter((place) => !place.includes("/node_modules/"));
+    const own = places.filter((place) => !isOfPackage(place));
     return [...new Set(own.length > 0 ? own : places)].slice(0, MAX_LINES).map(shownPath);
   }
 
@@ -108,14 +134,28 @@ export class OwnWork {
   }
 
   /** Returns the test's line that has started some work or waits for it; undefined if it is a library's affair. */
-  private ownerOf({ starter, isOfSim, step }: Work): string | undefined {
+  private ownerOf({ starter, isOfSim, isRequest, step }: Work): string | undefined {
     const place = starter();
     if (isOfSim === true) return place ?? this.world.settings.test.file;
     if (this.isOwn(place)) return place;
     for (const each of step === undefined ? [] : dependentsOf(step)) {
       if (this.isOwnWait(each)) return each.stack.caller;
+      if (isRequest === true && this.isDropped(each)) return each.stack.places[1];
     }
     return undefined;
+  }
+
+  /** Whether this is the promise of a helper that the test has called, and nothing waits for it. */
+  private isDropped({ promise, awaited, waits, stack }: Step): boolean {
+    // An await makes a promise too, which no code ever sees.
+    const isSeen = awaited === undefined || stack.frames[0]?.startsWith("at Promise.then ") === true;
+    if (promise === undefined || !isSeen || waits.length > 0 || !isPending(promise)) return false;
+    const [helper = "", caller] = stack.places;
+    return this.isOwn(caller) && !this.isOwn(helper) && !isOfPackage(helper);
+  }
+
+  private adopt(place: string | undefined): void {
+    if (place !== undefined && !isOfPackage(place)) this.files.add(fileOf(place));
   }
 
   /** A test that only catches the errors of something has left it to run in the background. */
@@ -125,8 +165,16 @@ export class OwnWork {
   }
 
   private isOwn(place: string | undefined): boolean {
-    return place !== undefined && this.world.settings.testFiles.has(place.replace(/:\d+$/, ""));
+    return place !== undefined && this.files.has(fileOf(place));
   }
+}
+
+function fileOf(place: string): string {
+  return place.replace(/:\d+$/, "");
+}
+
+function isOfPackage(place: string): boolean {
+  return place.includes("/node_modules/");
 }
 
 /** A loop that takes a library's messages as they come is always waiting. */

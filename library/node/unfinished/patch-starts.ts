@@ -1,3 +1,4 @@
+import { EventEmitter } from "node:events";
 import http, { type ClientRequest } from "node:http";
 import https from "node:https";
 import net, { type Socket } from "node:net";
@@ -7,13 +8,10 @@ import type { Patches, RealFunction } from "../patches/patches.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import type { Timeout } from "../process/timers.ts";
 import { CallStack } from "./call-stack.ts";
+import { asserts, onlyEnds } from "./callbacks.ts";
 
-/**
- * The source of a timer's callback that only ends a fault or gives up on something: `() => controller.abort()`. If the
- * test is over before it fires, nothing is left untested.
- */
-const ENDS_SOMETHING = /\b(heal|resume|abort|destroy|terminate|close|end|reject)\b/;
-const CHECKS = /\b(assert|expect|throw|await|fetch)\b|\.then\b|[eE]qual\b/;
+/** The events by which an answer arrives. */
+const ANSWERS = new Set<unknown>(["connect", "open", "response", "data", "message", "end"]);
 
 const BODY_READERS = ["text", "json", "arrayBuffer", "bytes", "blob"];
 
@@ -38,7 +36,7 @@ export function patchStarts(patches: Patches): void {
     const { world } = node;
     followBodies(node);
     const address: unknown = Reflect.get(Object(args[0]) as object, "url") ?? args[0];
-    return world.ownWork.follow(call(args), { what: `a request to ${String(address)}`, stack });
+    return world.ownWork.follow(call(args), { what: `a request to ${String(address)}`, stack, isRequest: true });
   });
   for (const owner of [http, https]) for (const name of ["request", "get"]) follow(owner, name, request);
   follow(net.Socket.prototype, "connect", ({ world: { ownWork } }, stack, call, args: unknown[]) => {
@@ -49,6 +47,7 @@ export function patchStarts(patches: Patches): void {
     ownWork.add({ what: "a connection that is being made", stack, isPending, starter, mayServe: true, step });
     return socket;
   });
+  patches.replace(EventEmitter.prototype, "on", followListener);
 }
 
 /** Each process has its own class of responses, which ends with it. */
@@ -61,7 +60,7 @@ function followBodies({ loader, world }: NodeProcess): void {
     if (read === undefined) continue;
     prototype[name] = function followed(this: unknown) {
       const what = `the reading of a response by ${name}()`;
-      return world.ownWork.follow(read.call(this) as Promise<unknown>, { what, stack: new CallStack(followed) });
+      return world.ownWork.follow(read.call(this) as Promise<unknown>, { what, stack: new CallStack(followed), isRequest: true });
     };
   }
 }
@@ -87,9 +86,31 @@ function timer(name: string): Follower {
   };
 }
 
-function onlyEnds(run: RealFunction): boolean {
-  const source = `${run.name} ${String(run)}`;
-  return ENDS_SOMETHING.test(source) && !CHECKS.test(source);
+/** Follows a listener with assertions, which test nothing if the test ends before the answer that would call it. */
+function followListener(this: EventEmitter, { node, world }: NodeProcess, args: unknown[], real: RealFunction): unknown {
+  const [event, given] = args as [string, RealFunction & { readonly listener?: RealFunction }];
+  if (!node.isTest || !ANSWERS.has(event) || typeof given !== "function" || !asserts(given.listener ?? given)) {
+    return real.apply(this, args);
+  }
+  let wasCalled = false;
+  const noting = function (this: unknown, ...values: unknown[]): unknown {
+    wasCalled = true;
+    return given.apply(this, values);
+  };
+  // That of once() is removed when it is called. Node finds a wrapped listener by the field `listener`.
+  const added = given.listener === undefined ? Object.assign(noting, { listener: given }) : given;
+  const since = world.simulation.kernel.now;
+  const isDue = (): boolean =>
+    this instanceof http.IncomingMessage ? !this.complete && !this.destroyed : world.ownWork.awaitsAnswer(since);
+  const stack = new CallStack(followListener);
+  world.ownWork.add({
+    what: `the wait of a listener for "${event}"`,
+    stack,
+    isPending: () => !wasCalled && this.rawListeners(event).includes(added) && isDue(),
+    starter: () => stack.callerOf("node:events", "node:net", "node:internal/streams/readable"),
+    step: world.ownWork.graph?.step(stack),
+  });
+  return real.call(this, event, added);
 }
 
 const sleep: Follower = ({ world }, stack, call, args: unknown[]) =>
@@ -102,6 +123,6 @@ const request: Follower = ({ world: { ownWork } }, stack, call, args: unknown[])
   const sent: ClientRequest & { readonly res?: object | null } = call(args);
   const isPending = (): boolean => !sent.res && !sent.destroyed;
   const what = `a request to ${sent.protocol}//${sent.host}${sent.path}`;
-  ownWork.add({ what, stack, isPending, starter: () => stack.caller, mayServe: true, step });
+  ownWork.add({ what, stack, isPending, starter: () => stack.caller, mayServe: true, isRequest: true, step });
   return sent;
 };

@@ -34,6 +34,7 @@ export class PromiseGraph {
   private readonly unsettled = new Set<Step>();
   private cause: Step | undefined;
   private latest: Step | undefined;
+  private collected: Step[] | undefined;
 
   constructor(world: World) {
     this.world = world;
@@ -58,7 +59,19 @@ export class PromiseGraph {
   step(stack: CallStack): Step {
     const { cause, latest: earlier } = this;
     const time = this.world.simulation.kernel.now;
-    return { stack, time, cause, earlier, promise: undefined, awaited: undefined, waits: [] };
+    const step = { stack, time, cause, earlier, promise: undefined, awaited: undefined, waits: [] };
+    this.collected?.push(step);
+    return step;
+  }
+
+  /** Returns the result of a function, and the steps that it has taken before returning. */
+  stepsDuring<T>(run: () => T): [T, Step[]] {
+    const steps: Step[] = (this.collected = []);
+    try {
+      return [run(), steps];
+    } finally {
+      this.collected = undefined;
+    }
   }
 
   stepOf(promise: Promise<unknown>): Step | undefined {

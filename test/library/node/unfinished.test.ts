@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { simulate, type Sim } from "../../../library/node/index.ts";
+import * as helpers from "./support/helpers.ts";
 import { failureOf, folderWith, script } from "./support/programs.ts";
 
 /** It never answers /never, never ends /slow, echoes on port 7, and has a timer of its own. */
@@ -43,6 +44,8 @@ function run(story: Story): Promise<unknown> {
 }
 
 const check = (): void => expect.fail("nobody sees this");
+const compare = (found: unknown): void => expect(String(found)).toBe("x");
+const connected = async (socket = net.connect(7, "a")) => (await once(socket, "connect"), socket);
 const ignore = (): void => undefined;
 const wait = (time: number) => new Promise((resolve) => setTimeout(resolve, time));
 
@@ -63,6 +66,18 @@ test.for<[string, Story]>([
   ['sim.after("a", "file")', (sim) => void sim.after("a", "file", { fault: "kill" })],
   ["the restart of a", (sim) => void sim.restart("a")],
   ["a timer of setImmediate()", async (_, connect) => void (await connect()).ask("x").then(check)],
+  ['sim.listening("a")', (sim) => void sim.listening("a", 99).then(check)],
+  ["sim.sleep(7)", (sim) => void sim.sleep(7).then(() => (sim.heal(), expect(1).toBe(2)))],
+  ["a request to http://a/helped", () => void helpers.read("http://a/helped")],
+  ["a request to http://a/chained", () => void helpers.chain("http://a/chained")],
+  ['the wait of a listener for "data"', async () => void (await connected()).on("data", compare).write("x")],
+  [
+    'the wait of a listener for "end"',
+    async () => {
+      const [response] = (await once(http.get("http://a/slow"), "response")) as [http.IncomingMessage];
+      response.resume().once("end", compare);
+    },
+  ],
   ["a request to a:7", async (sim, connect) => (void (await connect()).ask("x").then(check), sim.sleep(0.1))],
 ])("a test that leaves %s pending fails, and names the line: %#", { tags: ["slow"] }, async ([what, story]) => {
   const { message } = await failureOf(run(story));
@@ -90,6 +105,18 @@ test.for<[string, Story]>([
   ["the request of a timeout written by hand", () => withTimeout(fetch("http://a/never"), 10)],
   ["the rest of a Promise.all that failed", () => Promise.all([wait(900), fetch("http://a:1/")]).catch(ignore)],
   ["a timer that would heal", (sim) => void setTimeout(sim.heal, 900)],
+  ["a sleep that would heal", (sim) => void sim.sleep(900).then(() => sim.heal())],
+  ["the long poll of a client in the project", (sim) => (helpers.watch("http://a/never"), sim.sleep(10))],
+  ["a helper that has lost a race", (sim) => Promise.race([helpers.read("http://a/never"), sim.sleep(10)])],
+  [
+    "a listener that has checked an answer, and one that was removed",
+    async (sim) => {
+      const socket = await connected();
+      socket.on("end", compare).off("end", compare).on("data", compare).write("x");
+      await sim.sleep(10);
+      socket.write("bye");
+    },
+  ],
   ["an unref'd timer and a cleared one", () => (setTimeout(check, 9).unref(), clearTimeout(setTimeout(check, 9)))],
   ["the heartbeats of a library", async (sim, connect) => (await (await connect()).ask("x"), sim.sleep(2000))],
   [
@@ -139,4 +166,9 @@ test("work that is pending in a later seed only fails that seed", { tags: ["slow
       if (sim.seed === 2) setTimeout(check, 5);
     });
   expect((await failureOf(run(story))).seed).toBe(2);
+});
+
+test("the test's function may be in another file than the call of simulate", { tags: ["slow"] }, async () => {
+  const { message } = await failureOf(simulate({ seeds: 1, nodes: { a: script(SERVER) } }, helpers.leaveTimer));
+  expect(message).toContain("a timer of setTimeout(), started at test/library/node/support/helpers.ts:");
 });
