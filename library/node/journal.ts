@@ -10,7 +10,8 @@ export interface JournalEntry {
   readonly kind: "fault" | "loss" | "output" | "note" | "message";
   /** A machine, or "SENDER → RECEIVER". */
   readonly who: string;
-  readonly text: string;
+  /** A printed line grows until it is ended. */
+  text: string;
   /** For a message: when the receiving program read it. */
   arrived?: Duration;
 }
@@ -32,6 +33,7 @@ export class Journal {
   readonly observations: Observation[] = [];
   private readonly kernel: Kernel;
   private readonly hash = createHash("sha1");
+  private readonly openLines = new WeakMap<NodeProcess, JournalEntry>();
 
   constructor(kernel: Kernel) {
     this.kernel = kernel;
@@ -59,13 +61,20 @@ export class Journal {
   output(node: NodeProcess, text: string): void {
     if (!node.isAlive || node.node.isBeingKilled) return;
     this.observe(`${node.name} prints`, text);
-    for (const line of text.trimEnd().split("\n")) this.show("output", node.name, line);
+    for (const piece of text.match(/[^\n]*\n|[^\n]+/g) ?? []) {
+      const part = piece.replace(/\n$/, "");
+      const line = this.openLines.get(node) ?? this.add("output", node.name, "");
+      line.text += part;
+      this.trace(node.name, part);
+      if (part === piece) this.openLines.set(node, line);
+      else this.openLines.delete(node);
+    }
   }
 
   /** Records a line that is also shown on the page, but does not count when runs are compared. */
-  show(kind: "loss" | "output" | "note", host: string, text: string): void {
+  show(kind: "loss" | "note", host: string, text: string): void {
     this.add(kind, host, text);
-    if (this.kernel.tracing) this.kernel.traceWorld(host, { kind: "program-output", text });
+    this.trace(host, text);
   }
 
   /** Adds something to the fingerprint. */
@@ -80,5 +89,9 @@ export class Journal {
   /** Returns the hash of the whole run. Call this once, at its end. */
   fingerprint(): string {
     return this.hash.update(this.kernel.fingerprint.toString()).digest("hex").slice(0, 16);
+  }
+
+  private trace(host: string, text: string): void {
+    if (this.kernel.tracing) this.kernel.traceWorld(host, { kind: "program-output", text });
   }
 }

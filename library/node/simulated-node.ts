@@ -155,10 +155,10 @@ export class SimulatedNode {
     if (code !== 0 || this.isTest) this.failed(process, "exit", new Error(`${this.name} exited with code ${code}`));
   }
 
-  crashed(process: NodeProcess, error: unknown): void {
+  crashed(process: NodeProcess, error: unknown, code = 1): void {
     if (!this.outlivesKill(process)) return;
     this.world.journal.noteTraced(this.name, `crashes: ${describeError(error)}`);
-    this.end(1, () => process.host.fatal(error));
+    this.end(code, () => process.host.fatal(error));
     this.failed(process, "crash", error);
   }
 

@@ -1,4 +1,4 @@
-import { createRequire } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { nodeError } from "../../../crash/library/disk/system-error.ts";
@@ -75,7 +75,10 @@ export class Loader {
   requireFor(from: string, parent?: CommonModule): (specifier: string) => unknown {
     const find = (specifier: string): string => this.resolve(specifier, from, "require");
     const resolve = (specifier: string, options?: { paths?: string[] }): string =>
-      options === undefined ? find(specifier) : outside(() => createRequire(from).resolve(specifier, options));
+      options === undefined && !isBuiltin(specifier)
+        ? find(specifier)
+        : outside(() => createRequire(from).resolve(specifier, options));
+    resolve.paths = (specifier: string): string[] | null => outside(() => createRequire(from).resolve.paths(specifier));
     const isOwn = !from.includes("/node_modules/");
     const require = (specifier: string): unknown => {
       const { requiring } = this;

@@ -28,6 +28,10 @@ const resolved = oncePerFile(() => new Map<string, string>());
  */
 export function resolveModule(specifier: string, from: string, request: Request, isLenient = true): string {
   if (isBuiltin(specifier)) return specifier.startsWith("node:") ? specifier : `node:${specifier}`;
+  // Packages look for this code when they try a module that only newer versions of Node have.
+  if (specifier.startsWith("node:")) {
+    throw nodeError("ERR_UNKNOWN_BUILTIN_MODULE", `No such built-in module: ${specifier}`);
+  }
   const known = resolved(from);
   const key = `${request} ${isLenient} ${specifier}`;
   const file = known.get(key) ?? outside(() => search(specifier, from, request, request === "import" && !isLenient));

@@ -218,7 +218,9 @@ export class TcpHandle extends StreamHandle {
         else if (!connection.incoming.finished) connection.send(FIN).catch(() => undefined);
       }
       this.#hasSentFin = true;
-      this.later(() => done(0));
+      // A program that talks to itself sees "finish" before its other socket sees "end", however late timers are.
+      if (connection !== undefined && isLocal(connection) && this.node.isAlive) this.node.job(() => done(0));
+      else this.later(() => done(0));
     };
     if (this.#writes.length === 0) finish();
     else this.#writes.push({ rest: FIN, done: finish });

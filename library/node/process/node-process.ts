@@ -24,6 +24,9 @@ const MAX_CLOCK_READS = 1_000_000;
 /** Node's exit code if the top-level await of the main module can never end. */
 const UNSETTLED_AWAIT = 13;
 
+/** Node's exit code if a listener for "uncaughtException" throws. */
+const FAILED_HANDLER = 7;
+
 /** One start of a node's program: everything that a real process would have for itself. */
 export class NodeProcess {
   readonly node: SimulatedNode;
@@ -162,7 +165,7 @@ export class NodeProcess {
     }
     // A listener may have changed it. Only its lowest byte reaches the parent.
     const status = Number(this.process.exitCode) & 0xff;
-    if (this.crash !== undefined && status !== 0) this.node.crashed(this, this.crash.error);
+    if (this.crash !== undefined && status !== 0) this.node.crashed(this, this.crash.error, status);
     else this.node.exited(this, status);
   }
 
@@ -189,7 +192,8 @@ export class NodeProcess {
         this.exit(1);
       }
     } catch (inListener) {
-      this.node.crashed(this, this.crash === undefined ? inListener : this.crash.error);
+      if (this.crash === undefined) this.node.crashed(this, inListener, FAILED_HANDLER);
+      else this.node.crashed(this, this.crash.error);
     }
   }
 

@@ -42,7 +42,8 @@ export class CallStack {
 
   /** Like {@link caller}, for a call that has come through modules of Node, such as "node:net". */
   callerOf(...modules: string[]): string | undefined {
-    const isOfNode = (frame: string): boolean => /\bnode:/.test(frame) && !modules.some((module) => frame.includes(`${module}:`));
+    const isOfNode = (frame: string): boolean =>
+      /\bnode:/.test(frame) && !modules.some((module) => frame.includes(`${module}:`));
     const frame = this.frames.find((each) => isOfNode(each) || placeOf(each).length > 0);
     return placeOf(frame ?? "")[0];
   }

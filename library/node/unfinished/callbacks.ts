@@ -2,6 +2,15 @@
 import type { RealFunction } from "../patches/patches.ts";
 
 const ENDS_SOMETHING = /\b(heal|resume|abort|destroy|terminate|close|end|reject)\b/;
+const STRINGS = /"[^"\n]*"|'[^'\n]*'|`[^`]*`/g;
+
+/** A call: its function's name, and whether it has no arguments. Vitest writes that of an import as `(0, a.b)()`. */
+const CALL = /(?<!\b(?:new|function) [\w$.]*)\b([\w$]+)\)?\((\))?/g;
+
+/** With an argument, `end` sends something. */
+const HARMLESS_CALL =
+  /^(heal|resume|abort|destroy|terminate|close|end\(\)|reject|log|clear\w+|\w*Error|function|if)(\(\))?$/;
+
 const CHECKS = /\b(assert|expect|throw|await|fetch)\b|\.then\b|[eE]qual\b/;
 const ASSERTS = /\b(assert|expect)\b|[eE]qual\(/;
 const MUST_NOT_RUN = /\b(fail|unreachable)\b/;
@@ -13,7 +22,9 @@ const MUST_NOT_RUN = /\b(fail|unreachable)\b/;
 export function onlyEnds(run: unknown): boolean {
   if (typeof run !== "function") return false;
   const source = `${run.name} ${String(run)}`;
-  return ENDS_SOMETHING.test(source) && !CHECKS.test(source);
+  if (!ENDS_SOMETHING.test(source) || CHECKS.test(source)) return false;
+  const calls = [...source.replaceAll(STRINGS, "0").matchAll(CALL)];
+  return calls.every(([, name, isBare]) => HARMLESS_CALL.test(`${name}${isBare === undefined ? "" : "()"}`));
 }
 
 /** Whether a callback has assertions that are meant to run. */

@@ -60,7 +60,11 @@ function followBodies({ loader, world }: NodeProcess): void {
     if (read === undefined) continue;
     prototype[name] = function followed(this: unknown) {
       const what = `the reading of a response by ${name}()`;
-      return world.ownWork.follow(read.call(this) as Promise<unknown>, { what, stack: new CallStack(followed), isRequest: true });
+      return world.ownWork.follow(read.call(this) as Promise<unknown>, {
+        what,
+        stack: new CallStack(followed),
+        isRequest: true,
+      });
     };
   }
 }
@@ -87,7 +91,12 @@ function timer(name: string): Follower {
 }
 
 /** Follows a listener with assertions, which test nothing if the test ends before the answer that would call it. */
-function followListener(this: EventEmitter, { node, world }: NodeProcess, args: unknown[], real: RealFunction): unknown {
+function followListener(
+  this: EventEmitter,
+  { node, world }: NodeProcess,
+  args: unknown[],
+  real: RealFunction,
+): unknown {
   const [event, given] = args as [string, RealFunction & { readonly listener?: RealFunction }];
   if (!node.isTest || !ANSWERS.has(event) || typeof given !== "function" || !asserts(given.listener ?? given)) {
     return real.apply(this, args);

@@ -77,7 +77,7 @@ test("nodes share neither modules nor globals nor changes to Node's modules, and
     setInterval(() => console.log(visitor), 600);`);
   const nodes = { a: { ...node, env: { NAME: "x" }, args: ["1", "2"] }, b: node };
   const output = await valueIn((sim) => sim.restart("b").then(() => [sim.output("a"), sim.output("b")]), { nodes });
-  const fresh = "undefined false undefined undefined";
+  const fresh = "undefined false undefined undefined ";
   expect(output).toEqual([
     ["undefined false undefined x 1,2", "a", "a", "a"],
     [fresh, "b", fresh, "b"],

@@ -59,6 +59,8 @@ test.for<[string, Story]>([
   ["a timer of setTimeout()", (sim) => void setTimeout(() => sim.kill("a"), 100)],
   ["a timer of setTimeout()", () => void wait(100).then(check)],
   ["a timer of setTimeout()", () => void Promise.race([wait(100), wait(200)])],
+  ["a timer of setTimeout()", (sim) => void setTimeout(() => (sim.heal(), check()), 100)],
+  ["a timer of setTimeout()", (sim) => void setTimeout(() => (sim.heal(), void sim.restart("a")), 100)],
   ["a timer of setInterval()", (sim) => (setInterval(ignore, 10), sim.sleep(100))],
   ["a timer", () => void delay(100).then(check)],
   ["sim.sleep(100)", (sim) => void sim.sleep(100)],

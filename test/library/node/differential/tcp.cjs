@@ -113,6 +113,14 @@ void tell({
     await once(net.connect({ port, host: "127.0.0.1", onread }), "close");
     return parts;
   },
+  async "a socket finishes before its peer ends"() {
+    const [client, server] = await pair();
+    const events = [];
+    client.resume().on("finish", () => events.push("finish"));
+    server.resume().on("end", () => events.push("end"));
+    await once(client.end("x"), "close");
+    return events;
+  },
   async "an idle socket times out unless that is turned off"() {
     const [client, server] = await pair();
     server.setTimeout(5, () => console.log("the server times out")).setTimeout(0);
