@@ -83,7 +83,7 @@ function timer(name: string): Follower {
       }
     };
     const timeout: Timeout = call([typeof run === "function" ? entering : run, ...rest]);
-    const isPending = (): boolean => node.timers.has(timeout) && timeout.hasRef() && !onlyEnds(run as RealFunction);
+    const isPending = (): boolean => node.timers.has(timeout) && timeout.hasRef() && !onlyEnds(run);
     const starter = (): string | undefined => stack.caller;
     ownWork.add({ what: `a timer of ${name}()`, stack, isPending, starter, mayServe: name === "setImmediate", step });
     return timeout;
