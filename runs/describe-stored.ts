@@ -1,3 +1,4 @@
+import { Codec, CodecError } from "../host/codec.ts";
 import { decodeUtf8 } from "../host/utf8.ts";
 import type { DescribeStored } from "../sim/kernel.ts";
 import { nameOfStored } from "../topologies/stored-values.ts";
@@ -5,6 +6,11 @@ import { partsOf, type Plan } from "./plan.ts";
 
 /** Stands for the value of a deleted key, as in the checkers' messages. */
 export const NOTHING = "nothing";
+
+/** Whether a described value is only a size, because no client's value was found in the stored bytes. */
+export function isUnreadable(described: string): boolean {
+  return /^\(\d+ B\)$/.test(described);
+}
 
 /** A label is at the start of a value; a design's own encoding may put a few fields before it. */
 const SEARCHED_BYTES = 512;
@@ -27,12 +33,27 @@ export function storedDescriber(plan: Plan): DescribeStored {
     // A user's design may wrap the value, for example together with a timestamp.
     const text = decodeUtf8(value.subarray(0, SEARCHED_BYTES));
     const found = [...labels].find((label) => text.includes(`${label}|`));
+    const wrapped = found ?? valueInRecord(value);
     // The verifier writes values of its own.
     return {
       ...place,
-      value: found ?? (plain !== undefined && /^[\w~-]+$/.test(plain) ? plain : `(${value.length} B)`),
+      value: wrapped ?? (plain !== undefined && /^[\w~-]+$/.test(plain) ? plain : `(${value.length} B)`),
     };
   };
+}
+
+/** Reads the field `value` of a record in MessagePack or JSON. A design stores null there to keep the version of a deletion. */
+function valueInRecord(stored: Uint8Array): string | undefined {
+  const text = decodeUtf8(stored);
+  try {
+    const record: unknown = text.startsWith("{") ? JSON.parse(text) : new Codec().decode(stored);
+    const value = (record as { readonly value?: unknown } | null)?.value;
+    if (value === null) return NOTHING;
+    return typeof value === "string" ? partsOf(value)?.value : undefined;
+  } catch (error) {
+    if (error instanceof CodecError || error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }
 
 /** The labels that a plan writes, the longest first, because one may be the end of another. */

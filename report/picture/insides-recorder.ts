@@ -4,6 +4,7 @@ import { applyBatch, batchCount, batchSequence } from "../../engine/write-batch.
 import type { Exhibit } from "../../host/host.ts";
 import { partitionPoint } from "../../host/partition-point.ts";
 import type { CutExhibit } from "../../runs/faults/effect.ts";
+import type { DescribeStored } from "../../sim/kernel.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { RaftDriver } from "../../topologies/raft/group/driver.ts";
 import { hostOf } from "../../topologies/raft/group/members.ts";
@@ -80,13 +81,18 @@ export class InsidesRecorder extends RetainedTrace {
   private seat: ShardSeat | undefined;
   private cutters: CutExhibit[] = [];
   private readonly machines: readonly string[];
+  private readonly describe: DescribeStored | undefined;
   private mapIndex = -1;
   private openings = 0;
   private seen = 0;
 
-  /** @param machines all of them, clients included */
-  constructor(machines: readonly string[]) {
+  /**
+   * @param machines all of them, clients included
+   * @param describe for a design that may store values in a form of its own
+   */
+  constructor(machines: readonly string[], describe?: DescribeStored) {
     super();
+    this.describe = describe;
     this.machines = machines;
   }
 
@@ -165,10 +171,13 @@ export class InsidesRecorder extends RetainedTrace {
         store.open.push(instance);
         return;
       case "batch":
-        return takeBatch(instance, store.history, exhibit.record, exhibit.log);
+        return takeBatch(instance, store.history, exhibit.record, exhibit.log, this.describe);
       case "table-entry": {
         const { entry } = exhibit;
-        return build(exhibit.table, storedWrite(entry.sequence, entry.type, entry.copyKey(), entry.copyValue()));
+        return build(
+          exhibit.table,
+          storedWrite(entry.sequence, entry.type, entry.copyKey(), entry.copyValue(), this.describe),
+        );
       }
       case "table-range-deletion":
         return build(exhibit.table, storedWrite(exhibit.sequence, EntryType.RANGE_DELETION, exhibit.from, exhibit.to));
@@ -266,12 +275,24 @@ export class InsidesRecorder extends RetainedTrace {
   }
 }
 
-function takeBatch(instance: Instance, history: StoreHistory, record: Uint8Array, log: LogProgress | undefined): void {
+function takeBatch(
+  instance: Instance,
+  history: StoreHistory,
+  record: Uint8Array,
+  log: LogProgress | undefined,
+  describe: DescribeStored | undefined,
+): void {
   const first = batchSequence(record);
   const batch: StoredWrite[] = [];
   applyBatch(record, {
     add(sequence, type, data, keyStart, keyEnd, valueStart, valueEnd) {
-      const write = storedWrite(sequence, type, data.subarray(keyStart, keyEnd), data.subarray(valueStart, valueEnd));
+      const write = storedWrite(
+        sequence,
+        type,
+        data.subarray(keyStart, keyEnd),
+        data.subarray(valueStart, valueEnd),
+        describe,
+      );
       if (write !== undefined) batch.push(write);
     },
   });

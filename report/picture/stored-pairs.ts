@@ -2,7 +2,9 @@ import { EntryType } from "../../engine/base/internal-key.ts";
 import { MalformedBytesError } from "../../engine/index.ts";
 import { Codec, CodecError } from "../../host/codec.ts";
 import { decodeLeniently } from "../../host/utf8.ts";
+import { NOTHING } from "../../runs/describe-stored.ts";
 import { valueLabel } from "../../runs/plan.ts";
+import type { DescribeStored } from "../../sim/kernel.ts";
 import { decodeOperation } from "../../topologies/decode-operation.ts";
 import { keysOf, type ClientOperation } from "../../topologies/operation.ts";
 import { decodeChanges } from "../../topologies/replication/stored-changes.ts";
@@ -12,17 +14,26 @@ import type { Pair, StoredWrite } from "./insides.ts";
 /** A picture shows only the end of a longer value, such as a growing list. */
 const MAX_VALUE = 40;
 
-/** Decodes a change in a database; undefined for a design's own data, such as the position that it has applied. */
+/**
+ * Decodes a change in a database; undefined for a design's own data, such as the position that it has applied.
+ *
+ * @param describe finds a client's value in the record that a user's design stores for it
+ */
 export function storedWrite(
   sequence: number,
   type: number,
   key: Uint8Array,
   value: Uint8Array,
+  describe?: DescribeStored,
 ): StoredWrite | undefined {
   if (type === EntryType.RANGE_DELETION)
     return { key: "", value: null, sequence, order: orderOf(key), until: orderOf(value) };
   const pair = pairOf(key, type === EntryType.DELETION ? undefined : value);
-  return pair && { ...pair, sequence, order: orderOf(key) };
+  if (pair === undefined) return undefined;
+  const found = pair.value === null ? undefined : describe?.(key, value);
+  const label = found?.["space"] === "register" ? String(found["value"]) : undefined;
+  const unwrapped = label === undefined ? {} : { value: label === NOTHING ? null : shown(label) };
+  return { ...pair, ...unwrapped, sequence, order: orderOf(key) };
 }
 
 /** Returns what an entry of WAL streaming changes; nothing if a user's design has a format of its own. */

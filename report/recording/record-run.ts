@@ -1,5 +1,6 @@
 import type { Message } from "../../checkers/message.ts";
 import type { Drain } from "../../host/drain.ts";
+import { storedDescriber } from "../../runs/describe-stored.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
@@ -116,7 +117,8 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCr
   if (!recorded)
     return { report: await runPlan(plan, watched), recording: undefined, tell: () => Promise.resolve(undefined) };
   const clients = clientsOf(plan);
-  const trace = new InsidesRecorder([...nodes, ...disks, ...clients]);
+  const describe = isOwnDesign(plan.topology) ? storedDescriber(plan) : undefined;
+  const trace = new InsidesRecorder([...nodes, ...disks, ...clients], describe);
   const recorder = new StateRecorder(trace.records, nodes);
   const report = await runPlan(plan, {
     ...watched,

@@ -179,7 +179,12 @@ function missingIn(sight: Sight, others: readonly Sight[]): Lack[] {
     if (change === read || includes(version, change) || isOverwritten(change, sight)) return [];
     if (change.outcome === "ok" && change.completed <= read.invoked) return { ...sight, change };
     const witness = earlier.findLast((other) => includes(other.version, change));
-    return witness === undefined ? [] : { ...sight, change, witness };
+    if (witness === undefined) return [];
+    // Of a register, the other read has shown only the last write, so a story about an earlier one cannot be followed.
+    const shown = lineage.place.space === "register" ? witness.version.operation : undefined;
+    const isLacking =
+      shown !== undefined && shown !== read && !includes(version, shown) && !isOverwritten(shown, sight);
+    return { ...sight, change: isLacking ? shown : change, witness };
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Message } from "../../checkers/message.ts";
-import { NOTHING } from "../../runs/describe-stored.ts";
+import { isUnreadable, NOTHING } from "../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { placeOf } from "../../topologies/position.ts";
@@ -58,8 +58,12 @@ function changeTo(lineage: Lineage, version: Version): Message {
 async function neverStored(run: ToldRun, { lineage, change, at }: Miss, params: Message["params"]): Promise<Trail> {
   // Replicas that are compared have answered no read.
   const uncommitted = at.data.kind === "client-answered" ? () => notCommitted(run, change, params) : undefined;
-  if (!isVisible(run, lineage)) return { clues: [], why: await uncommitted?.() };
   const { invoked, node = "", completed } = change;
+  // A record that cannot be read may be this very change, such as a design's own mark for a deletion.
+  const mayBeStored = lineage.holdings.some(
+    ({ record, version }) => record.time >= invoked && isUnreadable(version.value),
+  );
+  if (mayBeStored || !isVisible(run, lineage)) return { clues: [], why: await uncommitted?.() };
   const takeover = recordsIn(run, invoked, at.time).find(
     (each) => isTakeover(each) && each.host !== node && each.data["group"] === undefined,
   );

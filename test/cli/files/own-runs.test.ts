@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { loadTopology } from "../../../cli/files/load-topology.ts";
 import { ownRuns } from "../../../cli/files/own-runs.ts";
 import { readSavedReport } from "../../../cli/files/saved-report.ts";
 import { textTerminal } from "../../../cli/terminal/terminal.ts";
@@ -9,9 +10,12 @@ import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { ownDesignsIn } from "../../../report/choice/own-designs.ts";
 import { buildHazardTable } from "../../../report/hazard-table.ts";
+import { Film } from "../../../report/picture/film.ts";
 import { recordRun } from "../../../report/recording/record-run.ts";
 import { outcomeAbout, parseSavedRun } from "../../../report/recording/saved-run.ts";
 import { unpackText } from "../../../report-ui/shell/embedded.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
 import { answer, bundled } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-own-runs-"));
@@ -77,6 +81,19 @@ test(
     expect(ownDesignsIn(report, SHIPPED["one-rack"])).toEqual([{ id: design, is: "broken" }]);
   },
 );
+
+test("a picture shows the values of clients, and not the records that wrap them", { tags: ["slow"] }, async () => {
+  // This design stores each value, and each deletion, with its version in MessagePack.
+  const topology = join(import.meta.dirname, "../../../templates/design.mjs");
+  await loadTopology(topology);
+  const plan = { ...drawPlan(scenarios.get("register"), "raft:read-index", 1), topology, faults: [] };
+  const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
+  const { recording } = (await recordRun(plan, "recording", around)).outcome;
+  const stored = recording.insides.stores.flatMap(({ writes }) => writes.flat().map(({ value }) => value));
+  const written = new Film(recording).operations.flatMap(({ op, value }) => (op === "write" ? value : []));
+  expect(stored).toContain(null);
+  expect(stored).toEqual(expect.arrayContaining(written));
+});
 
 test("a design that has changed since the report is not recorded", { tags: ["slow"] }, async ({ onTestFinished }) => {
   onTestFinished(() => writeFileSync(design, SOURCE));

@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import { openDatabase } from "../../../engine/open.ts";
+import { Codec } from "../../../host/codec.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { encodeUtf8 } from "../../../host/utf8.ts";
 import { render } from "../../../report/messages/render.ts";
 import { eventAt } from "../../../report/story/clues.ts";
 import { prove } from "../../../report/story/evidence/prove.ts";
@@ -67,6 +69,65 @@ test("an outdated read is told in plain words, also if the trace shows no stores
   expect(story.explained).toBe(false);
   expect(text).toMatch(/node-2 answered that k\d+ is \S+, although a newer change of k\d+ had been acknowledged/);
 });
+
+/** Stores a record for each change, but goes on answering with a key's last value after its deletion. */
+const ignoringDeletions =
+  (mark: Uint8Array): Serve =>
+  async (host, { engine }) => {
+    const database = await openDatabase({ host, fs: host.fs("local"), directory: "/db", options: engine });
+    const [codec, values] = [new Codec(), new Map<string, string>()];
+    return async (operation) => {
+      const { op, key, value } = operation as { op: string; key: string; value?: string };
+      if (op === "read") return { ok: true, value: values.get(key) ?? null };
+      await database.put(encodeUtf8(key), op === "delete" ? mark : codec.encode({ value, version: 1 }));
+      if (op === "write") values.set(key, value);
+      return { ok: true };
+    };
+  };
+
+test.each([
+  ["MessagePack", new Codec().encode({ value: null, version: 2 })],
+  ["JSON", encodeUtf8('{"version":2,"value":null}')],
+])("a record in %s whose value is null is told as a deletion", async (_, mark) => {
+  const { text } = await toldOf(ignoringDeletions(mark), storing, "nonlinearizable", { route: () => "node-1" });
+  expect(text).toMatch(/node-1 already had the deletion of k\d+ when the read began/);
+});
+
+test("a deletion is not said to be unapplied if the node has stored a record that cannot be read", async () => {
+  const serve = ignoringDeletions(encodeUtf8("\0gone"));
+  const { text } = await toldOf(serve, storing, "nonlinearizable", { route: () => "node-1" });
+  expect(text).toMatch(/delete k\d+/);
+  expect(text).not.toContain("no node ever applied");
+});
+
+test(
+  "a value that was shown too early is followed, and not a write that it had replaced",
+  { tags: ["slow"] },
+  async () => {
+    const topology = completeTopology({
+      operations: ["read", "write"],
+      route: () => "node-1",
+      // Every other read returns the newest value, and the rest the one that was acknowledged last.
+      async serve(host, config) {
+        const [execute, acknowledged] = [await storing(host, config), new Map<string, string>()];
+        let reads = 0;
+        return async (operation, ...rest) => {
+          const { op, key, value } = operation as { op: string; key: string; value?: string };
+          if (op === "read" && ++reads % 2 === 0) return { ok: true, value: acknowledged.get(key) ?? null };
+          const result = await execute(operation, ...rest);
+          if (op === "write") await host.clock.sleep(20 * MILLISECOND).then(() => acknowledged.set(key, value));
+          return result;
+        };
+      },
+    });
+    for (const seed of [1, 2, 3, 4]) {
+      const plan = { ...planOf("hot-key", "raft:read-index", seed), topology: topology.id, faults: [] };
+      const { text } = await told(plan, "nonlinearizable", topology);
+      const [, stored] = /stores k00 = (\S+)/.exec(text) ?? [];
+      expect(text).toContain(`read k00 → ${stored} `);
+    }
+  },
+);
 
 test("late answers are not told as none, and two primaries not as a conflict", { tags: ["slow"] }, async () => {
   const refusal = { ok: false, outcome: "failed", code: "database-failed", message: "" } as const;
