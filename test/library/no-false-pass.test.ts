@@ -178,6 +178,15 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     ],
     ["a fault that cannot strike", command(`run ${missing} --topology ${broken} ${ONE}`), /no kill fault struck/],
   ],
+  start: [
+    [AS_INTENDED, command(`start ${broken} ${ONE} --out ${at("started")}`), /exit code 1[^]*it broke a promise/],
+    ["a path without its ending", command(`start ${broken.replace(".mjs", "")}`), /no such file/],
+    [
+      "a misspelt field of the design",
+      command(`start ${file("start-typo.mjs", designWith("promisses: []"))}`),
+      /did you mean 'promises'/,
+    ],
+  ],
   replay: [
     [AS_INTENDED, command(replay), LOSS],
     ["a misspelt option", command(replay.replace("--topology", "--toplogy")), /did you mean '--topology'/],
@@ -454,19 +463,7 @@ describe.each(Object.entries(WAYS))("%s does not pass a broken subject", (way, a
 });
 
 /** Commands whose exit code 0 says that they have done their work, and not that a user's subject is sound. */
-const OTHER_COMMANDS = [
-  "start",
-  "init",
-  "why",
-  "report",
-  "ui",
-  "list",
-  "cause",
-  "shrink",
-  "bugs",
-  "completion",
-  "claims",
-];
+const OTHER_COMMANDS = ["init", "why", "report", "ui", "list", "cause", "shrink", "bugs", "completion", "claims"];
 
 /** Functions that read or draw what others judge. */
 const OTHER_FUNCTIONS = [
