@@ -64,8 +64,8 @@ export interface HazardRow {
   readonly cells: readonly HazardCell[];
   /** Undefined if the mode has not been measured. */
   readonly figures: DesignRow | undefined;
-  /** Whether one failure of the trial lost all its data. No cell shows that: no hazard destroys the only copy. */
-  readonly hasOneCopy: boolean;
+  /** Whether one failure of the trial lost data from before the run. No cell shows that: no hazard destroys a disk. */
+  readonly losesOldData: boolean;
   /** For a user's design: its worst broken promise in the report's other scenarios, if that is worse than every cell. */
   readonly elsewhere: Outcome | undefined;
 }
@@ -110,7 +110,7 @@ export function buildHazardTable(
       return { hazard: hazard.id, address: `${columnLetter(column)}${at + 1}`, ...worstOf(counted, own) };
     });
     const measured = figures.find(({ design }) => design === topology);
-    const hasOneCopy = measured !== undefined && figureIn(measured, "lost-writes")?.value === Infinity;
+    const losesOldData = measured !== undefined && figureIn(measured, "lost-writes")?.value === Infinity;
     const worst = worstOf(group === "own" ? own.filter((entry) => entry.topology === topology) : [], own);
     const elsewhere =
       worst.state === "broken" && cells.every((cell) => rankOf(worst) < rankOf(cell)) ? worst : undefined;
@@ -121,7 +121,7 @@ export function buildHazardTable(
       number: at + 1,
       cells,
       figures: measured,
-      hasOneCopy,
+      losesOldData,
       elsewhere,
     };
   });

@@ -26,11 +26,15 @@ export function groupName({ group }: HazardRow, language: Language): string {
   return say(`hazard-group-${group}`, language);
 }
 
-/** Whether the heading above a row warns that all data is lost with one disk. One measured mode below it is enough. */
-export function warnsOfOneCopy({ rows }: HazardTable, { group }: HazardRow): boolean {
+/**
+ * Returns the warning in the heading above a row, if a failure has taken old data. Our designs then have one copy, and one measured
+ * mode is enough. A user's design may as well have several and fail to read them, so its warning says only what the run showed.
+ */
+export function lossWarning({ rows }: HazardTable, { group }: HazardRow): "one-copy" | "old-data" | undefined {
   const members = rows.filter((row) => row.group === group);
   // The user's designs have nothing in common, so the warning must be true of each.
-  return group === "own" ? members.every(({ hasOneCopy }) => hasOneCopy) : members.some(({ hasOneCopy }) => hasOneCopy);
+  if (group === "own") return members.every(({ losesOldData }) => losesOldData) ? "old-data" : undefined;
+  return members.some(({ losesOldData }) => losesOldData) ? "one-copy" : undefined;
 }
 
 /** Says which rows were not run for this report; undefined if all were. */

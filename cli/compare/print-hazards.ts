@@ -9,10 +9,10 @@ import {
   groupName,
   hazardName,
   legendOf,
+  lossWarning,
   recordedNote,
   rowFigure,
   rowName,
-  warnsOfOneCopy,
 } from "../../report/hazard-text.ts";
 import type { DataState } from "../../runs/judge/data-outcome.ts";
 import { paintOf } from "../reporters/print-data.ts";
@@ -82,10 +82,9 @@ function timeoutNote(out: Terminal, { rows }: HazardTable): string[] {
 }
 
 function printHeading(out: Terminal, table: HazardTable, row: HazardRow): void {
-  const warning = out.say("hazard-one-copy") + out.colon + out.say("hazard-one-copy-means");
-  out.write(
-    `${out.bold(groupName(row, out.language))}${warnsOfOneCopy(table, row) ? `  ${out.yellow(warning)}` : ""}\n`,
-  );
+  const kind = lossWarning(table, row);
+  const warning = kind && out.say(`hazard-${kind}`) + out.colon + out.say(`hazard-${kind}-means`);
+  out.write(`${out.bold(groupName(row, out.language))}${warning === undefined ? "" : `  ${out.yellow(warning)}`}\n`);
 }
 
 function hazardColumns({ language }: Terminal, { hazards, rows }: HazardTable): Column[] {

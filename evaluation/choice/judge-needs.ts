@@ -66,6 +66,8 @@ export interface LimitJudgement extends Judged {
   readonly bound?: Duration;
   /** Whether the design's promises say nothing about a lost disk, which the system expects. */
   readonly lacksWipe?: true;
+  /** For a user's design that lost old data. Unlike ours, it may have lost only a part of it. */
+  readonly mayKeepSome?: true;
   /** Undefined for a loss, which promises decide, and for a limit that the reader did not state. */
   readonly robustness?: Robustness;
 }
@@ -273,6 +275,8 @@ export class NeedsJudge {
     const common = { need: "lost", figure, limit, ...shown } as const;
     // A number of writes is calculated for the system's rate, so the run itself may have lost fewer than allowed.
     const proven = byTime || limit === 0 || figure.value === Infinity;
+    if (figure.value === Infinity && this.measurements.designs?.some(({ id }) => id === this.topology.id) === true)
+      return { ...common, is: "missed", proven, mayKeepSome: true };
     if (figure.value > limit) return { ...common, is: "missed", proven };
     const durability = durabilityOf(this.topology, this.failures);
     const [unverified] = unverifiedFailures(this.topology, this.measurements);

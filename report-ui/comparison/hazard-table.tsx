@@ -22,9 +22,9 @@ import {
   hazardName,
   hazardSummary,
   legendOf,
+  lossWarning,
   recordedNote,
   rowName,
-  warnsOfOneCopy,
 } from "../../report/hazard-text.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
@@ -93,7 +93,7 @@ export function HazardTable({
                       rowSpan={members.length + members.filter(({ elsewhere }) => elsewhere !== undefined).length}
                       class="hazards-design design-label"
                     >
-                      {groupName(row, language)} {warnsOfOneCopy(table, row) && <OneCopy />}
+                      {groupName(row, language)} <LossWarning kind={lossWarning(table, row)} />
                     </th>
                   )}
                   <th scope="row" class="hazards-mode" title={row.topology}>
@@ -131,11 +131,11 @@ export function HazardTable({
             {text}
           </li>
         ))}
-        {rows.some(({ hasOneCopy }) => hasOneCopy) && (
-          <li>
-            <OneCopy /> {page.say("hazard-one-copy-means")}
+        {[...new Set(rows.flatMap((row) => lossWarning(table, row) ?? []))].map((kind) => (
+          <li key={kind}>
+            <LossWarning kind={kind} /> {page.say(`hazard-${kind}-means`)}
           </li>
-        )}
+        ))}
       </ul>
       {recorded && <p class="hazards-recorded">{recordedNote(table, language)}</p>}
       <Fold name="hazards" title={page.say("table-explain")}>
@@ -187,8 +187,9 @@ function Elsewhere({ row }: { readonly row: HazardRow }) {
   );
 }
 
-function OneCopy() {
-  return <b class="hazards-one-copy">{usePage().say("hazard-one-copy")}</b>;
+function LossWarning({ kind }: { readonly kind: ReturnType<typeof lossWarning> }) {
+  const page = usePage();
+  return kind === undefined ? null : <b class="hazards-one-copy">{page.say(`hazard-${kind}`)}</b>;
 }
 
 function Cell({ row, cell }: { readonly row: HazardRow; readonly cell: HazardCell }) {

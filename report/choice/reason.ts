@@ -37,7 +37,10 @@ export function reasonText(judgement: Judgement, language: Language): string {
   });
 }
 
-function limitText({ need, is, figure, limit, failure, bound, lacksWipe }: LimitJudgement, language: Language): string {
+function limitText(
+  { need, is, figure, limit, failure, bound, lacksWipe, mayKeepSome }: LimitJudgement,
+  language: Language,
+): string {
   const say = sayIn(language);
   const { value, unit, assumes } = figure;
   const setting = settingText(figure, language);
@@ -51,7 +54,7 @@ function limitText({ need, is, figure, limit, failure, bound, lacksWipe }: Limit
   if (need !== "lost") return say(`choice-miss-${need}`, params);
   if (bound !== undefined)
     return say("choice-miss-lost-bound", { ...params, bound: roundValue(bound, "ns", language) });
-  if (value === Infinity) return say("choice-miss-everything", params);
+  if (value === Infinity) return say(mayKeepSome === true ? "choice-miss-old-data" : "choice-miss-everything", params);
   if (value === 0 && lacksWipe === true) return say("choice-miss-wipe");
   if (value === 0) return say(failure === undefined ? "choice-miss-lost-promise" : "choice-unverified", params);
   const reason = say(unit === "ns" ? "choice-miss-lost-time" : "choice-miss-lost", params);

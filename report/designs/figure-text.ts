@@ -4,6 +4,7 @@ import type { Figure } from "../../evaluation/figures/figures.ts";
 import { roundValue } from "../format-figure.ts";
 import { render, type Language } from "../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
+import { isOwnDesign } from "./family.ts";
 
 /** A figure as readers see it: its value, and below it how sure that is. */
 export interface FigureText {
@@ -17,6 +18,8 @@ export function cellText(row: DesignRow, id: FigureId, language: Language): Figu
   const cell = row.cells.get(id) ?? "untested";
   const say = (word: string): string => render({ id: `measured-${word}`, params: {} }, language);
   if (typeof cell === "string") return { value: cell === "inapplicable" ? "–" : say(cell), below: "" };
+  // One old value that is gone makes the figure infinite. Only of our designs is it known that the rest is gone too.
+  if (cell.value === Infinity && isOwnDesign(row.design)) return { value: say("old-data"), below: "" };
   const text = figureText(cell, language);
   return id === "lost-time" && cell.value === 0 && row.mayLose ? { ...text, below: say("no-promise") } : text;
 }

@@ -92,6 +92,15 @@ describe("a design with a disk of its own and a shared one", () => {
   });
 });
 
+test("a design that has lost old data is not said to have lost all of it", () => {
+  const topology = backedUp("./one-shard-lost.mjs");
+  const runs = measured({ [topology.id]: { disk: { lost: 200, everything: 1 } } });
+  const measurements = { ...runs, designs: [outlineOf(topology, DEFAULT_SYSTEM)] };
+  const [candidate] = chooseDesign([topology], measurements).others;
+  expect(reasonText(judgementOf(candidate, "lost"), "en")).toBe("even old data is lost when the disk is lost");
+  expect(designRows(measurements).map((row) => cellText(row, "lost-writes", "en").value)).toEqual(["old data too"]);
+});
+
 describe("a loss that the lag does not explain", () => {
   const bounded = backedUp("./bounded.mjs", {
     promises: ["linearizable", { property: "loss-bounded", bound: 30 * MINUTE }],

@@ -36,6 +36,14 @@ test("explains the figures only where it shows some", () => {
   expect([80, 100].map((width) => printed("en", false, width).includes("Figures"))).toEqual([false, true]);
 });
 
+test("a user's design that loses old data is not said to have one copy", () => {
+  const own = { ...table.rows[0], topology: "./three-copies.mjs", group: "own", number: 13 } as const;
+  const out = textTerminal("en", false, 100);
+  printHazards(out, { ...table, rows: [own] }, 4_000);
+  expect(out.text).toMatch(/^Your design {2}loses old data: /m);
+  expect(out.text).not.toContain("one copy");
+});
+
 test("warns of the designs that lose everything with one disk, however green their cells are", () => {
   expect(printed("en", false, 80).match(/^.*one copy.*$/gm)).toEqual([
     "Single node  one copy: all data is lost with its disk, which no hazard destroys",
