@@ -17,7 +17,7 @@ import * as testing from "../../library/test/index.ts";
 import manifest from "../../package.json" with { type: "json" };
 import * as scenarios from "../../scenarios/index.ts";
 import design from "../cli/fixtures/volatile-design.mjs";
-import { answer, bundled } from "../cli/support/faultline.ts";
+import { answer, bundled, faultline } from "../cli/support/faultline.ts";
 import { REGISTER, script } from "./node/support/programs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-slips-"));
@@ -179,12 +179,20 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     ["a fault that cannot strike", command(`run ${missing} --topology ${broken} ${ONE}`), /no kill fault struck/],
   ],
   start: [
-    [AS_INTENDED, command(`start ${broken} ${ONE} --out ${at("started")}`), /exit code 1[^]*it broke a promise/],
+    [
+      AS_INTENDED,
+      async () => {
+        // It writes the page, which only the bundled command line has.
+        const { code, out } = await faultline(`start ${broken} ${ONE} --out ${at("started")}`);
+        if (code !== 0) throw new Error(`exit code ${code}\n${out}`);
+      },
+      /exit code 1[^]*broke\s+a\s+promise/,
+    ],
     ["a path without its ending", command(`start ${broken.replace(".mjs", "")}`), /no such file/],
     [
       "a misspelt field of the design",
-      command(`start ${file("start-typo.mjs", designWith("promisses: []"))}`),
-      /did you mean 'promises'/,
+      command(`start ${file("start-typo.mjs", designWith("faultmodel: {}"))}`),
+      /did you mean 'faultModel'/,
     ],
   ],
   replay: [
