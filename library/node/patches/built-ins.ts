@@ -2,6 +2,7 @@
  * All processes share Node's classes and settings with the test runner. Libraries change them, for example with a
  * polyfill or to trace calls. Each run ends by undoing that, so that it affects no later seed or test.
  */
+import buffer from "node:buffer";
 import dns from "node:dns";
 import { EventEmitter } from "node:events";
 import { createRequire, isBuiltin } from "node:module";
@@ -17,7 +18,7 @@ const requireReal = createRequire(import.meta.url);
 const NOT_SHARED = new Set(["node:process", "node:console", "node:module"]);
 
 /** Classes and namespaces. Reading any other getter may print a warning. */
-const SHARED_NAME = /^([A-Z]+[a-z]|URL$|JSON$|promises$|types$|posix$|win32$)/;
+const SHARED_NAME = /^([A-Z]+[a-z]|URL$|JSON$|promises$|types$|posix$|win32$|STATUS_CODES$|METHODS$)/;
 
 /** While a simulation goes on: the objects that are remembered, and the functions that restore them. */
 let remembered: { readonly objects: Set<object>; readonly restores: (() => void)[] } | undefined;
@@ -26,6 +27,9 @@ let remembered: { readonly objects: Set<object>; readonly restores: (() => void)
 export function rememberBuiltIns(patches: Patches): void {
   remembered = { objects: new Set(), restores: settingsNow() };
   remember(globalThis);
+  // No name leads to the prototypes of iterators, which polyfills extend.
+  remember(Object.getPrototypeOf([].values()) as object);
+  remember(inspect.styles);
   const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
   for (const loaded of moduleLoadList) {
     const id = loaded.replace("NativeModule ", "node:");
@@ -83,6 +87,7 @@ function settingsNow(): (() => void)[] {
     property(EventEmitter, "defaultMaxListeners"),
     property(EventEmitter, "captureRejections"),
     property(inspect, "defaultOptions"),
+    property(buffer, "INSPECT_MAX_BYTES"),
     setting(dns.getDefaultResultOrder, dns.setDefaultResultOrder),
     setting(net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily),
     setting(net.getDefaultAutoSelectFamilyAttemptTimeout, net.setDefaultAutoSelectFamilyAttemptTimeout),

@@ -5,6 +5,7 @@ import dgram from "node:dgram";
 import dns from "node:dns";
 import { EventEmitter, once } from "node:events";
 import fs from "node:fs";
+import { STATUS_CODES } from "node:http";
 import net, { type AddressInfo } from "node:net";
 import { join } from "node:path";
 import threads from "node:worker_threads";
@@ -168,6 +169,8 @@ test("globals are restored after a test, also those that a program has changed",
     fs.promises,
     net.Socket.prototype,
     dns,
+    STATUS_CODES,
+    Object.getPrototypeOf(Object.getPrototypeOf([].values())) as object,
   ];
   const look = () => [
     ...objects.flatMap((object) =>
@@ -181,7 +184,8 @@ test("globals are restored after a test, also those that a program has changed",
   ];
   const node = script(
     `console.log([].extra); Array.prototype.extra = leaked = globalThis.fetch = globalThis.own = 1; Math.random = null;
-    require("node:events").defaultMaxListeners = 3;`,
+    require("node:events").defaultMaxListeners = 3;
+    require("node:http").STATUS_CODES[599] = [].values().__proto__.__proto__.extra = "x";`,
   );
   // Node fills in some globals when they are first read.
   await outputOf(script(""));
