@@ -9,7 +9,7 @@ const CALL = /(?<!\b(?:new|function) [\w$.]*)\b([\w$]+)\)?\((\))?/g;
 
 /** With an argument, `end` sends something. */
 const HARMLESS_CALL =
-  /^(heal|resume|abort|destroy|terminate|close|end\(\)|reject|log|clear\w+|\w*Error|function|if)(\(\))?$/;
+  /^(heal|resume|abort|destroy|terminate|close|end\(\)|reject|log|clear\w+|forEach|\w*Error|async|function|if|for)(\(\))?$/;
 
 const CHECKS = /\b(assert|expect|throw|await|fetch)\b|\.then\b|[eE]qual\b/;
 const ASSERTS = /\b(assert|expect)\b|[eE]qual\(/;

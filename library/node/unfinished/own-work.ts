@@ -23,7 +23,7 @@ export interface Work {
   readonly isOfSim?: boolean;
   /** Whether a client library may be doing this for a request of the test. */
   readonly mayServe?: boolean;
-  /** Whether it ends with an answer, so that a helper in another file starts it for the test, and not for itself. */
+  /** Whether it ends with an answer, and not by the clock. */
   readonly isRequest?: boolean;
   /** Its place among the promises, in a watched run. */
   readonly step: Step | undefined;
@@ -140,7 +140,8 @@ export class OwnWork {
     if (this.isOwn(place)) return place;
     for (const each of step === undefined ? [] : dependentsOf(step)) {
       if (this.isOwnWait(each)) return each.stack.caller;
-      if (isRequest === true && this.isDropped(each)) return each.stack.places[1];
+      // A client may well chain its own timers with `then`.
+      if ((isRequest === true || each.awaited === undefined) && this.isDropped(each)) return each.stack.places[1];
     }
     return undefined;
   }
@@ -149,7 +150,7 @@ export class OwnWork {
   private isDropped({ promise, awaited, waits, stack }: Step): boolean {
     // An await makes a promise too, which no code ever sees.
     const isSeen = awaited === undefined || stack.frames[0]?.startsWith("at Promise.then ") === true;
-    if (promise === undefined || !isSeen || waits.length > 0 || !isPending(promise)) return false;
+    if (promise === undefined || !isSeen || onlyCatches(stack) || waits.length > 0 || !isPending(promise)) return false;
     const [helper = "", caller] = stack.places;
     return this.isOwn(caller) && !this.isOwn(helper) && !isOfPackage(helper);
   }
@@ -158,15 +159,18 @@ export class OwnWork {
     if (place !== undefined && !isOfPackage(place)) this.files.add(fileOf(place));
   }
 
-  /** A test that only catches the errors of something has left it to run in the background. */
   private isOwnWait({ awaited, stack }: Step): boolean {
-    const onlyCatches = stack.frames.slice(0, 2).some((frame) => frame.startsWith("at Promise.catch "));
-    return awaited !== undefined && isPending(awaited) && this.isOwn(stack.caller) && !onlyCatches;
+    return awaited !== undefined && isPending(awaited) && this.isOwn(stack.caller) && !onlyCatches(stack);
   }
 
   private isOwn(place: string | undefined): boolean {
     return place !== undefined && this.files.has(fileOf(place));
   }
+}
+
+/** Code that only catches the errors of something has left it to run in the background. */
+function onlyCatches({ frames }: CallStack): boolean {
+  return frames.slice(0, 3).some((frame) => frame.startsWith("at Promise.catch "));
 }
 
 function fileOf(place: string): string {

@@ -11,7 +11,7 @@ import { CallStack } from "./call-stack.ts";
 import { asserts, onlyEnds } from "./callbacks.ts";
 
 /** The events by which an answer arrives. */
-const ANSWERS = new Set<unknown>(["connect", "open", "response", "data", "message", "end"]);
+const ANSWERS = new Set<unknown>(["connect", "open", "response", "data", "line", "message", "end"]);
 
 const BODY_READERS = ["text", "json", "arrayBuffer", "bytes", "blob"];
 
@@ -110,12 +110,13 @@ function followListener(
   const added = given.listener === undefined ? Object.assign(noting, { listener: given }) : given;
   const since = world.simulation.kernel.now;
   const isDue = (): boolean =>
-    this instanceof http.IncomingMessage ? !this.complete && !this.destroyed : world.ownWork.awaitsAnswer(since);
+    this instanceof http.IncomingMessage ? !this.complete : world.ownWork.awaitsAnswer(since);
   const stack = new CallStack(followListener);
   world.ownWork.add({
     what: `the wait of a listener for "${event}"`,
     stack,
-    isPending: () => !wasCalled && this.rawListeners(event).includes(added) && isDue(),
+    isPending: () =>
+      !wasCalled && Reflect.get(this, "destroyed") !== true && this.rawListeners(event).includes(added) && isDue(),
     starter: () => stack.callerOf("node:events", "node:net", "node:internal/streams/readable"),
     step: world.ownWork.graph?.step(stack),
   });

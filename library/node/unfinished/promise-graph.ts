@@ -26,6 +26,8 @@ export interface Step {
   readonly cause: Step | undefined;
   /** The latest earlier step of that callback which may stand for a call around this one. */
   readonly earlier: Step | undefined;
+  /** The wait or timer whose callback has settled this promise. */
+  settler?: Step | undefined;
 }
 
 export class PromiseGraph {
@@ -50,7 +52,10 @@ export class PromiseGraph {
       init,
       before: (promise) => this.enter(this.steps.get(promise)),
       after: () => this.enter(undefined),
-      settled: (promise) => void this.unsettled.delete(this.steps.get(promise) as Step),
+      settled: (promise) => {
+        const step = this.steps.get(promise);
+        if (step !== undefined && this.unsettled.delete(step)) step.settler = this.cause;
+      },
     }) as () => void;
     world.cleanUps.push(stop);
   }
@@ -110,7 +115,10 @@ export function* dependentsOf(first: Step): Generator<Step> {
 
 /** Whether a step belongs to a promise that has been decided without it. */
 export function isGivenUp(step: Step): boolean {
-  for (const { promise, stack } of dependentsOf(step)) {
+  const { cause } = step;
+  for (const { promise, stack, settler } of dependentsOf(step)) {
+    // What a timer starts while it resolves a promise has lost no race against that promise.
+    if (cause !== undefined && cause.promise === undefined && settler === cause) continue;
     if (promise !== undefined && DECIDES_EARLY.test(stack.frames[0] ?? "") && !isPending(promise)) return true;
   }
   return false;

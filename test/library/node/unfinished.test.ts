@@ -80,6 +80,8 @@ test.for<[string, Story]>([
       response.resume().once("end", compare);
     },
   ],
+  ["a timer of setTimeout()", () => void helpers.readLater("http://a/")],
+  ["the restart of a", (sim) => new Promise((resolve) => setTimeout(() => resolve(void sim.restart("a")), 10))],
   ["a request to a:7", async (sim, connect) => (void (await connect()).ask("x").then(check), sim.sleep(0.1))],
 ])("a test that leaves %s pending fails, and names the line: %#", { tags: ["slow"] }, async ([what, story]) => {
   const { message } = await failureOf(run(story));
@@ -109,6 +111,8 @@ test.for<[string, Story]>([
   ["a timer that would heal", (sim) => void setTimeout(sim.heal, 900)],
   ["a sleep that would heal", (sim) => void sim.sleep(900).then(() => sim.heal())],
   ["the long poll of a client in the project", (sim) => (helpers.watch("http://a/never"), sim.sleep(10))],
+  ["a subscription of a client in the project", (sim) => (helpers.subscribe("http://a/never"), sim.sleep(10))],
+  ["a timer that would resume all nodes", (sim) => void setTimeout(() => ["a"].forEach((name) => sim.resume(name)), 9)],
   ["a helper that has lost a race", (sim) => Promise.race([helpers.read("http://a/never"), sim.sleep(10)])],
   [
     "a listener that has checked an answer, and one that was removed",

@@ -17,3 +17,12 @@ export function watch(address: string): void {
 export function leaveTimer(): void {
   setTimeout(() => void read("http://a/"), 100);
 }
+
+export async function readLater(address: string): Promise<string> {
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  return read(address);
+}
+
+export function subscribe(address: string): void {
+  fetch(address).catch(() => undefined);
+}
