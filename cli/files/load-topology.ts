@@ -1,6 +1,7 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import * as v from "valibot";
+import { warnings } from "../../host/check-keys.ts";
 import { similarNames } from "../../host/similar-names.ts";
 import { supportedWorkloads } from "../../runs/supported-operations.ts";
 import { ownTopologies } from "../../scenarios/own-topologies.ts";
@@ -133,11 +134,15 @@ const SHORT_FORMS: Readonly<Record<string, string>> = { serve: "startNode", rout
 /** Finds fields that would silently have no effect. */
 function mistypedFields(word: string, parsed: v.InferOutput<typeof topologySchema>, design: object): Sentence[] {
   const { promises = [], roles = [], actions = [], faultModel } = parsed;
-  // A name that resembles a field which is there too, such as `placement` beside `place`, is the design's own.
+  // A name that resembles a field which is there too may be the design's own, such as `placement` beside `place`. It may
+  // also be a misspelt replacement for a field that was spread in, so it gets a warning.
   const isOwn = (field: string): boolean =>
     similarNames(field, Object.keys(DESIGN_FIELDS)).some(
       (meant) => (SHORT_FORMS[meant] ?? meant) in design || meant in design,
     );
+  const known = Object.keys(DESIGN_FIELDS);
+  for (const key of Object.keys(design))
+    if (!known.includes(key) && isOwn(key)) warnings.add({ where: word, key, known });
   const others = Object.fromEntries(Object.keys(design).flatMap((field) => (isOwn(field) ? [] : [[field, 0]])));
   return [
     ...misspeltFields(word, others, DESIGN_FIELDS, { synonyms: { faults: "faultModel", guarantees: "promises" } }),

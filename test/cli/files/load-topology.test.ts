@@ -5,6 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { loadProblem } from "../../../cli/files/load-problem.ts";
 import { loadTopology } from "../../../cli/files/load-topology.ts";
 import { UsageError, wordsOf } from "../../../cli/terminal/usage-error.ts";
+import { warnings } from "../../../host/check-keys.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-topology-"));
@@ -33,6 +34,13 @@ test("a design needs only the program of its nodes", async () => {
   const topology = topologyNamed(path);
   expect(topology).toMatchObject({ id: path, promises: [{ property: "durable" }], invariants: [] });
   expect(topology?.cores({ replicas: 1, engine: {} }, new Map(), new Set())).toEqual([["node-1", "node-2"]]);
+});
+
+test("a misspelt field beside the right one may be the design's own, so it only gets a warning", async () => {
+  const warned: string[] = [];
+  warnings.printWith(({ key }) => warned.push(key));
+  await loadTopology(moduleWith("spread.mjs", `export default { ...${VALID}, promisses: ["durable"] };`));
+  expect(warned).toEqual(["promisses"]);
 });
 
 test("a fault can aim at each role that the nodes of a design report", async () => {
