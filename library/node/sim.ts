@@ -29,9 +29,15 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
     demand(names.length > 0, "the arguments", "names of nodes", names);
     return names;
   };
-  const follow = <T>(what: string, promise: Promise<T>): Promise<T> =>
-    world.ownWork.follow(promise, { what, stack: new CallStack(follow), isOfSim: true });
+  const follow = <T>(what: string, promise: Promise<T>, isSleep = false): Promise<T> =>
+    world.ownWork.follow(promise, { what, stack: new CallStack(follow), isOfSim: true, isSleep });
   const sleepFor = async (duration: number): Promise<void> => void (await sleep(test, durationOf(duration)));
+  const exited: Sim["exited"] = async (name) => {
+    const node = world.node(name);
+    await world.until(test, () => !node.machine.running);
+    world.failedStarts.delete(name);
+    return node.exitCode;
+  };
   return {
     seed,
     random: new NamedStream(`${seed}/test`),
@@ -69,7 +75,7 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
       faults.schedules--;
       await whenReady(test, names);
     },
-    sleep: (duration) => follow(`sim.sleep(${duration})`, sleepFor(duration)),
+    sleep: (duration) => follow(`sim.sleep(${duration})`, sleepFor(duration), true),
     after: (name, moment, options = {}) =>
       follow(`sim.after("${name}", "${moment}")`, waitForMoment(test, faults, name, moment, options)),
     listening(name, port) {
@@ -77,17 +83,15 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
       const isListening = (): boolean => node.ports.some((each) => each === (port ?? each));
       return follow(`sim.listening("${name}")`, world.until(test, isListening));
     },
-    async exited(name) {
-      const node = world.node(name);
-      await world.until(test, () => !node.machine.running);
-      world.failedStarts.delete(name);
-      return node.exitCode;
-    },
+    exited: (name) => world.ownWork.followAssertions(exited(name), `sim.exited("${name}")`),
     output(name) {
       world.node(name);
       return world.journal.entries.flatMap(({ kind, who, text }) => (kind === "output" && who === name ? text : []));
     },
-    import: <Module>(specifier: string) => test.loader.import(specifier, world.settings.test.file) as Promise<Module>,
+    import<Module>(specifier: string) {
+      const loading = test.loader.import(specifier, world.settings.test.file) as Promise<Module>;
+      return world.ownWork.followAssertions(loading, `sim.import("${specifier}")`);
+    },
     record: (operation, action) => history.record(operation, action),
     check: (model, options) => outside(() => history.check(model, options)),
   };

@@ -7,8 +7,9 @@ import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { TEST } from "../options.ts";
 import { shownPath } from "../process/refusal.ts";
 import type { World } from "../world.ts";
-import type { CallStack } from "./call-stack.ts";
-import { onlyEnds, sequelsOf } from "./callbacks.ts";
+import { onlyEndsAfter } from "./awaits.ts";
+import { CallStack } from "./call-stack.ts";
+import { asserts, onlyEnds, sequelsOf } from "./callbacks.ts";
 import { dependentsOf, isGivenUp, isPending, PromiseGraph, type Step } from "./promise-graph.ts";
 
 /** Something that was started on the test's machine. */
@@ -25,6 +26,8 @@ export interface Work {
   readonly mayServe?: boolean;
   /** Whether it ends with an answer, and not by the clock. */
   readonly isRequest?: boolean;
+  /** Whether it does nothing but let time pass. */
+  readonly isSleep?: boolean;
   /** Its place among the promises, in a watched run. */
   readonly step: Step | undefined;
 }
@@ -66,7 +69,7 @@ export class OwnWork {
   }
 
   /** Adds work that ends with a promise. @returns the promise to use in its place */
-  follow<T>(promise: Promise<T>, work: Pick<Work, "what" | "stack" | "isOfSim" | "isRequest">): Promise<T> {
+  follow<T>(promise: Promise<T>, work: Pick<Work, "what" | "stack" | "isOfSim" | "isRequest" | "isSleep">): Promise<T> {
     let isOver = false;
     const followed = promise.finally(() => (isOver = true));
     // No library knows of `sim`.
@@ -76,6 +79,19 @@ export class OwnWork {
     const isHarmless = (): boolean => work.isRequest !== true && sequels.length > 0 && sequels.every(onlyEnds);
     this.add({ ...work, isPending: () => !isOver && !isHarmless(), starter: () => work.stack.caller, step });
     return followed;
+  }
+
+  /** Adds work that a good test may well leave pending, and that counts only once `then` has got assertions. */
+  followAssertions<T>(promise: Promise<T>, what: string): Promise<T> {
+    const then = (...args: Parameters<Promise<T>["then"]>): Promise<unknown> => {
+      const next: Promise<unknown> = Promise.prototype.then.apply(promise, args);
+      if (!asserts(args[0])) return next;
+      const stack = new CallStack(then);
+      const step = this.graph?.stepOf(next);
+      this.add({ what, stack, isPending: () => isPending(promise), starter: () => stack.caller, step });
+      return next;
+    };
+    return Object.defineProperty(promise, "then", { value: then, configurable: true, writable: true });
   }
 
   /** Whether the test's machine is connecting, or has had no answer to something that it has sent since then. */
@@ -104,7 +120,7 @@ export class OwnWork {
       if (place !== undefined) found.set(place, what);
     };
     const pending = this.pending().filter(({ step }) => step === undefined || !isGivenUp(step));
-    for (const work of pending) note(work.what, this.ownerOf(work));
+    for (const work of pending) if (!onlyDelaysEnd(work)) note(work.what, this.ownerOf(work));
     // A request through a client library shows only as bytes that left when the test began to wait.
     const sendings = [
       ...this.world.traffic.unanswered(TEST).map(({ peer, time }) => ({ what: `a request to ${peer}`, time })),
@@ -166,6 +182,16 @@ export class OwnWork {
   private isOwn(place: string | undefined): boolean {
     return place !== undefined && this.files.has(fileOf(place));
   }
+}
+
+/** Whether this is a sleep after which async functions only end something: `await sim.sleep(900); sim.heal()`. */
+function onlyDelaysEnd({ isSleep, step }: Work): boolean {
+  if (isSleep !== true || step === undefined) return false;
+  const waits = [...dependentsOf(step)].filter(
+    ({ promise, awaited, stack }) =>
+      promise !== step.promise && promise && awaited && isPending(promise) && !onlyCatches(stack),
+  );
+  return waits.length > 0 && waits.every(({ stack }) => onlyEndsAfter(stack));
 }
 
 /** Code that only catches the errors of something has left it to run in the background. */

@@ -1,4 +1,5 @@
 import { EventEmitter } from "node:events";
+import fs from "node:fs";
 import http, { type ClientRequest } from "node:http";
 import https from "node:https";
 import net, { type Socket } from "node:net";
@@ -8,12 +9,26 @@ import type { Patches, RealFunction } from "../patches/patches.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import type { Timeout } from "../process/timers.ts";
 import { CallStack } from "./call-stack.ts";
-import { asserts, onlyEnds } from "./callbacks.ts";
+import { asserts, onlyEnds, settlesPromise } from "./callbacks.ts";
 
 /** The events by which an answer arrives. */
 const ANSWERS = new Set<unknown>(["connect", "open", "response", "data", "line", "message", "end"]);
 
 const BODY_READERS = ["text", "json", "arrayBuffer", "bytes", "blob"];
+
+/** The calls by path whose results tests check. */
+const FILE_CALLS = [
+  "readFile",
+  "writeFile",
+  "appendFile",
+  "readdir",
+  "stat",
+  "access",
+  "mkdir",
+  "rename",
+  "rm",
+  "unlink",
+];
 
 const followedClasses = new WeakSet<object>();
 
@@ -48,6 +63,30 @@ export function patchStarts(patches: Patches): void {
     return socket;
   });
   patches.replace(EventEmitter.prototype, "on", followListener);
+  for (const name of FILE_CALLS) followFileCall(patches, name);
+}
+
+/** Follows a file call whose callback has assertions. */
+function followFileCall(patches: Patches, name: string): void {
+  const what = `a call of fs.${name}()`;
+  patches.replace(fs.promises, name, ({ node, world }, args: unknown[], real) => {
+    const result = real(...args);
+    // The test may have mocked the function.
+    return node.isTest && result instanceof Promise ? world.ownWork.followAssertions(result, what) : result;
+  });
+  patches.replace(fs, name, function followed({ node, world: { ownWork } }, args: unknown[], real) {
+    const callback = args.at(-1) as RealFunction;
+    if (!node.isTest || !asserts(callback)) return real(...args);
+    const stack = new CallStack(followed);
+    const step = ownWork.graph?.step(stack);
+    let isOver = false;
+    const result = real(...args.slice(0, -1), (...results: unknown[]) => {
+      isOver = true;
+      callback(...results);
+    });
+    ownWork.add({ what, stack, isPending: () => !isOver, starter: () => stack.caller, step });
+    return result;
+  });
 }
 
 /** Each process has its own class of responses, which ends with it. */
@@ -83,9 +122,12 @@ function timer(name: string): Follower {
       }
     };
     const timeout: Timeout = call([typeof run === "function" ? entering : run, ...rest]);
-    const isPending = (): boolean => node.timers.has(timeout) && timeout.hasRef() && !onlyEnds(run);
+    const rejects = rest[1] instanceof Error && settlesPromise(run);
+    const isPending = (): boolean => node.timers.has(timeout) && timeout.hasRef() && !onlyEnds(run) && !rejects;
     const starter = (): string | undefined => stack.caller;
-    ownWork.add({ what: `a timer of ${name}()`, stack, isPending, starter, mayServe: name === "setImmediate", step });
+    const what = `a timer of ${name}()`;
+    const isSleep = graph !== undefined && settlesPromise(run);
+    ownWork.add({ what, stack, isPending, starter, mayServe: name === "setImmediate", isSleep, step });
     return timeout;
   };
 }
@@ -126,7 +168,7 @@ function followListener(
 const sleep: Follower = ({ world }, stack, call, args: unknown[]) =>
   Reflect.get(Object(args.at(-1)) as object, "ref") === false
     ? call(args)
-    : world.ownWork.follow(call(args), { what: "a timer", stack });
+    : world.ownWork.follow(call(args), { what: "a timer", stack, isSleep: true });
 
 const request: Follower = ({ world: { ownWork } }, stack, call, args: unknown[]) => {
   const step = ownWork.graph?.step(stack);

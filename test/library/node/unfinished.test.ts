@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import fs from "node:fs";
 import http from "node:http";
 import net from "node:net";
 import { join } from "node:path";
@@ -49,7 +50,51 @@ const connected = async (socket = net.connect(7, "a")) => (await once(socket, "c
 const ignore = (): void => undefined;
 const wait = (time: number) => new Promise((resolve) => setTimeout(resolve, time));
 
+async function healAfter(sim: Sim, sleep: (time: number) => Promise<unknown>): Promise<void> {
+  sim.partition("a");
+  await sleep(900);
+  sim.heal();
+}
+
+async function healAndCheck(sim: Sim): Promise<void> {
+  if (sim.seed > 0) {
+    await sim.sleep(11);
+    sim.heal();
+  }
+  check();
+}
+
+async function flap(sim: Sim): Promise<void> {
+  for (let round = 0; round < 3; round++) {
+    sim.partition("a");
+    await sim.sleep(12);
+    sim.heal();
+  }
+}
+
+async function checkAfterHealing(sim: Sim): Promise<void> {
+  await healAfter(sim, sim.sleep);
+  check();
+}
+
+/** Returns the answer to a request, through a promise that a timer may reject. */
+function deferred(startTimer: (giveUp: (error: Error) => void) => unknown): Promise<unknown> {
+  let settlers: [(value: unknown) => void, (error: Error) => void] = [ignore, ignore];
+  const promise = new Promise((...given) => (settlers = given));
+  startTimer(settlers[1]);
+  void fetch("http://a/").then(settlers[0]);
+  return promise;
+}
+
 test.for<[string, Story]>([
+  ["sim.sleep(11)", (sim) => void healAndCheck(sim)],
+  ["sim.sleep(12)", (sim) => void flap(sim)],
+  ["sim.sleep(900)", (sim) => void checkAfterHealing(sim)],
+  ["sim.sleep(900)", (sim) => void healAfter(sim, sim.sleep).then(check)],
+  ['sim.exited("a")', (sim) => void sim.exited("a").then(compare)],
+  ['sim.import("node:os")', (sim) => void sim.import("node:os").then(compare)],
+  ["a call of fs.readFile()", () => fs.readFile(import.meta.filename, compare)],
+  ["a call of fs.stat()", () => void fs.promises.stat(import.meta.filename).then(compare)],
   ["a request to http://a/", () => void fetch("http://a/").then(check)],
   ["a request to http://a/never", (sim) => (void fetch("http://a/never").catch(ignore), sim.sleep(100))],
   ["a request to http://a/x", () => void http.get("http://a/x", check)],
@@ -108,6 +153,26 @@ test.for<[string, Story]>([
   ["the timer of a timeout written by hand", () => withTimeout(fetch("http://a/"), 900)],
   ["the request of a timeout written by hand", () => withTimeout(fetch("http://a/never"), 10)],
   ["the rest of a Promise.all that failed", () => Promise.all([wait(900), fetch("http://a:1/")]).catch(ignore)],
+  ["a function that would heal after sim.sleep", (sim) => void healAfter(sim, sim.sleep)],
+  ["a function that would heal after a timer", (sim) => (void healAfter(sim, wait).catch(ignore), sim.sleep(10))],
+  ["a function that would heal after a promised timer", (sim) => void healAfter(sim, delay)],
+  ["the timeout of a deferred promise", () => deferred((giveUp) => setTimeout(() => giveUp(new Error("late")), 900))],
+  [
+    "a timer that would pass an error to a promise",
+    () => deferred((giveUp) => setTimeout(giveUp, 900, new Error("late"))),
+  ],
+  ["a guard against an exit", (sim) => void sim.exited("a").then(check)],
+  ["an exit that has lost a race", (sim) => Promise.race([sim.exited("a").then(compare), sim.sleep(10)])],
+  [
+    "file calls that it has checked, and one that checks nothing",
+    async () => {
+      await fs.promises.writeFile("/data/note", "x");
+      fs.readFile("/data/note", (_, text) => expect(String(text)).toBe("x"));
+      await fs.promises.readFile("/data/note").then(compare);
+      await wait(100);
+      void fs.promises.rm("/data/note").then(ignore);
+    },
+  ],
   ["a timer that would heal", (sim) => void setTimeout(sim.heal, 900)],
   ["a sleep that would heal", (sim) => void sim.sleep(900).then(() => sim.heal())],
   ["the long poll of a client in the project", (sim) => (helpers.watch("http://a/never"), sim.sleep(10))],
