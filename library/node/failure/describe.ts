@@ -5,7 +5,7 @@ import type { Shrunk } from "../faults/shrink.ts";
 import { evidenceOf } from "../history.ts";
 import type { JournalEntry, Observation } from "../journal.ts";
 import type { Run } from "../run-seed.ts";
-import { errorText, failureText } from "./error-text.ts";
+import { errorText, failureText, shortened } from "./error-text.ts";
 import { plainLine } from "./plain-text.ts";
 
 /** The lines before the failure that are shown, and those after each fault. */
@@ -41,7 +41,7 @@ export function describeFailure(
   return [
     `Seed ${seed} fails: ${failure === undefined ? "" : failureText(failure)}`,
     shrunk === undefined ? [] : describeFaults(original, shrunk, told),
-    first === last ? [] : `The run that is shown fails alike: ${last}`,
+    first === last ? [] : `The run that is shown fails alike: ${shortened(last ?? "")}`,
     describeEvents(told),
     [
       `To repeat it, set FAULTLINE_SEED=${seed} for the test's command, or add the option seed: ${seed}.`,

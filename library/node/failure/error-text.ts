@@ -7,6 +7,9 @@ import { plainText } from "./plain-text.ts";
 
 const MAX_PLACES = 4;
 
+/** The characters that are shown at each end of a very long text. */
+const KEPT_LENGTH = 10_000;
+
 /** Returns the lines of programs and tests in the stack of an error, as `FILE:LINE`. */
 function placesIn({ stack = "" }: Error): string[] {
   // The message may name places too.
@@ -30,10 +33,17 @@ export function blamedPlaces(places: readonly string[]): string[] {
 
 /** Says why a run has failed: a sentence, and the lines of code below it. */
 export function failureText(failure: Failure): string {
-  return plainText([errorText(failure), ...(failure.details ?? [])].join("\n"));
+  return plainText([shortened(errorText(failure)), ...(failure.details ?? [])].join("\n"));
 }
 
-/** Like {@link failureText}, without the details. */
+/** Leaves out the middle of a very long text. Its end has the lines of code. */
+export function shortened(text: string): string {
+  const omitted = text.length - 2 * KEPT_LENGTH;
+  if (omitted <= 0) return text;
+  return `${text.slice(0, KEPT_LENGTH)} … (${omitted} more characters) … ${text.slice(-KEPT_LENGTH)}`;
+}
+
+/** Like {@link failureText}, at full length and without the details. */
 export function errorText({ kind, node, error }: Failure): string {
   if (!(error instanceof Error)) return `${node} threw ${inspect(error)}`;
   if (kind !== "test" && kind !== "crash") return error.message;

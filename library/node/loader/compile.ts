@@ -4,13 +4,14 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { unescape } from "node:querystring";
 import { compileFunction } from "node:vm";
 import { nodeBinding } from "../patches/patches.ts";
 import { REQUIRE_ALIVE, withGuardedCatches } from "./catch-guard.ts";
 import { withOwnImport, IMPORT } from "./dynamic-import.ts";
 import { HELPER, transformModule, type ModuleShape } from "./es-transform.ts";
 import { oncePerFile } from "./file-cache.ts";
-import { TYPESCRIPT } from "./resolve.ts";
+import { DATA_URL, TYPESCRIPT } from "./resolve.ts";
 import { rememberSourceMap } from "./source-maps.ts";
 import { toolkit } from "./toolkit.ts";
 
@@ -44,6 +45,7 @@ const packageType: (folder: string) => unknown = oncePerFile((folder) => {
 /** @throws SyntaxError, or MissingToolkitError */
 export const compiled: (file: string) => Compiled = oncePerFile((file) => {
   if (file === UNDICI) return commonJs(file, String(nodeBinding("natives")[UNDICI.slice("node:".length)]));
+  if (DATA_URL.test(file)) return esModule(file, sourceIn(file), []);
   if (file.endsWith(".json")) return commonJs(file, `module.exports = ${literalOf(file)};`);
   const isTyped = TYPESCRIPT.test(file);
   const written = read(file).replace(/^#!/, "//");
@@ -59,6 +61,11 @@ export const compiled: (file: string) => Compiled = oncePerFile((file) => {
     return esModule(file, source, isTyped ? ["require", "__filename", "__dirname"] : []);
   }
 });
+
+function sourceIn(dataUrl: string): string {
+  const text = unescape(dataUrl.replace(DATA_URL, "").replace(/[?#].*/s, ""));
+  return DATA_URL.exec(dataUrl)?.[1]?.endsWith(";base64") === true ? Buffer.from(text, "base64").toString() : text;
+}
 
 function read(file: string): string {
   return readFileSync(file, "utf8").replace(/^\uFEFF/, "");

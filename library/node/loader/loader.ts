@@ -13,7 +13,7 @@ import { oncePerFile } from "./file-cache.ts";
 import { ForeignModule, WHOLE, type ForeignExports } from "./foreign-module.ts";
 import { checkFormat } from "./import-rules.ts";
 import { exportsOfNodeModule, nodeModuleFor } from "./node-modules.ts";
-import { PATH, resolveModule, TYPESCRIPT, type Request } from "./resolve.ts";
+import { DATA_URL, packageFolders, PATH, resolveModule, TYPESCRIPT, type Request } from "./resolve.ts";
 import { MissingToolkitError } from "./toolkit.ts";
 
 /** What CommonJS calls `module`. */
@@ -145,7 +145,7 @@ export class Loader {
       loaded: false,
       parent: parent ?? null,
       children: [],
-      paths: [],
+      paths: [...packageFolders(path)],
       require,
     };
     if (isMain) Reflect.set(this.node.process, "mainModule", (this.main = module));
@@ -194,7 +194,7 @@ export class Loader {
   private find(specifier: string, from: string, type: unknown): AnyModule {
     const file = this.resolve(specifier, from, "import");
     const isLenient = this.isLenient(from) || this.node.world.settings.modules.has(specifier);
-    if (!isLenient && !file.endsWith(".node")) checkFormat(file, type);
+    if (!isLenient && !file.endsWith(".node") && !DATA_URL.test(file)) checkFormat(file, type);
     // Each query gives a module of its own.
     const query = PATH.test(specifier) ? (/[?#].*/.exec(specifier)?.[0] ?? "") : "";
     return this.importable(file, query, isLenient || TYPESCRIPT.test(file));
@@ -217,7 +217,7 @@ export class Loader {
 
   private createEsModule(file: string, query: string, code: Extract<Compiled, { format: "module" }>): EsModule {
     const { global, node, requireAlive } = this.node;
-    const urlOf = (path: string): string => (path.startsWith("node:") ? path : pathToFileURL(path).href);
+    const urlOf = (path: string): string => (/^(node|data):/.test(path) ? path : pathToFileURL(path).href);
     const meta = {
       url: urlOf(file) + query,
       filename: file,

@@ -1,4 +1,5 @@
 import { createRequire, isBuiltin } from "node:module";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { nodeError } from "../../../crash/library/disk/system-error.ts";
 import { outside } from "../process/current.ts";
@@ -14,6 +15,9 @@ export const TYPESCRIPT = /\.[cm]?tsx?$/;
 /** A specifier that names a file by itself, and one that names a file in a package. */
 export const PATH = /^(\.{1,2}(\/|$)|\/|file:)/;
 const IN_PACKAGE = /^(@[^/]+\/)?[^@#/][^/]*\/./;
+
+/** A specifier that contains its module's source. */
+export const DATA_URL = /^data:(?:text|application)\/javascript(;[^,]*)?,/;
 
 const resolvers = new Map<string, InstanceType<Toolkit["Resolver"]>>();
 
@@ -32,6 +36,7 @@ export function resolveModule(specifier: string, from: string, request: Request,
   if (specifier.startsWith("node:")) {
     throw nodeError("ERR_UNKNOWN_BUILTIN_MODULE", `No such built-in module: ${specifier}`);
   }
+  if (request === "import" && DATA_URL.test(specifier)) return specifier;
   const known = resolved(from);
   const key = `${request} ${isLenient} ${specifier}`;
   const file = known.get(key) ?? outside(() => search(specifier, from, request, request === "import" && !isLenient));
@@ -78,6 +83,12 @@ function resolverFor(request: Request, isTyped: boolean, fullySpecified: boolean
   resolvers.set(key, resolver);
   return resolver;
 }
+
+/** Returns `module.paths` for the files of a folder. */
+export const packageFolders: (folder: string) => readonly string[] = oncePerFile((folder) => [
+  ...(basename(folder) === "node_modules" ? [] : [join(folder, "node_modules")]),
+  ...(folder === dirname(folder) ? [] : packageFolders(dirname(folder))),
+]);
 
 /** Forgets which files exist. */
 export function forgetResolutions(): void {

@@ -2,6 +2,7 @@ import process from "node:process";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import { currentProcess } from "../process/current.ts";
 import type { NodeProcess } from "../process/node-process.ts";
+import type { World } from "../world.ts";
 import type { Patches, RealFunction } from "./patches.ts";
 
 // Fake timers put a class of their own there.
@@ -23,10 +24,12 @@ export function patchClocks(patches: Patches): void {
   patches.perProcess(performance, "timeOrigin", (node) =>
     Math.round(node.readClock().wall() / 1_000 - uptime(node) / MILLISECOND),
   );
-  patches.replace(performance, "mark", (node, [name, options]: [string, object?], real) =>
-    real.call(performance, name, { startTime: uptime(node) / MILLISECOND, ...options }),
-  );
+  patches.replace(performance, "mark", (node, [name, options]: [string, object?], real) => {
+    restoreEntriesAfter(node.world);
+    return real.call(performance, name, { startTime: uptime(node) / MILLISECOND, ...options });
+  });
   patches.replace(performance, "measure", (node, [name, start, end]: unknown[], real) => {
+    restoreEntriesAfter(node.world);
     const given = typeof start === "object" ? start : { start: start ?? 0, ...(end === undefined ? {} : { end }) };
     const isComplete = given !== null && "start" in given && "duration" in given;
     return real.call(performance, name, isComplete ? given : { end: uptime(node) / MILLISECOND, ...given });
@@ -43,6 +46,25 @@ export function patchClocks(patches: Patches): void {
     const passed = node.readClock().monotonic() - seconds * SECOND - rest;
     const whole = Math.floor(passed / SECOND);
     return [whole, passed - whole * SECOND];
+  });
+}
+
+const worldsWithEntries = new WeakSet<World>();
+
+/** Node keeps marks and measures for the whole process. A run ends with those that it has found. */
+function restoreEntriesAfter(world: World): void {
+  if (worldsWithEntries.has(world)) return;
+  worldsWithEntries.add(world);
+  const before = performance.getEntries();
+  world.cleanUps.push(() => {
+    performance.clearMarks();
+    performance.clearMeasures();
+    for (const entry of before) {
+      const { entryType, name, startTime, duration } = entry;
+      const detail: unknown = Reflect.get(entry, "detail");
+      if (entryType === "mark") performance.mark(name, { startTime, detail });
+      if (entryType === "measure") performance.measure(name, { start: startTime, duration, detail });
+    }
   });
 }
 

@@ -84,3 +84,14 @@ test("hooks and subscriptions of a program end with its run", async () => {
   expect(calls).toEqual([]);
   expect(hasSubscribers("traced")).toBe(false);
 });
+
+test("marks and measures of a program end with its run, and earlier ones stay", async () => {
+  const { startTime } = performance.mark("of the test");
+  const node = script(`
+    performance.mark("step");
+    performance.measure("step", "step");
+    console.log(performance.getEntriesByName("step").length);`);
+  expect(await outputOf(node)).toEqual(["2"]);
+  expect(performance.getEntriesByName("step")).toEqual([]);
+  expect(performance.getEntriesByName("of the test").map((mark) => mark.startTime)).toEqual([startTime]);
+});

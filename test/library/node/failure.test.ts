@@ -118,3 +118,11 @@ test("a program's text reaches neither the terminal nor the CI service as a comm
   expect(message).toContain("a crashed: one\n  :\\:error::two\\u0007");
   expect([stack, (cause as Error).stack, (cause as Error).message].join()).not.toMatch(/(?!\n)\p{Cc}|::error|##\[/u);
 });
+
+test("a very long error loses its middle in the message, and stays whole as the cause", async () => {
+  const text = `first ${"x".repeat(1_000_000)} last`;
+  const { message, cause } = await failureOf(valueIn(() => Promise.reject(new Error(text))));
+  expect(message).toMatch(/^Seed 1 fails: first x+ … \(\d+ more characters\) … x+ last\n/);
+  expect(message.length).toBeLessThan(30_000);
+  expect(cause).toHaveProperty("message", text);
+});
