@@ -94,7 +94,10 @@ export async function winChallenges({ check, checkAccess, say, open, address }) 
   await write(5);
   await act("read-from", { key: "x", from: "replica-1" });
   await expectWin("make a read fail", /replica-1 could not read x/);
-  check("all four are marked as won", (await page.getByRole("img", { name: say("challenge-won") }).count()) === 4);
+  // The last mark is set by an effect, after the win has been drawn.
+  const marks = page.getByRole("img", { name: say("challenge-won") });
+  await marks.nth(3).waitFor();
+  check("all four are marked as won", (await marks.count()) === 4);
   await page.getByRole("link", { name: say("challenge-story") }).click();
   await page.waitForSelector('.story[data-harm="failed-reads"]');
   check("a win opens as its story", true);
