@@ -117,7 +117,15 @@ export function someScenarios(names: Iterable<string>): string {
 
 /** Suggests the names that a mistyped one may stand for. */
 export function didYouMean(name: string, known: readonly string[]): Sentence[] {
-  const meant = similarNames(name, known).slice(0, MAX_SUGGESTIONS);
+  const similar = similarNames(name, known);
+  // This name is refused in any case, so a bolder guess does no harm.
+  const guessed = similar.length > 0 ? similar : known.filter((each) => differsInTwoLetters(name, each));
+  const meant = guessed.slice(0, MAX_SUGGESTIONS);
   if (meant.length === 0) return [];
   return [text("error-did-you-mean", { names: meant.map((each) => `'${each}'`).join(", ") })];
+}
+
+function differsInTwoLetters(name: string, other: string): boolean {
+  const differing = name.split("").filter((letter, at) => letter !== other[at]);
+  return name.length > 3 && name.length === other.length && differing.length === 2;
 }

@@ -182,7 +182,7 @@ describe("faultline compare --system", () => {
     const { code, err } = await answer(`compare --system ${file}`);
     expect(code).toBe(254);
     expect(err).toContain("bad.json5: 3 mistakes");
-    for (const part of ["disk.sink", "'sync'", "'load.rate'", 'needs.lost is "none"; write a number from 0']) {
+    for (const part of ["disk.sink", "'sync'", "'load.rate'", 'needs.lost is "none"; write a number of writes']) {
       expect(err).toContain(part);
     }
     expect((await answer(`compare --system ${systemFile("cut.json5", "{\n load: {")}`)).err).toContain("line 2");
