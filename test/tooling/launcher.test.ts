@@ -17,6 +17,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 const repository = join(import.meta.dirname, "../..");
 const BUNDLING = "faultline: bundling the sources\n";
 
+/** Further entry points of the bundle, which the library imports. */
+const TEXTS = ["report/messages/english.ts", "report/messages/chinese.ts"];
+
 let root: string;
 
 /** Writes a source file with a time later than that of every earlier bundle. */
@@ -34,7 +37,16 @@ function touch(path: string): void {
 /** Sets the time of all sources to before that of any bundle. */
 function settle(): void {
   const past = new Date(Date.now() - 60_000);
-  for (const path of ["cli", "cli/main.ts", "engine", "engine/engine.ts", "engine/part.ts"]) {
+  for (const path of [
+    "cli",
+    "cli/main.ts",
+    "engine",
+    "engine/engine.ts",
+    "engine/part.ts",
+    "report",
+    "report/messages",
+    ...TEXTS,
+  ]) {
     utimesSync(join(root, path), past, past);
   }
 }
@@ -66,6 +78,7 @@ describe("the launcher", () => {
       cpSync(join(repository, path), join(root, path), { recursive: true, preserveTimestamps: true });
     }
     symlinkSync(join(repository, "node_modules"), join(root, "node_modules"));
+    for (const path of TEXTS) write(path, "export {};\n");
     write("engine/part.ts", "");
     write("engine/engine.ts", 'export const words: string[] = ["one"];\n');
     write(
