@@ -3,11 +3,11 @@ import type { Message } from "../../checkers/message.ts";
 /** How the templates of checkers name an operation of a history, and how to say it if its client has a name. */
 const OPERATIONS: readonly (readonly [RegExp, string])[] = [
   [/op \{op\} \(process \{process\}, \{what\}, /g, "{what} by {processName} ("],
-  [/op \{op\} \(process \{process\}, \{f\} at /g, "{f} by {processName} (at "],
+  [/op \{op\} \(process \{process\}, (\{f\}|scan) at /g, "$1 by {processName} (at "],
   [/op \{other\} \(process \{otherProcess\}, \{otherWhat\}\)/g, "{otherWhat} by {otherProcessName}"],
   [/op \{other\}/g, "{otherWhat}"],
   [/操作 \{op\}（进程 \{process\}，\{what\}，/g, "{processName} 的 {what}（"],
-  [/操作 \{op\}（进程 \{process\}，\{f\}，/g, " {processName} 的 {f}（"],
+  [/操作 \{op\}（进程 \{process\}，(\{f\}|scan)，/g, " {processName} 的 $1（"],
   [/操作 \{other\}（进程 \{otherProcess\}，\{otherWhat\}）/g, " {otherProcessName} 的 {otherWhat} "],
   [/操作 \{other\}/g, " {otherWhat}"],
 ];
