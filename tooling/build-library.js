@@ -15,7 +15,7 @@ const COMPILER = join(dirname(fileURLToPath(import.meta.resolve("typescript-nati
 /** The sources of the modules that programs import as "faultline/NAME". package.json must export each of them too. */
 const ENTRIES = {
   checkers: "checkers/index.ts",
-  messages: "report/messages/render.ts",
+  messages: "report/messages/index.ts",
   scenarios: "scenarios/index.ts",
   topologies: "topologies/index.ts",
 };
