@@ -56,6 +56,8 @@ export interface CollectedHistory {
    * within any process, as when the files of several clients were joined.
    */
   readonly orderedByTime: boolean;
+  /** Whether times go backwards, but the lines give the order because their index ascends, as in Jepsen's histories. */
+  readonly orderedByIndex: boolean;
   /** The number of completions without an invocation. Their operations are taken to be invoked before all others. */
   readonly uninvoked: number;
   /** Whether no entry names its process. Each operation then has one of its own. */
@@ -255,6 +257,7 @@ export class EntryCollector {
       skipped: this.skipped,
       outOfOrder: this.whole ? undefined : order.outOfOrder,
       orderedByTime,
+      orderedByIndex: order.overruled,
       uninvoked: this.early.size,
       anonymous: this.anonymous.size > 0,
       possibleKey: this.keyTypes.size === 0 ? this.possibleKeys.name : undefined,

@@ -17,6 +17,9 @@ function hasOtherUnit(time: number | string | undefined): boolean {
 /**
  * Finds out whether the times of entries, or what stands in for them, give another order than their lines. This is so if the files
  * of several clients were joined. The first entry decides what gives the order.
+ *
+ * An index that ascends through the file overrules the times. Jepsen gives an invocation the time for which it was
+ * scheduled, which may be seconds before it began. Ordered by that time, a stale read would seem to overlap the write.
  */
 export class EntryOrder {
   private readonly clock = new EntryClock();
@@ -31,6 +34,10 @@ export class EntryOrder {
   private interleaved = false;
   /** The first line that goes back within a process. If there is one, the guide cannot give the order. */
   private wrong: number | undefined;
+  /** The index of the last entry; undefined once an entry has had none, or no higher one than the entry before it. */
+  private lastIndex: number | undefined = -Infinity;
+  /** Says that a process invoked operations in another order. It counts only if the index turns out not to ascend. */
+  private contradicted: HistoryFormatError | undefined;
   /** The last place of each process, and that of its last invocation. */
   private readonly lastOf = new Map<number, number>();
   private readonly lastInvocations = new Map<number, number>();
@@ -42,6 +49,11 @@ export class EntryOrder {
     return this.guide === "nanoseconds";
   }
 
+  /** Whether times go back, but every entry has a higher index than the one before it. */
+  get overruled(): boolean {
+    return this.lastIndex !== undefined && this.outOfOrder !== undefined;
+  }
+
   /** The first line that goes back, within a process if there is such a line. */
   get outOfOrder(): number | undefined {
     if (this.guide === undefined || (this.guide === "index" && this.wrong !== undefined)) return undefined;
@@ -50,7 +62,7 @@ export class EntryOrder {
 
   /** Whether the guide gives another order than the lines, and one that no process contradicts. */
   get differs(): boolean {
-    return this.guide !== undefined && this.firstBack !== undefined && this.wrong === undefined;
+    return this.guide !== undefined && this.firstBack !== undefined && this.wrong === undefined && !this.overruled;
   }
 
   /** The places of the entries, if they are not the times of the operations. */
@@ -67,7 +79,9 @@ export class EntryOrder {
    *   invoked operations in another order
    */
   add(record: OperationRecord, process: number, line: number, whole: boolean): number | undefined {
-    const { type } = record;
+    const { type, index = -Infinity } = record;
+    this.lastIndex = !whole && index > (this.lastIndex ?? Infinity) ? index : undefined;
+    if (this.lastIndex === undefined && this.contradicted !== undefined) throw this.contradicted;
     if (!this.started) this.inOtherUnit = hasOtherUnit(record.time);
     const time = this.inOtherUnit ? undefined : record.time;
     const order =
@@ -111,7 +125,8 @@ export class EntryOrder {
       if (place < invoked && !whole) {
         // An index that goes back, but not to the beginning, counts something else.
         if (this.guide === "index" && place !== this.first) this.guide = undefined;
-        else throw new HistoryFormatError(line, this.contradiction(process));
+        else this.contradicted ??= new HistoryFormatError(line, this.contradiction(process));
+        if (this.lastIndex === undefined && this.contradicted !== undefined) throw this.contradicted;
       }
     }
     return this.timed ? place : undefined;

@@ -47,6 +47,8 @@ export interface OperationRecord extends Omit<HistoryEntry, "process" | "time" |
   readonly time: number | string | undefined;
   /** What else gives the order of entries that have no time. */
   readonly order: EntryOrderHint | undefined;
+  /** The number of the entry in its history, if it has one. */
+  readonly index: number | undefined;
 }
 
 export interface EntryOrderHint {
@@ -81,6 +83,7 @@ export function operationRecord(data: unknown, line: number): OperationRecord {
   requireExact(process, line);
   requireExact(time, line);
   const timed = time !== undefined && time !== null && time !== NO_TIME;
+  const index = typeof entry["index"] === "number" ? entry["index"] : undefined;
   const done = type === "ok" ? effectOf(entry, named) : undefined;
   return {
     type: done ?? type,
@@ -90,7 +93,8 @@ export function operationRecord(data: unknown, line: number): OperationRecord {
     key: key === undefined || key === null ? undefined : plainValue(withinSpace(entry, key), line),
     value: value === undefined || done !== undefined ? undefined : plainValue(value, line),
     time: timed ? time : undefined,
-    order: timed ? undefined : orderOf(entry),
+    order: timed ? undefined : orderOf(entry, index),
+    index,
     error: error === undefined || error === null ? undefined : describeValue(plainValue(error, line)),
     node: node === undefined || node === null ? undefined : String(node),
     position: position ?? undefined,
@@ -139,11 +143,10 @@ function refusal(entry: Fields, f: string): false | undefined {
   return f === "cas" && !isError(fieldFor(entry, "error")) ? false : undefined;
 }
 
-function orderOf(entry: Fields): EntryOrderHint | undefined {
+function orderOf(entry: Fields, index: number | undefined): EntryOrderHint | undefined {
   const time = nameOrNumber(fieldFor(entry, "time"));
   if (time !== undefined) return { by: "time", place: time };
-  const index = entry["index"];
-  return typeof index === "number" ? { by: "index", place: index } : undefined;
+  return index === undefined ? undefined : { by: "index", place: index };
 }
 
 /** Converts a key to a string: strings stay as they are, other values become JSON. */

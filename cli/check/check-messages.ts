@@ -67,6 +67,8 @@ export interface Judgement {
   readonly outOfOrder: number | undefined;
   /** Whether operations are ordered by time rather than by line. */
   readonly orderedByTime: boolean;
+  /** True if an ascending index has overruled times that go backwards. */
+  readonly orderedByIndex: true | undefined;
   /** The number of entries that were skipped on request. */
   readonly skipped: number;
   /** The number of changes whose results were not judged; undefined if there are none. */

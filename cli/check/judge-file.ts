@@ -126,6 +126,7 @@ function judgementOf(history: ParsedHistory, model: HistoryModel, request: Check
     ignored,
     outOfOrder,
     orderedByTime,
+    orderedByIndex: history.orderedByIndex || undefined,
     skipped,
     ignoredResults,
     leftOut: history.leftOut,

@@ -70,7 +70,8 @@ export class JudgementPrinter {
     const { ignored, skipped, uninvoked, possibleKey, outOfOrder, orderedByTime, assumedColumns } = judgement;
     if (assumedColumns !== undefined) this.note("check-assumed-columns", { names: assumedColumns.join(", ") });
     if (outOfOrder !== undefined) {
-      this.note(orderedByTime ? "check-ordered-by-time" : "check-out-of-order", { line: outOfOrder });
+      const byLines = judgement.orderedByIndex ? "check-ordered-by-index" : "check-out-of-order";
+      this.note(orderedByTime ? "check-ordered-by-time" : byLines, { line: outOfOrder });
     }
     if (verdict === "valid" && 2 * judgement.succeeded < operations)
       this.note("check-few-ok", { count: judgement.succeeded });

@@ -53,6 +53,7 @@ export const checkEnglish = {
     "line {line}: the time of a process goes backwards, so the order of the lines counts; in joined files, give each client its own process",
   "check-ordered-by-time":
     "line {line}: the time or index goes backwards, as in joined files; operations are ordered by it",
+  "check-ordered-by-index": "line {line}: the time goes backwards, but the index ascends, so the order of the lines counts",
   "check-each-alone":
     "Each file has one client and was checked alone. If the clients used the same data, join their files: cat FILE... | faultline check - --model {model}",
   "check-no-evidence": "Nothing could be judged: no operation completed as ok.",
@@ -113,6 +114,7 @@ export const checkChinese: Readonly<Record<keyof typeof checkEnglish, string>> =
   "check-out-of-order":
     "第 {line} 行：同一进程的时间倒退，因此以行的先后顺序为准；若由多个文件拼接而成，请为每个客户端使用不同的进程号",
   "check-ordered-by-time": "第 {line} 行：时间或序号倒退，像是由多个文件拼接而成；操作按其排序",
+  "check-ordered-by-index": "第 {line} 行：时间倒退，但序号递增，因此以行的先后顺序为准",
   "check-each-alone":
     "每个文件只有一个客户端，且都是单独检查的。如果这些客户端访问的是同一份数据，请合并它们的文件：cat FILE... | faultline check - --model {model}",
   "check-no-evidence": "无法判定：没有任何操作以 ok 完成。",

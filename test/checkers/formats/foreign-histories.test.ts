@@ -83,6 +83,40 @@ test("an operation whose invocation is missing began before the excerpt", () => 
   ]);
 });
 
+describe("a Jepsen history whose invocations have the time for which they were scheduled", () => {
+  /** The read was scheduled before the second write ended, but began after it. */
+  const staleRead = (indexes: readonly (number | string)[], scheduled = 49): string =>
+    [
+      ":time 10, :type :invoke, :process 1, :f :write, :value 1",
+      ":time 20, :type :ok, :process 1, :f :write, :value 1",
+      ":time 30, :type :invoke, :process 0, :f :write, :value 2",
+      ":time 50, :type :ok, :process 0, :f :write, :value 2",
+      `:time ${scheduled}, :type :invoke, :process 1, :f :read, :value nil`,
+      ":time 60, :type :ok, :process 1, :f :read, :value 1",
+    ]
+      .map((fields, at) => `{:index ${indexes[at]}, ${fields}}`)
+      .join("\n");
+
+  test.each([
+    ["an index without gaps", staleRead([0, 1, 2, 3, 4, 5])],
+    ["an index with gaps, as in an excerpt", staleRead([7, 9, 10, 20, 21, 40])],
+    ["a time before that of the same process's last invocation", staleRead([0, 1, 2, 3, 4, 5], 5)],
+    ["times in another unit", staleRead([0, 1, 2, 3, 4, 5]).replaceAll(":time ", ":time 0.")],
+  ])("keeps the order of its lines, with %s", (_what, text) => {
+    expect(parseHistory(text)).toMatchObject({ orderedByTime: false, orderedByIndex: true, outOfOrder: 5 });
+    expect(verdictOf("register", text)).toBe("invalid");
+  });
+
+  test.each([
+    ["begins again", [0, 1, 2, 3, 0, 1]],
+    ["repeats", [0, 0, 1, 1, 2, 2]],
+    ["is missing once", [0, 1, 2, 3, 4, "nil"]],
+  ])("counts as joined files if the index %s", (_what, indexes) => {
+    expect(parseHistory(staleRead(indexes))).toMatchObject({ orderedByTime: true, orderedByIndex: false });
+    expect(() => parseHistory(staleRead(indexes, 5))).toThrow("line 5: by its time, process 1 invoked");
+  });
+});
+
 describe("the files of several clients, joined", () => {
   const entry = (process: number, type: string, f: string, value: unknown, time: number): string =>
     JSON.stringify({ process, type, f, value, time });
