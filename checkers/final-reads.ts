@@ -9,16 +9,21 @@ export interface FinalOptions {
    * is final.
    */
   readonly since?: number | undefined;
+  /** Ignore reads that are not marked as final. Default: false. */
+  readonly marked?: boolean | undefined;
 }
 
 /**
  * Returns the final reads of one register, in order of invocation: the reads that began after every change had
  * completed. Changes with outcome info never complete and are ignored.
  */
-export function finalReads(register: readonly Operation[], { since = -Infinity }: FinalOptions): Operation[] {
+export function finalReads(register: readonly Operation[], options: FinalOptions): Operation[] {
+  const { since = -Infinity, marked = false } = options;
   let ended = -Infinity;
   for (const change of register) if (isChange(change) && change.outcome === "ok") ended = Math.max(ended, change.end);
-  return register.filter((read) => isAnswer(read) && read.start > ended && read.invoked >= since);
+  return register.filter(
+    (read) => isAnswer(read) && read.start > ended && read.invoked >= since && (!marked || read.final === true),
+  );
 }
 
 export interface FinalStateOptions extends FinalOptions {

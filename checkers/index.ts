@@ -11,6 +11,7 @@ export {
 export { HistoryFormatError } from "./formats/format-error.ts";
 export type { HistoryFormat } from "./formats/history-format.ts";
 export { HistoryReader, parseHistory, type ParsedHistory, type ReadOptions } from "./formats/history-reader.ts";
+export { findHarms, type HarmsResult, type HistoryHarm } from "./harms.ts";
 export { HistoryError, operationsOf, type HistoryEntry, type HistoryValue, type Operation } from "./history.ts";
 export {
   checkLinearizable,

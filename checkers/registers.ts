@@ -15,13 +15,13 @@ export function registersOf(operations: readonly Operation[]): ReadonlyMap<strin
 }
 
 /**
- * Returns whether each read of a register returned what the change invoked last before it left, or nothing if there was none.
- * Such reads are neither stale nor wrong. This is quick to find out, and true of most registers in a long history.
+ * Returns whether each read of a register returned what the change invoked last before it left, or `initial` if there
+ * was none. Such reads are neither stale nor wrong. This is quick to find out, and true of most registers.
  *
  * @param register the operations on one register, in order of invocation
  */
-export function readsNewest(register: readonly Operation[]): boolean {
-  let newest: HistoryValue = null;
+export function readsNewest(register: readonly Operation[], initial: HistoryValue = null): boolean {
+  let newest = initial;
   for (const operation of register) {
     if (isChange(operation)) newest = leftBy(operation);
     else if (isAnswer(operation) && (operation.value ?? null) !== newest) return false;

@@ -150,7 +150,7 @@ export function historyOf(operations: readonly RecordedOperation[]): HistoryEntr
     const { time, entry: at } = returned;
     const entry: HistoryEntry =
       outcome === "ok"
-        ? { ...common, value, type: outcome, node, position, time }
+        ? { ...common, value, type: outcome, node, position, time, final: operation.final }
         : { ...common, value: input, type: outcome, error, node, time };
     return [invocation, { at, entry }];
   });

@@ -84,7 +84,7 @@ export function entryRoleOf(name: string): Role | "type" | undefined {
 }
 
 /** The fields of histories that say nothing about the operation itself. */
-const OTHERS: ReadonlySet<string> = new Set(["time", "index", "node", "position"]);
+const OTHERS: ReadonlySet<string> = new Set(["time", "index", "node", "position", "final", "final?"]);
 
 /** Returns whether nobody knows what a field of an entry means, so that it may hold what other fields lack. */
 export function isUnknownField(name: string): boolean {

@@ -100,7 +100,8 @@ class Provenance {
     const wrote = flow.adds(first).length > 0;
     if (value === null) {
       const there = shortened(flow.leaves(first));
-      return { id: "linearizability-found-nothing", others: [first], params: { there } };
+      const id = wrote ? "linearizability-found-nothing" : "linearizability-vanished";
+      return { id, others: [first], params: { there } };
     }
     return {
       id: wrote ? "linearizability-overwritten" : "linearizability-superseded",
@@ -200,7 +201,12 @@ function shortened(value: HistoryValue | undefined): string {
 const ANSWERING: readonly string[] = ["read", "get", "dequeue", "pop"];
 
 /** Formats an operation for a message: "write 4" and "read → 2", or with a key "write x 4" and "read x → 2". */
-function describeOperation({ f, key, value, outcome }: Operation): string {
+export function describeOperation({
+  f,
+  key,
+  value,
+  outcome,
+}: Pick<Operation, "f" | "key" | "value" | "outcome">): string {
   const name = key === undefined ? f : `${f} ${key}`;
   if (ANSWERING.includes(f)) return outcome === "ok" ? `${name} → ${shortened(value)}` : name;
   return value === undefined || (value === null && f !== "write" && f !== "put") ? name : `${name} ${shortened(value)}`;

@@ -37,7 +37,7 @@ export function checkSimulatedHistory(operations: readonly Operation[], steps: n
 }
 
 /** All reads are called "read", and counters and sets both have "add": what the reads return tells them apart. */
-function byWorkload(operations: readonly Operation[]): Record<Workload, Operation[]> {
+export function byWorkload(operations: readonly Operation[]): Record<Workload, Operation[]> {
   const answered = operations.filter(({ f, outcome }) => f !== "read" || outcome === "ok");
   const written = new Set(
     answered.flatMap(({ f, key, value }) => (f === "write" && typeof value === "number" ? [key] : [])),

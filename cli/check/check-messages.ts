@@ -2,6 +2,7 @@ import type { CheckOptions } from "../../checkers/catalogue.ts";
 import type { CycleStep } from "../../checkers/cycle.ts";
 import type { HistoryFormat } from "../../checkers/formats/history-format.ts";
 import type { ParsedHistory } from "../../checkers/formats/history-reader.ts";
+import type { HistoryHarm } from "../../checkers/harms.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
 import type { Message } from "../../checkers/message.ts";
 import type { CheckResult } from "../../checkers/verdict.ts";
@@ -48,6 +49,10 @@ export interface Witness {
   readonly cycle: readonly CycleStep[] | undefined;
 }
 
+export interface WitnessedHarm extends Omit<HistoryHarm, "operations"> {
+  readonly operations: readonly WitnessOperation[];
+}
+
 /** The result for a history that could be read. */
 export interface Judgement {
   readonly format: HistoryFormat;
@@ -85,6 +90,10 @@ export interface Judgement {
   readonly possibleKey: string | undefined;
   readonly verdict: CheckResult["verdict"];
   readonly unknown: Message | undefined;
+  /** What happened to the data, the worst first; undefined if the model cannot tell. */
+  readonly harms: readonly WitnessedHarm[] | undefined;
+  /** The number of reads that ended with an error of any kind; undefined if there are none. */
+  readonly failedReads: number | undefined;
   /** The first violations. */
   readonly violations: readonly Witness[];
   /** The number of all violations. */

@@ -8,6 +8,7 @@ import {
 } from "../../checkers/catalogue.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { ParsedHistory } from "../../checkers/formats/history-reader.ts";
+import { findHarms, isFailedRead, MODELS_WITH_HARMS, type HarmsResult } from "../../checkers/harms.ts";
 import { entryOfValue, HistoryError, type Operation } from "../../checkers/history.ts";
 import { msg } from "../../checkers/translatable.ts";
 import { ModelError } from "../../checkers/linearizability/model.ts";
@@ -107,7 +108,7 @@ function judgementOf(history: ParsedHistory, model: HistoryModel, request: Check
   if (history.anonymous && model.needsProcesses === true) {
     throw new HistoryFormatError(history.lines[0] ?? 1, msg`no entry names its process, which ${model.name} needs`);
   }
-  const { verdict, violations, unknown, count, brokenModels, ignoredResults } = judgeWithinBounds(
+  const { verdict, violations, unknown, count, brokenModels, ignoredResults, harms } = judgeWithinBounds(
     model,
     operations,
     request.options,
@@ -136,6 +137,8 @@ function judgementOf(history: ParsedHistory, model: HistoryModel, request: Check
     possibleKey: verdict === "invalid" ? possibleKey : undefined,
     verdict,
     unknown,
+    harms: harms?.map((harm) => ({ ...harm, operations: witnessOperations(harm.operations, history) })),
+    failedReads: operations.filter(isFailedRead).length || undefined,
     violations: witnesses,
     violationCount: count,
     brokenModels,
@@ -148,9 +151,9 @@ function judgeWithinBounds(
   model: HistoryModel,
   operations: readonly Operation[],
   options: CheckOptions,
-): CountedCheckResult {
+): CountedCheckResult & Partial<HarmsResult> {
   try {
-    return judge(model, operations, options);
+    return (MODELS_WITH_HARMS.includes(model.name) ? findHarms : judge)(model, operations, options);
   } catch (error) {
     if (!(error instanceof BoundError)) throw error;
     const { what, size, bound } = error;
@@ -160,15 +163,14 @@ function judgeWithinBounds(
 }
 
 function witness({ kind, operations, message, cycle }: Violation, history: ParsedHistory): Witness {
-  return {
-    kind,
-    message,
-    cycle,
-    operations: operations.slice(0, MAX_WITNESSES).flatMap((index) => {
-      const operation = history.operations[index];
-      return operation === undefined ? [] : [witnessOperation(operation, history)];
-    }),
-  };
+  return { kind, message, cycle, operations: witnessOperations(operations, history) };
+}
+
+function witnessOperations(indexes: readonly number[], history: ParsedHistory): WitnessOperation[] {
+  return indexes.slice(0, MAX_WITNESSES).flatMap((index) => {
+    const operation = history.operations[index];
+    return operation === undefined ? [] : [witnessOperation(operation, history)];
+  });
 }
 
 /**

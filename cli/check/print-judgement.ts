@@ -1,6 +1,7 @@
+import { describeOperation } from "../../checkers/linearizability/explain.ts";
 import type { Message } from "../../checkers/message.ts";
 import { formatCount } from "../../report/format.ts";
-import type { Judgement, Witness } from "./check-messages.ts";
+import type { Judgement, Witness, WitnessedHarm } from "./check-messages.ts";
 import type { CheckOutcome } from "./check-process.ts";
 import { sentencesOf } from "./judgement-sentences.ts";
 import { CLEAR_LINE, displayWidth, fit, withoutCommand, wrap, type Terminal } from "../terminal/terminal.ts";
@@ -67,6 +68,8 @@ export class JudgementPrinter {
       formatElapsed(elapsed),
     ];
     this.line(file, verdict, this.listed(size));
+    const { harms = [] } = judgement;
+    for (const harm of harms) this.harm(harm);
     const { ignored, skipped, uninvoked, possibleKey, outOfOrder, orderedByTime, assumedColumns } = judgement;
     if (assumedColumns !== undefined) this.note("check-assumed-columns", { names: assumedColumns.join(", ") });
     if (outOfOrder !== undefined) {
@@ -75,6 +78,7 @@ export class JudgementPrinter {
     }
     if (verdict === "valid" && 2 * judgement.succeeded < operations)
       this.note("check-few-ok", { count: judgement.succeeded });
+    if (judgement.failedReads !== undefined) this.note("check-failed-reads", { count: judgement.failedReads });
     if (uninvoked > 0) this.note("check-uninvoked", { count: uninvoked });
     if (possibleKey !== undefined) this.note("check-possible-key", { name: possibleKey });
     if (judgement.leftOut !== undefined) this.note("check-left-out", judgement.leftOut);
@@ -90,14 +94,23 @@ export class JudgementPrinter {
       this.explain(sentences(message));
       for (const step of cycle) this.explain(sentences(step.message), INDENT + INDENT);
     }
-    this.nameProcesses(shown);
+    this.nameProcesses([...harms, ...shown]);
     const more = violationCount - shown.length;
     if (more > 0) this.note("check-more", { count: more });
     if (unknown !== undefined) this.explain(sentences(unknown));
   }
 
+  private harm({ harm, count, operations: [first], possiblyLost }: WitnessedHarm): void {
+    if (first === undefined) return;
+    const { index: op, process, line } = first;
+    const what = this.say(`harm-${harm}-${count === 1 ? "one" : "many"}`, { count });
+    const operation = describeOperation(first);
+    this.explain(this.say("check-harm", { harm: this.say(`harm-${harm}`), what, op, process, operation, line }));
+    if (possiblyLost !== undefined) this.note("check-possibly-lost", { count: possiblyLost });
+  }
+
   /** Lists the names of processes that have one in the file, because sentences refer to processes by number. */
-  private nameProcesses(violations: readonly Witness[]): void {
+  private nameProcesses(violations: readonly Pick<Witness, "operations">[]): void {
     const names = new Map<number, string>();
     for (const { process, processName } of violations.flatMap(({ operations }) => operations)) {
       if (processName !== undefined) names.set(process, processName);

@@ -12,7 +12,9 @@ export function historyText(operations: readonly RecordedOperation[]): string {
   // The verifier's probes are writes, which the model of a single workload may not know. But a scan may have found them.
   const scans = operations.some(({ op }) => op === "scan");
   const shown = scans ? operations : operations.filter(({ key }) => key !== PROBE_KEY);
-  return historyOf(withSizeMismatches(withOwnKeys(shown)))
+  // Without the mark, `check` could not tell a lost write from a read that lags.
+  const marked = shown.map((each) => (each.by === "verifier" && each.readOnly ? { ...each, final: true } : each));
+  return historyOf(withSizeMismatches(withOwnKeys(marked)))
     .map((entry) => `${JSON.stringify(entry)}\n`)
     .join("");
 }

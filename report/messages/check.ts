@@ -16,6 +16,10 @@ export const checkEnglish = {
   "check-line": "line {line}",
   "check-process": "process {process} is {name}",
   "check-bound": "The history has {size:count} {what}; the checker can judge at most {bound:count}.",
+  "check-harm": "{harm}: {what}; see op {op} (process {process}, {operation}, line {line})",
+  "check-possibly-lost":
+    'acknowledged writes that the last read of their key lacks: {count:count}. They are lost unless that read lagged; to tell, mark the final reads with "final": true',
+  "check-failed-reads": "reads that ended with an error: {count:count}",
   "check-more": "… {count:count} more",
   "check-broken-models": "violated consistency models: {names}",
   "check-ignored": "skipped entries that are not operations of clients: {count:count}",
@@ -53,7 +57,8 @@ export const checkEnglish = {
     "line {line}: the time of a process goes backwards, so the order of the lines counts; in joined files, give each client its own process",
   "check-ordered-by-time":
     "line {line}: the time or index goes backwards, as in joined files; operations are ordered by it",
-  "check-ordered-by-index": "line {line}: the time goes backwards, but the index ascends, so the order of the lines counts",
+  "check-ordered-by-index":
+    "line {line}: the time goes backwards, but the index ascends, so the order of the lines counts",
   "check-each-alone":
     "Each file has one client and was checked alone. If the clients used the same data, join their files: cat FILE... | faultline check - --model {model}",
   "check-no-evidence": "Nothing could be judged: no operation completed as ok.",
@@ -83,6 +88,10 @@ export const checkChinese: Readonly<Record<keyof typeof checkEnglish, string>> =
   "check-line": "第 {line} 行",
   "check-process": "进程 {process} 即 {name}",
   "check-bound": "该历史有 {size:count} 个 {what}；检查器最多能判定 {bound:count} 个。",
+  "check-harm": "{harm}：{what}；见操作 {op}（进程 {process}，{operation}，第 {line} 行）",
+  "check-possibly-lost":
+    '有 {count:count} 次已确认的写入未出现在该键的最后一次读取中。除非那次读取只是落后，否则它们已经丢失；要区分两者，请给最终读取加上 "final": true',
+  "check-failed-reads": "有 {count:count} 次读取以错误结束",
   "check-more": "……另有 {count:count} 处",
   "check-broken-models": "违反的一致性模型：{names}",
   "check-ignored": "已跳过 {count:count} 条不属于客户端操作的记录",

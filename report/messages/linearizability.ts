@@ -15,7 +15,9 @@ export const linearizabilityEnglish = {
   "linearizability-overwritten":
     "op {op} (process {process}, {what}, {invoked:duration}–{completed:duration}) cannot be right: op {other} (process {otherProcess}, {otherWhat}), acknowledged at {otherCompleted:duration}, had already overwritten {value}, and no other write of {value} was in progress.",
   "linearizability-superseded":
-    "op {op} (process {process}, {what}, {invoked:duration}–{completed:duration}) cannot be right: op {other} (process {otherProcess}, {otherWhat}) had already found {there} there by {otherCompleted:duration}, and no write of {value} was in progress since op {other} began.",
+    "op {op} (process {process}, {what}, {invoked:duration}–{completed:duration}) and op {other} (process {otherProcess}, {otherWhat}) cannot both be right: op {other} had already found {there} there by {otherCompleted:duration}, and no write of {value} was in progress since it began.",
+  "linearizability-vanished":
+    "op {op} (process {process}, {what}, {invoked:duration}–{completed:duration}) and op {other} (process {otherProcess}, {otherWhat}) cannot both be right: op {other} had already found {there} there by {otherCompleted:duration}, and no operation was removing it.",
   "linearizability-taken-before":
     "op {op} (process {process}, {what}, {invoked:duration}–{completed:duration}) cannot be right: op {other} (process {otherProcess}, {otherWhat}), acknowledged at {otherCompleted:duration}, had already taken {value}.",
   "linearizability-lost":
@@ -47,7 +49,9 @@ export const linearizabilityChinese: Readonly<Record<keyof typeof linearizabilit
   "linearizability-overwritten":
     "操作 {op}（进程 {process}，{what}，{invoked:duration}–{completed:duration}）的结果不可能正确：此时 {value} 已被操作 {other}（进程 {otherProcess}，{otherWhat}）覆盖，后者于 {otherCompleted:duration} 确认；也没有仍在进行、会写入 {value} 的操作。",
   "linearizability-superseded":
-    "操作 {op}（进程 {process}，{what}，{invoked:duration}–{completed:duration}）的结果不可能正确：操作 {other}（进程 {otherProcess}，{otherWhat}）在 {otherCompleted:duration} 之前已读到 {there}；自操作 {other} 开始以来，也没有仍在进行、会写入 {value} 的操作。",
+    "操作 {op}（进程 {process}，{what}，{invoked:duration}–{completed:duration}）与操作 {other}（进程 {otherProcess}，{otherWhat}）的结果不可能都正确：后者在 {otherCompleted:duration} 之前已读到 {there}；自它开始以来，也没有仍在进行、会写入 {value} 的操作。",
+  "linearizability-vanished":
+    "操作 {op}（进程 {process}，{what}，{invoked:duration}–{completed:duration}）与操作 {other}（进程 {otherProcess}，{otherWhat}）的结果不可能都正确：后者在 {otherCompleted:duration} 之前已读到 {there}；也没有仍在进行的删除。",
   "linearizability-taken-before":
     "操作 {op}（进程 {process}，{what}，{invoked:duration}–{completed:duration}）的结果不可能正确：{value} 已被操作 {other}（进程 {otherProcess}，{otherWhat}）取走，后者于 {otherCompleted:duration} 确认。",
   "linearizability-lost":

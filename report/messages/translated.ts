@@ -333,6 +333,7 @@ export const contentErrorsChinese: ReadonlyMap<string, string> = new Map([
 
   // Values that do not fit the model.
   ["{1}: operation {2} ({3}): {4}", "{1}：操作 {2}（{3}）：{4}"],
+  ["harms are found only with these models: {1}", "只有以下模型能找出数据所受的损害：{1}"],
   ["model {1} does not support '{2}', only {3}", "模型 {1} 不支持 '{2}'，只支持 {3}"],
   [
     "{1}: rename it if it is one of these; --skip {2} leaves it out, which is right only if no read depends on it",

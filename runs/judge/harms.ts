@@ -3,7 +3,7 @@
 import { describeValue } from "../../checkers/describe-value.ts";
 import { lostWrites } from "../../checkers/final-reads.ts";
 import type { Operation } from "../../checkers/history.ts";
-import { leftBy } from "../../checkers/registers.ts";
+import { harmOfDisorder, MISSING_DATA, type ReadFlaw } from "../../checkers/register-flaws.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { Finding, FindingKind } from "../scenario.ts";
 import { allowedRollbacks } from "./bounded-loss.ts";
@@ -12,7 +12,7 @@ import type { Evidence } from "./evidence.ts";
 import { findingOf } from "./findings.ts";
 import { divergedReplicas, lostChanges, undoneReads } from "./healed-cluster.ts";
 import { isBinding } from "./promise-status.ts";
-import { readFlaws, type ReadFlaw } from "./read-flaws.ts";
+import { readFlaws } from "./read-flaws.ts";
 import { refusedRead } from "./refused-reads.ts";
 import { describeChange } from "./registers.ts";
 
@@ -35,11 +35,6 @@ export interface Judged {
   /** Searches for one order that explains all operations, and returns those that fit none. */
   readonly disorder: () => readonly Finding[];
 }
-
-/**
- * The errors with which a node says that its files lack the data. Other errors pass with the fault that causes them.
- */
-const MISSING_DATA: ReadonlySet<string> = new Set(["table-missing", "table-stale", "manifest-missing", "corruption"]);
 
 /** The harms that no order of the operations explains. */
 const UNORDERED: readonly Harm[] = ["stale-reads", "lost-writes", "wrong-answers"];
@@ -248,13 +243,5 @@ function provenBy({ kind, operation, message }: Finding, registers: readonly Ope
   if (kind === "wrong-total" || kind === "transaction-anomaly") return "wrong-answers";
   // An answer whose position lags may still have the right value.
   if (kind !== "nonlinearizable" || message.id === "anomaly-position-lags") return undefined;
-  // A scan is a read of each register that it passes.
-  const reads = registers.filter(({ index, f }) => index === operation && f === "read");
-  if (reads.length === 0) return "wrong-answers";
-  // The value was written, so reads disagree about which of two overlapping writes is the last, and one has the older value.
-  // But a compare-and-set of unknown outcome may never have had the right to leave its value.
-  const isDoubtful = registers.some(
-    (change) => change.f === "cas" && change.outcome === "info" && reads.some(({ value }) => value === leftBy(change)),
-  );
-  return isDoubtful ? "wrong-answers" : "stale-reads";
+  return harmOfDisorder(operation, registers);
 }

@@ -5,29 +5,9 @@
 
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { identityOf, isList, type Identity } from "../../checkers/identity.ts";
-import { Origins } from "../../checkers/origins.ts";
-import { isAnswer, isChange, readsNewest, registersOf } from "../../checkers/registers.ts";
-import { partitionPoint } from "../../host/partition-point.ts";
+import { registerFlaws, type ReadFlaw } from "../../checkers/register-flaws.ts";
+import { registersOf } from "../../checkers/registers.ts";
 import type { RecordedOperation } from "../operation-log.ts";
-
-/** What is wrong with the answer to a read. */
-export interface ReadFlaw {
-  /** `stale`: it lacks a change that had taken effect before the read began. `foreign`: no changes explain it. */
-  readonly kind: "stale" | "foreign";
-  readonly read: Operation;
-  readonly key: string;
-  /** What the read returned for the key. Of a set or a list, the element that it lacks or should not have. */
-  readonly value: HistoryValue | undefined;
-  /** The change that it missed; undefined for a sum, which does not show which. */
-  readonly missed?: Known | undefined;
-}
-
-/** A change that has certainly taken effect. */
-interface Known {
-  readonly change: Operation;
-  /** The operation whose end proves it: the change itself, or a read that returned it. */
-  readonly by: Operation;
-}
 
 /**
  * Finds the flaws of all reads. A read of several keys may have one for each.
@@ -93,41 +73,6 @@ export function partsOf({ op, key = "", input = null, value = null, outcome }: R
     default:
       return [];
   }
-}
-
-/** A value is stale if a change began after the value was certainly there, and was known before the read began. */
-function registerFlaws(key: string, register: readonly Operation[]): ReadFlaw[] {
-  if (readsNewest(register)) return [];
-  const origins = new Origins(register);
-  const reads = register.filter(isAnswer).map((read) => ({ read, origin: origins.of(read) }));
-  const waiting: Known[] = [
-    ...register.flatMap((change) => (isChange(change) && change.outcome === "ok" ? { change, by: change } : [])),
-    ...reads.flatMap(({ read, origin }) =>
-      origin?.change !== undefined && read.end < origin.change.end ? { change: origin.change, by: read } : [],
-    ),
-  ].sort((a, b) => b.by.end - a.by.end);
-  /** Each began later than all that were known before it. */
-  const newest: Known[] = [];
-  const flaws: ReadFlaw[] = [];
-  for (const { read, origin } of reads) {
-    while ((waiting.at(-1)?.by.end ?? Infinity) < read.start) {
-      const known = waiting.pop() as Known;
-      if (known.change.start > (newest.at(-1)?.change.start ?? -1)) newest.push(known);
-    }
-    const { value } = read;
-    if (origin === undefined) {
-      flaws.push({ kind: "foreign", read, key, value });
-      continue;
-    }
-    const missed = firstBegunAfter(newest, origin.end);
-    if (missed !== undefined) flaws.push({ kind: "stale", read, key, value, missed });
-  }
-  return flaws;
-}
-
-/** @param changes in order of invocation */
-function firstBegunAfter(changes: readonly Known[], entry: number): Known | undefined {
-  return changes[partitionPoint(changes, ({ change }) => change.start <= entry)];
 }
 
 /** A set or a list must have every element that was known before the read began, and only such as were added. */

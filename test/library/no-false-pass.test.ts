@@ -380,6 +380,19 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       /./,
     ],
   ],
+  findHarms: [
+    [AS_INTENDED, () => demand(checkers.findHarms(slip(checkers.models.get("kv")), operations()), "valid"), /invalid/],
+    [
+      "a misspelt option",
+      () => checkers.findHarms(slip(checkers.models.get("kv")), operations(), slip({ int: 1 })),
+      /did you mean 'init'/,
+    ],
+    [
+      "a model that cannot tell harms",
+      () => checkers.findHarms(slip(checkers.models.get("causal")), operations()),
+      /register, cas-register, kv/,
+    ],
+  ],
   checkLinearizable: [
     [AS_INTENDED, () => demand(checkers.checkLinearizable(operations(), "register"), "valid"), /invalid/],
     [

@@ -44,6 +44,14 @@ describe("explains why an operation cannot be linearized", () => {
     });
   });
 
+  test("a read found nothing after another had returned a write that was never acknowledged", () => {
+    const lines: Line[] = [[1, "invoke", "write", 4], ...done(2, "read", 4), ...done(3, "read", null)];
+    expect(messageOf("register", lines)).toMatchObject({
+      id: "linearizability-vanished",
+      params: { op: 2, there: "4", other: 1 },
+    });
+  });
+
   test("the value read was never written, written by a failed operation, or written later", () => {
     expect(messageOf("register", done(0, "read", 5))).toMatchObject({
       id: "linearizability-no-origin",

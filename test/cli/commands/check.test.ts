@@ -71,6 +71,34 @@ describe("a history", () => {
     expect(code).toBe(1);
   });
 
+  test("has its harms named before single violations, also in JSON", async () => {
+    const path = join(folder, "harms.jsonl");
+    const done = (process: number, f: string, key: string, value: unknown, end: object = {}): string[] =>
+      [{ type: "invoke" }, { type: "ok", value, ...end }].map((more) =>
+        JSON.stringify({ process, f, key, value: f === "read" ? null : value, ...more }),
+      );
+    const entries = [
+      done(0, "write", "x", 1),
+      done(1, "read", "x", null),
+      done(1, "read", "x", null, { type: "fail", error: "open 000148.sst: No such file or directory" }),
+      done(2, "read", "x", null, { final: true }),
+    ];
+    writeFileSync(path, entries.flat().join("\n"));
+    const { code, out } = await answer(`check ${path} --model kv`);
+    expect(out.replaceAll(/\s+/g, " ")).toMatch(
+      /loses .*: an acknowledged write was lost; see op 0 \(process 0, write x 1, line 1\) reads fail: .* see op 2 .* stale reads: .* see op 1 .* cannot be right/,
+    );
+    expect(code).toBe(1);
+    expect(JSON.parse((await answer(`check ${path} --model kv --json`)).out)).toMatchObject({
+      failedReads: 1,
+      harms: [
+        { harm: "lost-writes", count: 1, operations: [{ f: "write", line: 1 }] },
+        { harm: "failed-reads", count: 1, operations: [{ line: 5 }] },
+        { harm: "stale-reads", count: 1, operations: [{ line: 3 }, { line: 1 }] },
+      ],
+    });
+  });
+
   test("is unknown if the search reaches its limit, with exit code 2", async () => {
     const path = join(folder, "hard.jsonl");
     writeFileSync(path, hard(12));

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { findHarms, models, parseHistory, type HistoryModel } from "../../../checkers/index.ts";
 import { historyText } from "../../../cli/replay/export-history.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
@@ -39,4 +40,22 @@ test("workloads that share a run are checked together", { tags: ["slow"] }, asyn
   expect(["write", "add", "transfer"].filter((f) => !text.includes(`"f":"${f}"`))).toEqual([]);
   expect(judged("faultline", text).verdict).toBe("valid");
   expect(judged("faultline", damaged(text, /"value":\[\d+/, '"value":[-1')).verdict).toBe("invalid");
+});
+
+test("check finds the same harms in a history as the judge of its run", { tags: ["slow"] }, async () => {
+  const seen = new Set<string>();
+  for (const [scenario, topology] of [
+    ["hazard-crash", "wal-stream:async"],
+    ["hazard-crash", "wal-stream:semi:as-written"],
+    ["hazard-compaction", "shared-disk:as-written"],
+    ["hazard-compaction", "raft:read-index"],
+  ] as const) {
+    const plan = drawPlan(scenarios.get(scenario) as Scenario, topology, 1);
+    const { data, operations } = await runPlan(plan, { drain: new NodeDrain() });
+    const exported = parseHistory(historyText(operations)).operations;
+    const found = findHarms(models.get("faultline") as HistoryModel, exported).harms.map(({ harm }) => harm);
+    expect(found.toSorted(), `${scenario} on ${topology}`).toEqual(data.harms.map(({ harm }) => harm).toSorted());
+    for (const harm of found) seen.add(harm);
+  }
+  expect([...seen]).toEqual(expect.arrayContaining(["lost-writes", "failed-reads", "stale-reads"]));
 });
