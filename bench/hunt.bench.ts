@@ -5,9 +5,10 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { folderOfCommit } from "../cli/replay/at-commit.ts";
+import { Repository } from "../cli/project/repository.ts";
+import { checkOut } from "../cli/replay/check-out.ts";
 import { ExitCode } from "../cli/terminal/exit-code.ts";
-import { UsageError, wordsOf } from "../cli/terminal/usage-error.ts";
+import { UsageError, wordsOf, type Sentence } from "../cli/terminal/usage-error.ts";
 import { plantedBugs, plantedDesignBugs } from "../scenarios/bugs/catalogue.ts";
 import { geometricMean } from "./measure.ts";
 
@@ -58,9 +59,10 @@ function readOptions() {
   }
 }
 
-function checkedOut(name: string): string {
+async function checkedOut(name: string): Promise<string> {
   try {
-    return folderOfCommit(name, ({ folder }) => console.error(`installing ${name} in ${folder}`));
+    const note = (sentence: Sentence): void => console.error(wordsOf(sentence, "en"));
+    return (await checkOut(Repository.around("."), name, note, new AbortController().signal)).top;
   } catch (error) {
     if (error instanceof UsageError) refuse(wordsOf(error.said, "en"));
     throw error;
@@ -115,7 +117,7 @@ const isChosen = (name: string): boolean => only.some((beginning) => name.starts
 const hunts = HUNTS.filter(([scenario]) => isChosen(scenario));
 const bugs = [...plantedBugs.keys(), ...plantedDesignBugs.keys()].filter(isChosen);
 if (hunts.length + bugs.length === 0) refuse(`no hunt or bug begins with ${only.join(" or ")}`);
-const roots = [process.cwd(), ...(commit === undefined ? [] : [checkedOut(commit)])];
+const roots = [process.cwd(), ...(commit === undefined ? [] : [await checkedOut(commit)])];
 for (const root of roots) {
   // The first start may bundle the sources, which must not be measured.
   const { status, stderr } = start(root, ["--version"]);

@@ -1,6 +1,8 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { OutputError } from "../files/output-file.ts";
+import { foldersUp, PNPM } from "../project/package-managers.ts";
+import { projectOf, type Project } from "../project/project-of.ts";
 import { defineCommand } from "../terminal/command.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { printRows } from "../terminal/rows.ts";
@@ -24,7 +26,8 @@ export const init = defineCommand({
   maxWords: 1,
 
   run({ words: [folder = "."] }, { out }) {
-    const files = filesFor(folder);
+    const project = projectOf(folder);
+    const files = filesFor(project);
     const taken = files.map(({ path }) => path).filter(exists);
     if (taken.length > 0)
       throw new UsageError(text("init-exists", { paths: taken.join(", ") }), text("init-elsewhere"));
@@ -34,34 +37,44 @@ export const init = defineCommand({
       out,
       files.map(({ path, purpose }) => [path, out.say(purpose)]),
     );
-    printNextSteps(out, folder);
+    printNextSteps(out, project);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });
 
-function filesFor(folder: string): NewFile[] {
+function filesFor(project: Project): NewFile[] {
   const template = (name: string): string => readFileSync(new URL(name, TEMPLATES), "utf8");
   const copy = (name: string, purpose: MessageId): NewFile => ({
-    path: join(folder, name),
+    path: join(project.folder, name),
     content: template(name),
     purpose,
   });
-  const project = projectOf(folder);
-  const below = JSON.stringify(relative(project, folder).replaceAll(sep, "/") || ".");
-  const workflow = template("workflow.yml").replaceAll('working-directory: "."', () => `working-directory: ${below}`);
   return [
     copy("design.mjs", "init-design"),
     copy("scenario.mjs", "init-scenario"),
     copy("design.test.mjs", "init-test"),
-    { path: join(project, ".github/workflows/faultline.yml"), content: workflow, purpose: "init-workflow" },
+    { path: workflowPath(project), content: fillWorkflow(template("workflow.yml"), project), purpose: "init-workflow" },
   ];
 }
 
-/** GitHub reads workflows only at the top of a repository, so a subfolder of this project must not get its own. */
-function projectOf(folder: string): string {
-  const way = relative(".", folder);
-  const inside = way.split(sep)[0] !== ".." && !isAbsolute(way);
-  return inside && existsSync("package.json") && !existsSync(join(folder, "package.json")) ? "." : folder;
+/** GitHub reads workflows only at the top of a repository, so the projects of a monorepo need different names. */
+function workflowPath({ top, home, folder }: Project): string {
+  const named = (name: string): string => join(top, ".github/workflows", `${name}.yml`);
+  const isTaken = exists(named("faultline")) && home !== top;
+  const path = named(isTaken ? `faultline-${relative(top, home).replaceAll(sep, "-")}` : "faultline");
+  return isAbsolute(folder) ? path : relative(".", path);
+}
+
+function fillWorkflow(template: string, { top, home, root, manager }: Project): string {
+  const from = (place: string): string =>
+    `working-directory: ${JSON.stringify(relative(top, place).replaceAll(sep, "/") || ".")}`;
+  const install = [manager.setup ?? [], [manager.name, ...manager.install].join(" ")].flat().join(" && ");
+  const submodules = existsSync(join(top, ".gitmodules")) ? "\n        with:\n          submodules: recursive" : "";
+  return template
+    .replace(/actions\/checkout@.*/, (line) => line + submodules)
+    .replaceAll("npx", manager.exec)
+    .replaceAll('working-directory: "."', () => from(home))
+    .replace("npm ci", () => (root === top ? install : `${install}\n        ${from(root)}`));
 }
 
 /** A link to nowhere exists too. @throws OutputError if the path cannot be examined */
@@ -91,25 +104,24 @@ function writeAll(files: readonly NewFile[]): void {
   }
 }
 
-function printNextSteps(out: Terminal, folder: string): void {
-  const test = "npx vitest run design.test.mjs";
+function printNextSteps(out: Terminal, { folder, home, manager }: Project): void {
+  const test = `${manager.exec} vitest run design.test.mjs`;
+  const above = foldersUp(home);
+  const isInstalled = (name: string): boolean => above.some((each) => existsSync(join(each, "node_modules", name)));
+  // pnpm refuses to add a package there unless it is told to.
+  const nearest = above.find((each) => existsSync(join(each, "package.json"))) ?? home;
+  const isWorkspaceRoot = manager === PNPM && existsSync(join(nearest, "pnpm-workspace.yaml"));
   const step = (id: MessageId, ...commands: readonly string[]): void => {
     out.write(`\n${wrap(out.say(id), out.width, "").join("\n")}\n`);
     for (const command of commands) out.write(`  ${out.cyan(command)}\n`);
   };
-  if (!isInstalled("faultline", folder)) step("init-not-installed");
+  if (!isInstalled("faultline")) step("init-not-installed");
   step(
     "init-next-test",
     ...(relative(".", folder) === "" ? [] : [`cd ${shellWord(folder)}`]),
-    ...(isInstalled("vitest", folder) ? [] : ["npm install --save-dev vitest"]),
+    ...(isInstalled("vitest") ? [] : [`${manager.add}${isWorkspaceRoot ? " --workspace-root" : ""} vitest`]),
     test,
   );
   step("init-next-break", test);
-  step("init-next-more", "npx faultline run --suite ci --topology ./design.mjs");
-}
-
-/** Whether a module in the folder would find a package. */
-function isInstalled(name: string, folder: string): boolean {
-  const parent = resolve(folder, "..");
-  return existsSync(join(folder, "node_modules", name)) || (parent !== resolve(folder) && isInstalled(name, parent));
+  step("init-next-more", `${manager.exec} faultline run --suite ci --topology ./design.mjs`);
 }

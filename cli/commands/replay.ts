@@ -1,4 +1,4 @@
-import { runAtCommit } from "../replay/at-commit.ts";
+import { replayAtCommit } from "../replay/at-commit.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { parseMoment } from "../terminal/duration.ts";
 import { checkOutputFolder } from "../files/output-folder.ts";
@@ -53,9 +53,7 @@ export const replay = defineCommand({
 
   async run(parsed, context) {
     const { host, from, to, finding, history, files, against, build: foundBy, "at-build": commit } = parsed.values;
-    if (commit !== undefined) {
-      return runAtCommit(commit, ["replay", ...withoutOption(parsed.typed, "at-build")], context);
-    }
+    if (commit !== undefined) return replayAtCommit(commit, parsed, context);
     const subject = await subjectOf("replay", parsed.words[0], parsed.values, context);
     const view: View = {
       all: parsed.values.all === true,
@@ -80,10 +78,3 @@ export const replay = defineCommand({
     return replayPlan(subject, view, context);
   },
 });
-
-/** Removes an option and its value. */
-function withoutOption(words: readonly string[], name: string): string[] {
-  return words.filter(
-    (word, at) => !word.startsWith(`--${name}=`) && word !== `--${name}` && words[at - 1] !== `--${name}`,
-  );
-}

@@ -44,7 +44,7 @@ export function parseArguments(syntax: Syntax, words: readonly string[]): Argume
     else if (value !== undefined) values[name] = value;
   }
   refuseRepeated(command, parsed.tokens, options);
-  return { values, lists, words: parsed.positionals, typed: words };
+  return { values, lists, words: parsed.positionals };
 }
 
 /** Returns the names of the options that were given. */

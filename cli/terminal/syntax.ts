@@ -59,8 +59,6 @@ export interface Arguments<Forms extends readonly Form[] = readonly Form[]> {
   };
   /** The arguments that are not options. */
   readonly words: readonly string[];
-  /** Everything that followed the command, as it was typed. */
-  readonly typed: readonly string[];
 }
 
 interface Repeatable {

@@ -1,4 +1,4 @@
-import type { Repository } from "./repository.ts";
+import type { Repository } from "../../project/repository.ts";
 
 /** "skipped": the commit does not build, or says nothing about this failure. */
 export type Mark = "good" | "bad" | "skipped";

@@ -1,3 +1,6 @@
+import { basename } from "node:path";
+import { LOCK_FILES } from "../../project/package-managers.ts";
+
 /** What a patch changes in one place of a file. */
 export interface Hunk {
   readonly file: string;
@@ -9,7 +12,7 @@ export interface Hunk {
 
 /** Whether a file says which versions of packages to install. */
 export function isLockFile(file: string): boolean {
-  return /(^|\/)(package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lock)$/.test(file);
+  return LOCK_FILES.includes(basename(file));
 }
 
 /** Reads a patch of Git without lines of context. Prose is left out, because no run depends on it. */

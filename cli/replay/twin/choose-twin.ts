@@ -1,16 +1,18 @@
 import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import { topologies, topologyNamed } from "../../../scenarios/catalogue.ts";
 import { UnknownModeError } from "../../../topologies/unknown-mode.ts";
 import { findTopology } from "../../files/find-topology.ts";
 import { isTopologyFile, loadTopology } from "../../files/load-topology.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
-import { text, UsageError } from "../../terminal/usage-error.ts";
-import type { Commit } from "./repository.ts";
+import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
+import { GitError } from "../../project/git.ts";
+import { Repository, type Commit } from "../../project/repository.ts";
 import { sourceOf, type Source } from "./source.ts";
 
 /** What `--against` names. */
 export type Twin =
-  | { readonly is: "mode" | "file"; readonly name: string }
+  | { readonly is: "mode" | "file"; readonly name: string; readonly isAlsoCommit: boolean }
   | { readonly is: "commit"; readonly name: string; readonly commit: Commit; readonly source: Source };
 
 /**
@@ -20,28 +22,37 @@ export type Twin =
  * @throws UsageError if it is none of them
  */
 export async function chooseTwin(name: string, topology: string): Promise<Twin> {
-  if (isMode(name)) return { is: "mode", name };
-  const isModule = /\.[cm]?[jt]s$/i.test(name);
-  const source = isModule && existsSync(name) ? undefined : sourceOf(topology);
+  const source = sourceOf(topology);
   const commit = source?.repository.commit(name);
-  if (source !== undefined && commit !== undefined) return { is: "commit", name, commit, source };
-  if (isModule) {
+  const isAlsoCommit = commit !== undefined;
+  if (isMode(name)) return { is: "mode", name, isAlsoCommit };
+  if (/\.[cm]?[jt]s$/i.test(name) && (existsSync(name) || !isAlsoCommit)) {
     await loadTopology(name);
-    return { is: "file", name };
+    return { is: "file", name, isAlsoCommit };
   }
+  if (source !== undefined && commit !== undefined) return { is: "commit", name, commit, source };
   // This says which part of the name is wrong.
   if ([...topologies.keys()].some((id) => name.startsWith(`${id.split(":")[0]}:`))) findTopology(name);
   const meant = didYouMean(name, [...topologies.keys()]);
   if (source !== undefined) {
     throw new UsageError(
       text("twin-error-unknown", { name, folder: source.repository.top }),
-      ...(meant.length > 0 ? meant : [text("twin-error-fetch")]),
+      ...(meant.length > 0 ? meant : [source.repository.fetchHint()]),
     );
   }
-  throw new UsageError(
-    text(isTopologyFile(topology) ? "twin-error-no-repository" : "twin-error-installed", { name, topology }),
-    ...meant,
-  );
+  if (!isTopologyFile(topology)) throw new UsageError(text("twin-error-installed", { name, topology }), ...meant);
+  throw new UsageError(text("twin-error-no-repository", { name, topology }), ...meant, ...refusalOfGit(topology));
+}
+
+/** Git may be missing, or may distrust a repository of another owner, as in a container. */
+function refusalOfGit(file: string): Sentence[] {
+  try {
+    Repository.around(dirname(file));
+    return [];
+  } catch (error) {
+    if (error instanceof GitError) return [error.said];
+    throw error;
+  }
 }
 
 function isMode(name: string): boolean {

@@ -3,7 +3,8 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isTopologyFile } from "../../files/load-topology.ts";
 import { recordProgram } from "../../workers/worker-program.ts";
-import { Repository } from "./repository.ts";
+import { unlessGitFails } from "../../project/git.ts";
+import { Repository } from "../../project/repository.ts";
 
 /** Where the code of a design is kept. */
 export interface Source {
@@ -19,7 +20,7 @@ export function sourceOf(topology: string): Source | undefined {
   const root = join(dirname(fileURLToPath(recordProgram)), "../..");
   if (!existsSync(isOwn ? join(root, "tooling/build-cli.js") : topology)) return undefined;
   const place = realpathSync(isOwn ? root : topology);
-  const repository = Repository.around(isOwn ? place : dirname(place));
+  const repository = unlessGitFails(() => Repository.around(isOwn ? place : dirname(place)));
   const path = repository?.pathOf(place);
   return repository === undefined || path === undefined ? undefined : { repository, path, isOwn };
 }

@@ -3,7 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { answer, bundled } from "../support/faultline.ts";
+import { scratchRepository } from "../support/scratch-repository.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const WORKFLOW = ".github/workflows/faultline.yml";
@@ -64,3 +66,41 @@ test("for a subfolder of a project, it puts the workflow where GitHub looks", as
     Array(2).fill('working-directory: "test/my design"'),
   );
 });
+
+const stepsOf = (...parts: string[]): unknown[] =>
+  (parse(read(...parts)) as { jobs: { design: { steps: unknown[] } } }).jobs.design.steps;
+
+test("each project of a monorepo gets a workflow at the top, which installs where its lock file is", async () => {
+  const { top, write } = scratchRepository();
+  for (const file of ["package.json", "a/package-lock.json", "apps/b/package.json"]) write(file, "{}");
+  for (const folder of ["a", "apps/b/test"]) await answer(`init ${join(linkTo(top), folder)}`);
+  expect(stepsOf(top, WORKFLOW)[2]).toEqual({ run: "npm ci", "working-directory": "a" });
+  expect(stepsOf(top, ".github/workflows/faultline-apps-b-test.yml").slice(2)).toMatchObject(
+    ["apps/b", "apps/b/test", "apps/b/test"].map((folder) => ({ "working-directory": folder })),
+  );
+});
+
+test("in a workspace of pnpm with submodules, the workflow and the next steps use both", async () => {
+  const { top, write } = scratchRepository();
+  for (const file of ["pnpm-lock.yaml", ".gitmodules", "store/package.json"]) write(file, "");
+  const { out } = await answer(`init ${join(linkTo(top), "store")}`);
+  expect(out).toContain("pnpm add --save-dev vitest\n  pnpm exec vitest run");
+  const [checkout, , install] = stepsOf(top, WORKFLOW);
+  expect(checkout).toMatchObject({ with: { submodules: "recursive" } });
+  expect(install).toEqual({ run: "corepack enable && pnpm install --frozen-lockfile" });
+});
+
+test("a repository that ignores the folder gets no workflow", async () => {
+  const { top, write } = scratchRepository();
+  write(".gitignore", "*");
+  await answer(`init ${join(linkTo(top), "store")}`);
+  expect(readdirSync(top)).not.toContain(".github");
+  expect(stepsOf(top, "store", WORKFLOW)[2]).toEqual({ run: "npm ci" });
+});
+
+/** Returns another path of a folder, without a space. */
+function linkTo(folder: string): string {
+  const link = join(newFolder(), "link");
+  symlinkSync(folder, link);
+  return link;
+}

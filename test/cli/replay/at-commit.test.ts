@@ -1,50 +1,128 @@
-import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { beforeAll, describe, expect, test } from "vitest";
+import { bundled } from "../support/faultline.ts";
+import { contentOf, PLAIN_ENVIRONMENT, scratchFolder, scratchRepository } from "../support/scratch-repository.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../../cli/faultline.js");
 
-test(
-  "replay --at-build runs the command line of that commit, which another commit has replaced since",
-  { tags: ["slow"] },
-  () => {
-    const folder = mkdtempSync(join(tmpdir(), "faultline-commits-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const [project, cache] = [join(folder, "project"), join(folder, "cache")];
-    const git = (...words: string[]) =>
-      execFileSync("git", ["-c", "user.name=A", "-c", "user.email=a@example.com", ...words], {
-        cwd: project,
-        encoding: "utf8",
-      }).trim();
-    const commit = (text: string) => {
-      writeFileSync(join(project, "cli/faultline.js"), `console.log("${text}", ...process.argv.slice(2));`);
-      git("add", ".");
-      git("commit", "--quiet", "--message", text);
-      return git("rev-parse", "HEAD");
-    };
-    mkdirSync(join(project, "cli"), { recursive: true });
-    writeFileSync(join(project, "package.json"), '{ "name": "faultline", "version": "1.0.0" }');
-    git("init", "--quiet");
-    const before = commit("before");
-    commit("after");
+/** Stands for every package manager. It runs the commit's "install.sh", and uses Git as the scripts of packages do. */
+const MANAGER = `#!/bin/sh
+set -e
+git config core.hooksPath .husky && git read-tree --empty
+mkdir -p node_modules/faultline/cli
+echo "console.log('$(cat version)', '\${0##*/}', ...process.argv.slice(2))" > node_modules/faultline/cli/faultline.js
+if [ -f install.sh ]; then . ./install.sh; fi
+`;
 
-    const replay = (at: string) =>
-      spawnSync(process.execPath, [LAUNCHER, "replay", "failover", "--seed", "7", `--at-build=${at}`], {
-        cwd: project,
-        encoding: "utf8",
-        env: { ...process.env, LC_ALL: "C", XDG_CACHE_HOME: cache },
-      });
-    const [first, second] = [replay(before), replay("HEAD~1")];
+/** A repository whose first commit has a project in the version "old". */
+function project(files: Readonly<Record<string, string>> = { "package-lock.json": "" }) {
+  const [repository, programs, cache] = [scratchRepository(), scratchFolder(), scratchFolder()];
+  for (const name of ["npm", "pnpm", "yarn"]) writeFileSync(join(programs, name), MANAGER, { mode: 0o755 });
+  const env = { ...PLAIN_ENVIRONMENT, PATH: [programs, process.env["PATH"]].join(delimiter), XDG_CACHE_HOME: cache };
+  const run = (cwd: string, [program = "", ...words]: readonly string[], more = {}) =>
+    spawnSync(program, words, { cwd, encoding: "utf8", env: { ...env, ...more } });
+  const replay = (words: string, cwd = repository.top, more = {}) =>
+    run(cwd, [process.execPath, LAUNCHER, "replay", ...words.split(" ")], more);
+  const old = repository.commit("Add the project", { version: "old", ...files });
+  repository.commit("Change it", { version: "new" });
+  return { ...repository, old, cache, run, replay, cached: () => readdirSync(join(cache, "faultline/checkouts")) };
+}
+
+describe("replay --at-build", { tags: ["slow"] }, () => {
+  beforeAll(bundled, 120_000);
+
+  test("runs the command line of that commit, which another commit has replaced since", () => {
+    const launcher = 'console.log("before", ...process.argv.slice(2));';
+    const { old, commit, replay, cached } = project({
+      "package.json": '{ "name": "faultline" }',
+      "cli/faultline.js": launcher,
+    });
+    commit("Replace it", { "cli/faultline.js": "" });
+    const [first, second] = [
+      replay(`failover --seed 7 --at-build=${old}`),
+      replay("failover --at-build HEAD~2 --seed 7"),
+    ];
     expect([first.status, first.stdout]).toEqual([0, "before replay failover --seed 7\n"]);
     expect(first.stderr).toContain("preparing commit");
     expect([second.status, second.stdout, second.stderr]).toEqual([0, first.stdout, ""]);
-    expect(existsSync(join(cache, "faultline/commits", before))).toBe(true);
-    expect(readdirSync(join(cache, "faultline/commits"))).toHaveLength(1);
+    expect(cached()).toHaveLength(1);
 
-    const unknown = replay("no-such-tag");
+    const unknown = replay("failover --at-build no-such-tag");
     expect([unknown.status, unknown.stdout]).toEqual([254, ""]);
     expect(unknown.stderr).toContain("no commit 'no-such-tag'");
-  },
-);
+    expect(unknown.stderr).not.toContain("--unshallow");
+  });
+
+  const command = `"${process.execPath}" "${LAUNCHER}" replay failover --at-build HEAD~1`;
+
+  test("in a hook, leaves the user's commit as it is", () => {
+    const { top, git, write, run } = project({ "package-lock.json": "", edited: "" });
+    write(".git/hooks/pre-commit", `#!/bin/sh\n${command}`);
+    write("edited", "edit");
+    expect(run(top, ["git", "commit", "--all", "--message", "Edit"]).stderr).toContain("old npm replay failover");
+    expect(git("show", "--name-only", "--format=%s")).toBe("Edit\n\nedited");
+  });
+
+  test("as an alias in a linked work tree, changes no file of the repository", () => {
+    const [{ top, git, run }, linked] = [project(), scratchFolder()];
+    git("worktree", "add", "-b", "work", linked);
+    const before = [top, linked].map(contentOf);
+    expect(run(linked, ["git", "-c", `alias.old=!${command}`, "old"]).stdout).toBe("old npm replay failover\n");
+    expect([top, linked].map(contentOf)).toEqual(before);
+  });
+
+  test("does not install through a committed link to the user's packages", () => {
+    const [{ top, commit, replay }, packages] = [project(), scratchFolder()];
+    symlinkSync(packages, join(top, "node_modules"));
+    commit("Add a link");
+    expect([replay("failover --at-build HEAD").status, readdirSync(packages)]).toEqual([0, []]);
+  });
+
+  test("in a shallow clone, says how to get a commit, and takes one to which no branch leads", () => {
+    const { top, old, replay } = project();
+    const clone = scratchRepository("clone", "--depth=1", pathToFileURL(top).href);
+    expect(replay(`failover --at-build ${old}`, clone.top).stderr).toContain("git fetch --unshallow");
+    clone.git("fetch", "--depth=1", "origin", old);
+    expect(replay("failover --at-build FETCH_HEAD", clone.top).stdout).toBe("old npm replay failover\n");
+  });
+
+  test("installs each project of a monorepo with its own manager, also from a folder that is newer", () => {
+    const { top, replay } = project({ "a/pnpm-lock.yaml": "", "a/version": "a", "b/yarn.lock": "", "b/version": "b" });
+    mkdirSync(join(top, "b/new"));
+    const [a, b, neither] = ["a", "b/new", "."].map((each) => replay("failover --at-build HEAD", join(top, each)));
+    expect([a?.stdout, b?.stdout]).toEqual(["a pnpm replay failover\n", "b yarn replay failover\n"]);
+    expect(neither?.stderr).toContain("has no lock file");
+  });
+
+  test.each([
+    ["fails", "echo no space left; exit 1", 254, "npm ci says:\n  no space left"],
+    ["installs no Faultline", "rm -r node_modules", 254, "installs no node_modules/faultline"],
+    ["is interrupted", "kill -INT $PPID; exec sleep 60", 130, "preparing"],
+    ["is killed", "kill -KILL $PPID", null, "preparing"],
+  ])("begins anew after an installation that %s", (_, script, status, said) => {
+    const { top, replay, cached } = project({ "package-lock.json": "", "install.sh": 'eval "$SCRIPT"' });
+    const first = replay("failover --at-build HEAD", top, { SCRIPT: script });
+    expect([first.status, first.stdout, first.stderr]).toEqual([status, "", expect.stringContaining(said)]);
+    const second = replay("failover --at-build HEAD");
+    expect([second.stdout, second.stderr]).toEqual(["new npm replay failover\n", expect.stringContaining("preparing")]);
+    expect(cached()).toHaveLength(1);
+  });
+
+  test("does not trust a checkout of an earlier version", () => {
+    const { old, cache, replay } = project();
+    mkdirSync(join(cache, "faultline/commits", old), { recursive: true });
+    expect(replay(`failover --at-build ${old}`).stdout).toBe("old npm replay failover\n");
+  });
+
+  test("writes results to the current folder, and reads from there only files that the commit lacks", () => {
+    const { top, write, replay } = project({ "package-lock.json": "", "old.mjs": "" });
+    for (const file of ["replay/notes", "single", "new.mjs"]) write(file, "");
+    expect(replay("./old.mjs --topology=./new.mjs --against single --history out.jsonl --at-build HEAD").stdout).toBe(
+      `new npm replay ./old.mjs --topology ${top}/new.mjs --against single --history ${top}/out.jsonl\n`,
+    );
+    expect(existsSync(join(top, "node_modules"))).toBe(false);
+  });
+});

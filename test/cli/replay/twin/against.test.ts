@@ -1,8 +1,8 @@
-import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { spawnSync } from "node:child_process";
+import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { scratchRepository } from "../../support/scratch-repository.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const SLOW = { tags: ["slow"] };
@@ -12,20 +12,7 @@ const DESIGN = `import { sync } from "../shared/options.mjs";\n${readFileSync(jo
 
 /** A user's repository, in whose folder "store" the commands run. */
 function project() {
-  const top = mkdtempSync(join(tmpdir(), "faultline against-"));
-  onTestFinished(() => rmSync(top, { recursive: true }));
-  const git = (...words: string[]): string =>
-    execFileSync("git", ["-c", "user.name=A", "-c", "user.email=a@example.com", ...words], {
-      cwd: top,
-      encoding: "utf8",
-    }).trim();
-  const write = (file: string, text: string): void => writeFileSync(join(top, file), text);
-  const commit = (subject: string, files: Readonly<Record<string, string>>): string => {
-    for (const [file, text] of Object.entries(files)) write(file, text);
-    git("add", ".");
-    git("commit", "--quiet", "--message", subject);
-    return git("rev-parse", "HEAD");
-  };
+  const { top, git, write, commit } = scratchRepository();
   const faultline = (words: string, more: Readonly<Record<string, string>> = {}) =>
     spawnSync(process.execPath, [join(ROOT, "cli/faultline.js"), ...words.split(" ")], {
       cwd: join(top, "store"),
@@ -36,8 +23,6 @@ function project() {
     faultline(`replay hazard-crash --topology ./design.mjs --seed 5 --against ${words}`);
   const against = (twin: string): unknown =>
     (JSON.parse(replay(`${twin} --json`).stdout) as { against: unknown }).against;
-  for (const folder of ["store", "shared"]) mkdirSync(join(top, folder));
-  git("init", "--quiet");
   const first = commit("Add the design", { "store/design.mjs": DESIGN, ...syncs(true) });
   return { top, git, write, commit, faultline, replay, against, first };
 }
@@ -130,5 +115,40 @@ test("a word that names no twin is refused before anything runs", SLOW, () => {
   const [unknown, missing] = [replay("HEAD~9"), replay("./none.mjs")];
   expect([unknown.status, unknown.stdout, missing.status, missing.stdout]).toEqual([254, "", 254, ""]);
   expect(unknown.stderr).toContain("'HEAD~9' is neither a mode, a design's file, nor a commit");
+  expect(unknown.stderr).not.toContain("--unshallow");
   expect(missing.stderr).toContain("./none.mjs");
+});
+
+test(
+  "a design loads with a workspace's package, its dependency and a submodule, or the submodule is named",
+  SLOW,
+  () => {
+    const [{ top, git, write, commit, against }, library] = [project(), scratchRepository()];
+    library.commit("Add the options", syncs(true));
+    git("submodule", "add", library.top, "vendor");
+    write("node_modules/.keep", "");
+    symlinkSync("../packages/options", join(top, "node_modules/options"));
+    commit("Take the options from a package", {
+      ".gitignore": "node_modules\n",
+      "packages/options/package.json": '{ "type": "module", "main": "index.js" }',
+      "packages/options/index.js": 'import "dependency"; export * from "../../vendor/shared/options.mjs";',
+      "packages/options/node_modules/dependency/index.js": "",
+      "shared/options.mjs": 'export * from "options";',
+    });
+    write("packages/options/index.js", "export const sync = false;");
+    expect(against("HEAD")).toMatchObject({ result: "passes", difference: { host: "node-1" } });
+
+    for (const folder of ["vendor", ".git/modules"]) rmSync(join(top, folder), { recursive: true });
+    expect(against("HEAD")).toMatchObject({
+      result: "broken",
+      reason: expect.stringContaining("submodule vendor") as unknown,
+    });
+  },
+);
+
+test("a branch with the name of a mode is pointed out, with a way to name it", SLOW, () => {
+  const { git, replay, against, first } = project();
+  git("branch", "single");
+  expect(replay("single").stdout).toMatch(/This is the mode single[^]*single~0/);
+  expect(against("single~0")).toMatchObject({ kind: "commit", commit: first });
 });

@@ -1,0 +1,75 @@
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+export interface PackageManager {
+  readonly name: string;
+  readonly lockFiles: readonly string[];
+  /** The arguments that install exactly what the lock file says. */
+  readonly install: readonly string[];
+  /** The command that adds a package for development. */
+  readonly add: string;
+  /** The command that starts the program of an installed package. */
+  readonly exec: string;
+  /** The command that provides it on a machine that has only Node. */
+  readonly setup?: string;
+}
+
+export const NPM: PackageManager = {
+  name: "npm",
+  lockFiles: ["package-lock.json", "npm-shrinkwrap.json"],
+  install: ["ci"],
+  add: "npm install --save-dev",
+  exec: "npx",
+};
+
+export const PNPM: PackageManager = {
+  name: "pnpm",
+  lockFiles: ["pnpm-lock.yaml"],
+  install: ["install", "--frozen-lockfile"],
+  add: "pnpm add --save-dev",
+  exec: "pnpm exec",
+  setup: "corepack enable",
+};
+
+const MANAGERS: readonly PackageManager[] = [
+  NPM,
+  PNPM,
+  {
+    name: "yarn",
+    lockFiles: ["yarn.lock"],
+    install: ["install", "--frozen-lockfile"],
+    add: "yarn add --dev",
+    exec: "yarn",
+    setup: "corepack enable",
+  },
+  {
+    name: "bun",
+    lockFiles: ["bun.lock", "bun.lockb"],
+    install: ["install", "--frozen-lockfile"],
+    add: "bun add --dev",
+    exec: "bun run",
+    setup: "npm install --global bun",
+  },
+];
+
+export const LOCK_FILES = MANAGERS.flatMap(({ lockFiles }) => lockFiles);
+
+/** Returns the manager whose lock file a folder has. Of several, package.json may name one. */
+export function managerOf(folder: string): PackageManager | undefined {
+  const found = MANAGERS.filter(({ lockFiles }) => lockFiles.some((file) => existsSync(join(folder, file))));
+  return found.find(({ name }) => String(manifestOf(folder)["packageManager"]).startsWith(`${name}@`)) ?? found[0];
+}
+
+/** Returns the fields of a folder's package.json. One that is missing or damaged has none. */
+export function manifestOf(folder: string): Readonly<Record<string, unknown>> {
+  try {
+    return { ...(JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as object) };
+  } catch {
+    return {};
+  }
+}
+
+/** Returns a folder and those above it, the nearest first, as far as `top` or the root. Both paths are absolute. */
+export function foldersUp(folder: string, top?: string): string[] {
+  return folder === top || folder === dirname(folder) ? [folder] : [folder, ...foldersUp(dirname(folder), top)];
+}

@@ -1,0 +1,104 @@
+import { realpathSync } from "node:fs";
+import { isAbsolute, relative, resolve, sep } from "node:path";
+import { text, type Sentence } from "../terminal/usage-error.ts";
+import { git, unlessGitFails, type GitOptions } from "./git.ts";
+
+/** Milliseconds. A repository with many files takes its time, and a report must not wait long for a detail. */
+const STATUS_TIMEOUT = 5_000;
+
+export interface Commit {
+  readonly hash: string;
+  readonly subject: string;
+}
+
+/** A Git repository. Only commands that leave its work tree, index and references as they are run in it. */
+export class Repository {
+  readonly top: string;
+  readonly gitDir: string;
+
+  constructor(top: string, gitDir: string) {
+    this.top = top;
+    this.gitDir = gitDir;
+  }
+
+  /** @throws GitError if the folder belongs to no repository, or Git refuses to read it */
+  static around(folder: string): Repository {
+    const find = (cwd: string, env: NodeJS.ProcessEnv): Repository => {
+      const found = git(cwd, ["rev-parse", "--show-toplevel", "--absolute-git-dir"], { env });
+      const [top = "", gitDir = ""] = found.split("\n");
+      return new Repository(realpathSync(top), gitDir);
+    };
+    try {
+      return find(folder, {});
+    } catch (error) {
+      // A work tree without ".git" is known only by these variables.
+      const { GIT_DIR, GIT_WORK_TREE } = process.env;
+      const named = GIT_DIR === undefined ? undefined : unlessGitFails(() => find(".", { GIT_DIR, GIT_WORK_TREE }));
+      if (named?.pathOf(folder) === undefined) throw error;
+      return named;
+    }
+  }
+
+  commit(revision: string): Commit | undefined {
+    // In two steps, because a revision such as ":/fix" takes no suffix.
+    const object = this.ask("rev-parse", "--verify", "--quiet", "--end-of-options", revision);
+    const hash = object && this.ask("rev-parse", "--verify", "--quiet", `${object}^{commit}`);
+    if (hash === undefined || !/^[\da-f]+$/.test(hash)) return undefined;
+    return { hash, subject: this.ask("log", "-1", "--no-show-signature", "--format=%s", hash) ?? "" };
+  }
+
+  /** Says how to get a commit that is not there. Git refuses `--unshallow` in a complete clone. */
+  fetchHint(): Sentence {
+    const isShallow = this.ask("rev-parse", "--is-shallow-repository") === "true";
+    return text(isShallow ? "error-fetch-shallow" : "error-fetch-commit");
+  }
+
+  /** Returns the commits that lead to one, itself first, but to none of some others. Children come before their parents. */
+  history(hash: string, without: readonly string[]): string[] {
+    const listed = this.ask("rev-list", "--topo-order", hash, "--not", ...without) ?? "";
+    return listed.split("\n").filter((line) => line !== "");
+  }
+
+  mergeBase(one: string, other: string): string | undefined {
+    return this.ask("merge-base", one, other);
+  }
+
+  /** Returns the patch from a commit to another, or to the tracked files of the work tree, without lines of context. */
+  patch(from: string, to: string | undefined): string {
+    const command = to === undefined ? ["diff-index", from] : ["diff-tree", "-r", from, to];
+    return this.ask("-c", "core.quotePath=false", ...command, "--patch", "--unified=0", "--no-color", "--") ?? "";
+  }
+
+  /** Returns the path of a file within the work tree; undefined if it lies outside. */
+  pathOf(file: string): string | undefined {
+    const path = relative(this.top, file);
+    return path.split(sep)[0] === ".." || isAbsolute(path) ? undefined : path;
+  }
+
+  /** Returns the place of a file such as "objects", which linked work trees share. */
+  gitPath(name: string): string {
+    return resolve(this.top, this.git(["rev-parse", "--git-common-dir"]), name);
+  }
+
+  /** @throws GitError */
+  git(words: readonly string[], options?: GitOptions): string {
+    return git(this.top, [`--git-dir=${this.gitDir}`, `--work-tree=${this.top}`, ...words], options);
+  }
+
+  /** Returns undefined if Git fails. */
+  ask(...words: readonly string[]): string | undefined {
+    return unlessGitFails(() => this.git(words));
+  }
+}
+
+/**
+ * Returns the commit of the current folder. undefined outside of a repository, and if tracked files were changed: then the
+ * commit alone would not bring back what ran.
+ */
+export function currentCommit(): string | undefined {
+  return unlessGitFails(() => {
+    const repository = Repository.around(".");
+    const changes = repository.git(["status", "--porcelain", "--untracked-files=no"], { timeout: STATUS_TIMEOUT });
+    return changes === "" ? repository.git(["rev-parse", "HEAD"]) : undefined;
+  });
+}
