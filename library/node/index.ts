@@ -8,7 +8,7 @@
  * 3. net/ puts Node's sockets on the simulated network. Files are those of crash tests (crash/library/node-fs/), on a
  *    simulated disk.
  * 4. The test asks for faults (faults/) and records operations (history.ts). traffic/ follows what programs send.
- * 5. unfinished/ finds what the test has started and not waited for.
+ * 5. unfinished/ finds the requests that the test leaves open, and sees what its other work does after its end.
  * 6. simulate.ts repeats a seed that fails, leaves out the faults that do not matter, and lets failure/ tell the rest.
  */
 export type {

@@ -86,9 +86,9 @@ export class Journal {
     this.observations.push({ time, who, text });
   }
 
-  /** Returns the hash of the whole run. Call this once, at its end. */
+  /** Returns the hash of the run so far. */
   fingerprint(): string {
-    return this.hash.update(this.kernel.fingerprint.toString()).digest("hex").slice(0, 16);
+    return this.hash.copy().update(this.kernel.fingerprint.toString()).digest("hex").slice(0, 16);
   }
 
   private trace(host: string, text: string): void {

@@ -6,6 +6,7 @@ import { isWithin } from "../../crash/library/disk/root.ts";
 import { checkKeys } from "../../host/check-keys.ts";
 import type { NodeOptions, SimulateOptions } from "./api.ts";
 import { resolveModule } from "./loader/resolve.ts";
+import { runningTest, type RunningTest } from "./vitest.ts";
 
 /** The machine on which the test's function runs. */
 export const TEST = "test";
@@ -29,6 +30,7 @@ export interface Settings extends Required<Pick<SimulateOptions, keyof typeof CH
   readonly modules: ReadonlyMap<string, string | false>;
   readonly page: string | undefined;
   readonly signal: AbortSignal | undefined;
+  readonly runningTest: RunningTest | undefined;
 }
 
 /** The first is the default. */
@@ -114,18 +116,13 @@ export function settingsOf(options: SimulateOptions, caller: string, callers: re
     modules: new Map(replacements),
     page,
     signal,
+    runningTest: runningTest(),
   };
 }
 
-/**
- * Returns the signal that vitest aborts when the current test times out. Vitest has no public way to it that works
- * without importing vitest; if this one goes away, the option `signal` remains.
- */
+/** Returns the signal that vitest aborts when the current test times out. */
 function signalOfVitest(): AbortSignal | undefined {
-  const { __vitest_worker__: worker } = globalThis as {
-    readonly __vitest_worker__?: { readonly current?: { readonly context?: { readonly signal?: unknown } } };
-  };
-  const signal = worker?.current?.context?.signal;
+  const signal = runningTest()?.context?.signal;
   // A test that is retried after a timeout keeps its signal.
   return signal instanceof AbortSignal && !signal.aborted ? signal : undefined;
 }

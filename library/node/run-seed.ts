@@ -3,6 +3,7 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { DeadlockFailure } from "../../sim/failure.ts";
 import type { Sim } from "./api.ts";
+import { errorText } from "./failure/error-text.ts";
 import { describeOpenThings } from "./failure/open-things.ts";
 import { Faults, type StruckFault } from "./faults/faults.ts";
 import { History } from "./history.ts";
@@ -13,6 +14,8 @@ import { outside, setYielding } from "./process/current.ts";
 import type { NodeProcess } from "./process/node-process.ts";
 import { createSim, whenReady } from "./sim.ts";
 import { SimulatedNode } from "./simulated-node.ts";
+import { LateWork } from "./unfinished/late-work.ts";
+import { followSoftErrors } from "./vitest.ts";
 import { World, type Failure, type Watching } from "./world.ts";
 
 const { setTimeout: realSleep } = promised;
@@ -35,9 +38,11 @@ export interface Run {
   readonly history: readonly HistoryEntry[];
   readonly variant: Variant;
   readonly crashes: number;
-  /** What was pending on the test's machine at the end. Only a watched run says whether that matters. */
+  /** What was pending on the test's machine at the end, or happened there later. Only a watched run says whether that matters. */
   readonly suspects: readonly string[];
 }
+
+type Summary = Pick<Run, "fingerprint" | "observations" | "history" | "crashes">;
 
 /** How a run differs from the one of its seed. */
 export interface Variant {
@@ -61,12 +66,21 @@ export async function runSeed(
   const world = new World(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, watching);
   const faults = new Faults(world, variant.omitted);
   const history = new History(world);
-  let suspects: string[] = [];
-  const finish = (): void => {
-    suspects = world.ownWork.suspects();
-    const unfinished = world.ownWork.unfinished();
-    if (unfinished !== undefined) world.fail({ kind: "unfinished", node: TEST, error: new Error(unfinished) });
-    world.isOver = true;
+  const { journal, simulation } = world;
+  // Runs are compared and counted up to the moment at which the test returns.
+  const summarize = (): Summary => ({
+    fingerprint: journal.fingerprint(),
+    observations: [...journal.observations],
+    history: [...history.entries],
+    crashes: world.crashes,
+  });
+  let summary: Summary | undefined;
+  const takeSoftErrors = followSoftErrors(settings.runningTest);
+  const finish = (process: NodeProcess): void => {
+    const [error, ...others] = takeSoftErrors();
+    if (error !== undefined) return world.fail({ kind: "test", node: TEST, error, details: others.map(softLine) });
+    summary = summarize();
+    world.lateWork = new LateWork(process);
   };
   const runTest = async (process: NodeProcess): Promise<void> => {
     try {
@@ -76,7 +90,7 @@ export async function runSeed(
       if (faults.schedules > 0) throw new Error("the test has ended before its faults: await sim.randomFaults()");
       history.requireJudged();
       // Let the job end: what the last lines have started may still be refused, or be rejected without a handler.
-      process.job(() => outside(finish));
+      process.job(() => outside(() => finish(process)));
     } catch (error) {
       // An error of the test may follow from something real that it has used.
       world.endJob();
@@ -92,9 +106,15 @@ export async function runSeed(
   settings.signal?.addEventListener("abort", abort);
   try {
     await runToEnd(world, faults);
+    if (watching.goesOn === true) await world.lateWork?.run();
+    const { failure } = world;
+    const soft = takeSoftErrors();
+    if (failure === undefined) for (const error of soft) world.lateWork?.threw(error);
+    else world.failure = { ...failure, details: [...(failure.details ?? []), ...soft.map(softLine)] };
     if (world.failure?.kind === "stuck" && variant === AS_DRAWN && !world.isWatched)
       await world.drain.catching(() => realSleep(GRACE));
   } finally {
+    world.isOver = true;
     settings.signal?.removeEventListener("abort", abort);
     setYielding(false);
     world.endJob();
@@ -102,32 +122,27 @@ export async function runSeed(
     restoreBuiltIns();
   }
   settings.signal?.throwIfAborted();
-  const { failure, journal, crashes, simulation } = world;
-  const { entries, observations } = journal;
-  const fingerprint = journal.fingerprint();
   return {
+    ...(summary ?? summarize()),
     seed,
-    failure,
-    fingerprint,
+    failure: world.failure,
     time: simulation.kernel.now,
-    entries,
-    observations,
+    entries: journal.entries,
     faults: faults.struck,
-    history: history.entries,
     variant,
-    crashes,
-    suspects,
+    suspects: [...(world.lateWork?.suspects ?? [])],
   };
+}
+
+function softLine(error: Error): string {
+  return `A soft assertion fails too: ${errorText({ kind: "test", node: TEST, error })}`;
 }
 
 async function runToEnd(world: World, faults: Faults): Promise<void> {
   const { drain, settings, simulation } = world;
-  const { failure } = await simulation.run({
-    drain,
-    until: () => world.isOver,
-    deadline: settings.timeLimit * MILLISECOND,
-  });
-  if (world.isOver) return;
+  const until = (): boolean => world.isOver || world.lateWork !== undefined;
+  const { failure } = await simulation.run({ drain, until, deadline: settings.timeLimit * MILLISECOND });
+  if (until()) return;
   const reason =
     failure instanceof DeadlockFailure
       ? "the test waits for something that will never happen: no timer is set, and no message is under way"

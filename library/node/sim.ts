@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { NamedStream } from "../../sim/random.ts";
 import type { Sim } from "./api.ts";
 import type { Faults } from "./faults/faults.ts";
-import { scheduleRandomFaults } from "./faults/random-faults.ts";
+import { KINDS, scheduleRandomFaults } from "./faults/random-faults.ts";
 import { waitForMoment } from "./faults/wait-for-moment.ts";
 import type { History } from "./history.ts";
 import { demand, MAX_MILLISECONDS } from "./options.ts";
@@ -11,9 +11,13 @@ import { sleep } from "./patches/timers.ts";
 import { outside } from "./process/current.ts";
 import type { NodeProcess } from "./process/node-process.ts";
 import { CallStack } from "./unfinished/call-stack.ts";
+import type { Work } from "./unfinished/own-work.ts";
 
 /** How long the test waits for a program to listen. Some never do. */
 const START_TIMEOUT = SECOND;
+
+/** The calls that inject a fault or judge the outcome. They come too late once the test has returned. */
+const DECISIVE = [...KINDS, "restart", "stepClock", "randomFaults", "record", "check"] as const;
 
 /** Resolves when nodes that have just started are ready for clients. */
 export function whenReady(test: NodeProcess, names: readonly string[]): Promise<void> {
@@ -29,8 +33,8 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
     demand(names.length > 0, "the arguments", "names of nodes", names);
     return names;
   };
-  const follow = <T>(what: string, promise: Promise<T>, isSleep = false): Promise<T> =>
-    world.ownWork.follow(promise, { what, stack: new CallStack(follow), isOfSim: true, isSleep });
+  const follow = <T>(what: string, kind: Work["kind"], promise: Promise<T>): Promise<T> =>
+    world.ownWork.follow(promise, { what, kind, stack: new CallStack(follow), isOfSim: true });
   const sleepFor = async (duration: number): Promise<void> => void (await sleep(test, durationOf(duration)));
   const exited: Sim["exited"] = async (name) => {
     const node = world.node(name);
@@ -38,7 +42,7 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
     world.failedStarts.delete(name);
     return node.exitCode;
   };
-  return {
+  const sim: Sim = {
     seed,
     random: new NamedStream(`${seed}/test`),
     get history() {
@@ -58,7 +62,7 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
     powerLoss: (...names) => some(names).forEach((name) => faults.powerLoss(name)),
     restart(...names) {
       for (const name of some(names)) faults.restart(name);
-      return follow(`the restart of ${names.join(" and ")}`, whenReady(test, names));
+      return follow(`the restart of ${names.join(" and ")}`, "request", whenReady(test, names));
     },
     pause: (name) => void faults.pause(name),
     resume: (name) => faults.resume(name),
@@ -75,26 +79,35 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
       faults.schedules--;
       await whenReady(test, names);
     },
-    sleep: (duration) => follow(`sim.sleep(${duration})`, sleepFor(duration), true),
-    after: (name, moment, options = {}) =>
-      follow(`sim.after("${name}", "${moment}")`, waitForMoment(test, faults, name, moment, options)),
+    sleep: (time) =>
+      world.ownWork.followSleep(test, () => sleepFor(time), {
+        what: `sim.sleep(${time})`,
+        stack: new CallStack(),
+        isOfSim: true,
+      }),
+    after(name, moment, options = {}) {
+      const reached = waitForMoment(test, faults, name, moment, options);
+      return follow(`sim.after("${name}", "${moment}")`, options.fault === undefined ? "wait" : "request", reached);
+    },
     listening(name, port) {
       const node = world.node(name);
       const isListening = (): boolean => node.ports.some((each) => each === (port ?? each));
-      return follow(`sim.listening("${name}")`, world.until(test, isListening));
+      return follow(`sim.listening("${name}")`, "wait", world.until(test, isListening));
     },
-    exited: (name) => world.ownWork.followAssertions(exited(name), `sim.exited("${name}")`),
+    exited: (name) => follow(`sim.exited("${name}")`, "guard", exited(name)),
     output(name) {
       world.node(name);
       return world.journal.entries.flatMap(({ kind, who, text }) => (kind === "output" && who === name ? text : []));
     },
-    import<Module>(specifier: string) {
-      const loading = test.loader.import(specifier, world.settings.test.file) as Promise<Module>;
-      return world.ownWork.followAssertions(loading, `sim.import("${specifier}")`);
-    },
+    import: <Module>(specifier: string) => test.loader.import(specifier, world.settings.test.file) as Promise<Module>,
     record: (operation, action) => history.record(operation, action),
     check: (model, options) => outside(() => history.check(model, options)),
   };
+  for (const name of DECISIVE) {
+    const call = sim[name] as (...args: unknown[]) => unknown;
+    Reflect.set(sim, name, (...args: unknown[]) => (world.lateWork?.did(`called sim.${name}()`), call(...args)));
+  }
+  return sim;
 }
 
 function durationOf(milliseconds: number): Duration {

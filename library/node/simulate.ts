@@ -46,8 +46,7 @@ export async function simulate(options: SimulateOptions, test: (sim: Sim) => unk
   const caller = new Error("for its stack");
   Error.captureStackTrace(caller, simulate);
   const files = callers().flatMap((place) => (place.startsWith("/") ? place.replace(/:\d+$/, "") : []));
-  const [file] = files;
-  const settings = settingsOf(options, file === undefined ? join(process.cwd(), "test.js") : decodedPath(file), files);
+  const settings = settingsOf(options, files[0] ?? join(process.cwd(), "test.js"), files);
   demand(typeof test === "function", "simulate's second argument", "a function", test);
   const result = previous.then(() => {
     settings.signal?.throwIfAborted();
@@ -65,15 +64,6 @@ export async function simulate(options: SimulateOptions, test: (sim: Sim) => unk
   }
 }
 
-/** The stack of an ES module has URLs, in which a space is "%20". */
-function decodedPath(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path;
-  }
-}
-
 async function runSeeds(settings: Settings, test: TestFunction): Promise<SimulationReport> {
   const { first, count } = settings.seeds;
   const report = { fingerprints: [] as string[], faults: 0, crashes: 0 };
@@ -82,13 +72,13 @@ async function runSeeds(settings: Settings, test: TestFunction): Promise<Simulat
   // What a watched run has accepted need not be judged in each seed again.
   const harmless = new Set<string>();
   for (let seed = first; seed < first + count; seed++) {
-    const run = await runSeed(settings, test, seed);
+    const run = await runSeed(settings, test, seed, AS_DRAWN, { goesOn: true });
     // State that outlives a run shows most in the first, where a library that the test has imported is used for the
     // first time.
     const mustRepeat = run.failure === undefined ? seed === first : run.failure.kind !== "refusal";
     const isSuspect = run.suspects.some((suspect) => !harmless.has(suspect));
-    const again =
-      mustRepeat || isSuspect ? await runSeed(settings, test, seed, AS_DRAWN, { isWatched: isSuspect }) : run;
+    const watching = { isWatched: isSuspect, goesOn: isSuspect };
+    const again = mustRepeat || isSuspect ? await runSeed(settings, test, seed, AS_DRAWN, watching) : run;
     if (again.failure?.kind === "unfinished") throw await explain(settings, test, again);
     requireSame(run, again);
     if (run.failure !== undefined) throw await explain(settings, test, run);
@@ -98,7 +88,7 @@ async function runSeeds(settings: Settings, test: TestFunction): Promise<Simulat
     report.crashes += run.crashes;
     if (seed === first || fruitless !== undefined) fruitless = fruitlessError(run.history);
   }
-  await drawPage(settings, test, first, AS_DRAWN);
+  await drawPage(settings, test, { seed: first, variant: AS_DRAWN, failure: undefined });
   if (fruitless === undefined) return report;
   const { f, error = "" } = fruitless;
   const message = `Nothing was tested: in no seed did a ${f} succeed, or a read find anything. Its error: ${error}`;
@@ -129,7 +119,7 @@ async function explain(settings: Settings, test: TestFunction, found: Run): Prom
     shrunk !== undefined && (shrunk.run.faults.length > 0 || failing.faults.every(({ isDrawn }) => isDrawn));
   const told = isTelling && shrunk.run !== failing ? await watch(shrunk.run) : failing;
   // A page that cannot be written must not hide the failure.
-  const page = await drawPage(settings, test, seed, told.variant).catch((error: unknown) => String(error));
+  const page = await drawPage(settings, test, told).catch((error: unknown) => String(error));
   const cause = failure?.kind === "crash" ? plainError(failure.error) : failure?.error;
   return new SimulationError(describeFailure(failing, shrunk, told, page), seed, cause);
 }
@@ -138,12 +128,15 @@ async function explain(settings: Settings, test: TestFunction, found: Run): Prom
 async function drawPage(
   settings: Settings,
   test: TestFunction,
-  seed: number,
-  variant: Variant,
+  { seed, variant, failure }: Pick<Run, "seed" | "variant" | "failure">,
 ): Promise<string | undefined> {
   if (settings.page === undefined) return undefined;
   const trace = new RetainedTrace();
-  const run = await runSeed(settings, test, seed, variant, { isWatched: true, trace });
+  const run = await runSeed(settings, test, seed, variant, {
+    isWatched: true,
+    goesOn: failure?.kind === "unfinished",
+    trace,
+  });
   writePage(settings.page, [...settings.programs.keys()], run, trace);
   return settings.page;
 }

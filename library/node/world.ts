@@ -4,13 +4,14 @@ import { Simulation } from "../../sim/simulation.ts";
 import type { TraceSink } from "../../sim/trace.ts";
 import { Moments } from "./faults/moments.ts";
 import { Journal } from "./journal.ts";
-import type { Settings } from "./options.ts";
+import { TEST, type Settings } from "./options.ts";
 import { JobDrain } from "./process/drain.ts";
 import type { NodeProcess } from "./process/node-process.ts";
 import { Timeout } from "./process/timers.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import { nameMessage } from "./traffic/message-text.ts";
 import { Traffic } from "./traffic/traffic.ts";
+import type { LateWork } from "./unfinished/late-work.ts";
 import { OwnWork } from "./unfinished/own-work.ts";
 
 /** Why a run has failed. */
@@ -29,6 +30,8 @@ export interface Failure {
 /** What a run records beyond the usual. */
 export interface Watching {
   readonly isWatched?: boolean;
+  /** Whether it goes on after the test has returned, to see what the test's own work does then. */
+  readonly goesOn?: boolean;
   readonly trace?: TraceSink | undefined;
 }
 
@@ -40,6 +43,8 @@ export class World {
   readonly journal: Journal;
   readonly traffic: Traffic = new Traffic(this);
   readonly ownWork: OwnWork;
+  /** Undefined until the test has returned without a failure. */
+  lateWork: LateWork | undefined;
   readonly moments = new Moments();
   /** Whether the run records what only the story of a failure needs, such as messages. That must not change it. */
   readonly isWatched: boolean;
@@ -79,6 +84,11 @@ export class World {
 
   /** Ends the run with a failure, unless it has ended already. */
   fail(failure: Failure): void {
+    if (this.lateWork !== undefined && failure.kind !== "unfinished") {
+      // What becomes of the nodes after the test has returned is no concern of that test.
+      if (failure.node === TEST) this.lateWork.threw(failure.error);
+      return;
+    }
     // A program that could not start explains what has gone wrong since.
     const [first = failure] = failure.kind === "refusal" ? [] : this.failedStarts.values();
     if (!this.isOver) this.failure = first;
@@ -87,6 +97,8 @@ export class World {
 
   /** Reports code that runs outside the simulation. That also explains a run in which the test seemed to hang. */
   escaped(error: Error): void {
+    // Real time would decide whether the run is still going on.
+    if (this.lateWork !== undefined) return;
     if (!this.isOver || this.failure?.kind === "stuck") this.failure = { kind: "refusal", node: "", error };
     this.isOver = true;
   }

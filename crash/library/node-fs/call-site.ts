@@ -1,16 +1,17 @@
 import { dirname } from "node:path";
+import { fileURLToPath } from "node:url";
 
 /** Packages that only forward calls to Node. */
 const WRAPPERS =
   /[\\/]node_modules[\\/](graceful-fs|universalify|stubborn-fs|stubborn-utils|fs-extra[\\/]lib[\\/]fs|pify|@npmcli[\\/]fs)[\\/]/;
 
-/** A place in a program. */
-const PLACE = /([^\s()][^()]*):(\d+):(\d+)\)?$/;
+/** `at NAME (FILE:LINE:COLUMN)` or `at FILE:LINE:COLUMN`. The file may have spaces and parentheses. */
+const FRAME = /^\s*at (?:async )?(?:.*? \((?=.*\)$))?(.+):(\d+):\d+\)?$/;
 
 const INSTALLED = /[\\/]node_modules[\\/]/;
 const TOOLS = /[\\/]node_modules[\\/](@?jest|@?vitest|vite|@babel|@swc|esbuild|tsx|ts-node|ts-jest)\b/;
 
-const OWN_FOLDER = dirname(placeOf(new Error("for its stack").stack?.split("\n")[1] ?? "")?.[1] ?? "/?");
+const OWN_FOLDER = dirname(placeOf(new Error("for its stack").stack?.split("\n")[1] ?? "")?.file ?? "/?");
 
 /** Returns `FILE:LINE` of the lines that made a call, innermost first. Source maps make this slow, so it is done on demand. */
 export type Callers = () => readonly string[];
@@ -41,7 +42,7 @@ export function comesFromTools(): boolean {
 export function isCalledByNode(running: (...args: never[]) => unknown): boolean {
   const trace: { stack?: string } = {};
   Error.captureStackTrace(trace, running);
-  return placeOf(trace.stack?.split("\n")[1] ?? "")?.[1]?.startsWith("node:") === true;
+  return placeOf(trace.stack?.split("\n")[1] ?? "")?.file.startsWith("node:") === true;
 }
 
 function stackNow(): Error {
@@ -54,17 +55,19 @@ function stackNow(): Error {
 
 /** Returns `FILE:LINE` for each line of a stack, apart from those of Node and of this package. */
 export function placesOf({ stack = "" }: Pick<Error, "stack">): string[] {
-  return stack.split("\n").flatMap((line) => {
-    const [, file = "node:", number = ""] = placeOf(line) ?? [];
-    return file.startsWith("node:") || file.startsWith(OWN_FOLDER) ? [] : [`${file}:${number}`];
+  return stack.split("\n").flatMap((frame) => {
+    const { file = "node:", line = "" } = placeOf(frame) ?? {};
+    return file.startsWith("node:") || file.startsWith(OWN_FOLDER) ? [] : [`${file}:${line}`];
   });
 }
 
-function placeOf(line: string): readonly string[] | null {
-  return PLACE.exec(
-    line
-      .trim()
-      .replace(/^at (async )?/, "")
-      .replace("file://", ""),
-  );
+function placeOf(frame: string): { readonly file: string; readonly line: string } | undefined {
+  const [, file, line = ""] = FRAME.exec(frame) ?? [];
+  if (file === undefined) return undefined;
+  try {
+    // The stack of an ES module has URLs, in which a space is "%20".
+    return { file: file.startsWith("file:") ? fileURLToPath(file) : file, line };
+  } catch {
+    return { file, line };
+  }
 }

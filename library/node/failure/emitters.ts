@@ -19,13 +19,17 @@ export function patchEmitters(patches: Patches): void {
   });
 }
 
-/** If an error was thrown because an "error" event had no listener, returns a sentence that says whose. */
-export function describeEmitter(node: NodeProcess, error: unknown): string | undefined {
-  // Node leaves this function on such an error, to print it if the process ends.
+/** If an error was thrown because an "error" event had no listener, returns the function that Node leaves on it. */
+export function enhancerOf(error: unknown): (() => unknown) | undefined {
   const enhance = error instanceof Error ? hiddenField(error, /^kEnhanceStackBeforeInspector$/) : undefined;
-  if (typeof enhance !== "function") return undefined;
-  const [, name = "EventEmitter"] =
-    /^Emitted 'error' event on (\S+) instance/m.exec(String((enhance as () => unknown)())) ?? [];
+  return typeof enhance === "function" ? (enhance as () => unknown) : undefined;
+}
+
+/** For such an error, returns a sentence that says whose event it was. */
+export function describeEmitter(node: NodeProcess, error: unknown): string | undefined {
+  const enhance = enhancerOf(error);
+  if (enhance === undefined) return undefined;
+  const [, name = "EventEmitter"] = /^Emitted 'error' event on (\S+) instance/m.exec(String(enhance())) ?? [];
   const made = origins.get(node) ?? new Map<EventEmitter, CallStack>();
   const deaf = [...made.keys()].filter((each) => each.constructor.name === name && each.listenerCount("error") === 0);
   const failed = deaf.filter((each) => Reflect.get(each, "errored") === error);

@@ -11,7 +11,7 @@ const MAX_PLACES = 4;
 const KEPT_LENGTH = 10_000;
 
 /** Returns the lines of programs and tests in the stack of an error, as `FILE:LINE`. */
-function placesIn({ stack = "" }: Error): string[] {
+export function placesIn({ stack = "" }: Error): string[] {
   // The message may name places too.
   const frames = stack.split("\n").filter((line) => /^\s+at /.test(line));
   return placesOf({ stack: frames.join("\n") }).filter((place) => place.startsWith("/") && !isOwnPlace(place));

@@ -220,11 +220,11 @@ export class Faults {
   private strike(fault: Fault, applies: boolean, begin: () => EndFault | void): EndFault {
     const { kind, text, host, ending } = fault;
     const { draw, moment } = this.occasion ?? {};
-    const { journal, simulation, isOver } = this.world;
+    const { journal, simulation, isOver, lateWork } = this.world;
     const count = (this.counts.get(text) ?? 0) + 1;
     if (draw === undefined) this.counts.set(text, count);
     const id = draw === undefined ? `${text} #${count}` : `${text}, draw ${draw}`;
-    if (!applies || isOver || this.omitted.has(id)) return NOTHING;
+    if (!applies || isOver || lateWork !== undefined || this.omitted.has(id)) return NOTHING;
     // Faults keep their order.
     if (kind !== "kill") for (const node of this.world.nodes.values()) node.completeKill();
     const trace = (edge: string): void => simulation.kernel.traceWorld(host, { kind: edge, fault: kind, detail: text });

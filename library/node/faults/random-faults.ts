@@ -6,7 +6,7 @@ import type { World } from "../world.ts";
 import { isFatal, type EndFault, type Faults } from "./faults.ts";
 import type { Aim } from "./moments.ts";
 
-const KINDS: readonly FaultKind[] = [
+export const KINDS: readonly FaultKind[] = [
   "kill",
   "powerLoss",
   "pause",

@@ -39,6 +39,7 @@ export class JobDrain implements Drain {
   }
 
   run(step: () => boolean): Promise<void> {
+    this.hasMore = true;
     return this.catching(() => new Promise((resolve) => this.runBatch(step, resolve)));
   }
 

@@ -186,6 +186,8 @@ export class NodeProcess {
       emitter.emit("uncaughtExceptionMonitor", error, event);
       if (this.captureException !== null) this.captureException(error);
       else if (!emitter.emit("uncaughtException", error, event)) {
+        // The test's machine must go on, because the error may be a library's while the test's own are yet to come.
+        if (this.node.isTest && this.world.lateWork !== undefined) return this.world.lateWork.threw(reason);
         const refusal = this.loader.addons.explain(error);
         if (refusal !== undefined) this.world.fail({ kind: "refusal", node: this.name, error: refusal });
         this.crash = { error };

@@ -137,6 +137,8 @@ export class TimerQueue {
   nextId = 1;
   /** The timers that the program has converted to numbers. */
   readonly byId = new Map<number, Timeout>();
+  /** The timer that was started last. */
+  latest: Timeout | undefined;
   private readonly node: NodeProcess;
   private readonly heap = new DeadlineHeap<Pending>();
   private readonly pending = new Map<Timeout, Pending>();
@@ -150,6 +152,7 @@ export class TimerQueue {
   add(timeout: Timeout, deadline: MonotonicTime, fire: () => void): void {
     this.remove(timeout);
     const added = { timeout, deadline, fire, order: this.added++, index: 0 };
+    this.latest = timeout;
     this.heap.add(added);
     this.pending.set(timeout, added);
   }
@@ -183,6 +186,7 @@ export class TimerQueue {
     this.armed = undefined;
     if (first === undefined || first.deadline > this.node.host.clock.monotonic()) return;
     this.remove(first.timeout);
-    first.fire();
+    const { node, world } = this.node;
+    if (!node.isTest || world.lateWork?.admits(first.timeout) !== false) first.fire();
   }
 }

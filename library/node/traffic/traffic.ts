@@ -68,6 +68,7 @@ export class Traffic {
     const { journal, moments, simulation, isWatched } = this.world;
     const who = `${local.host} → ${peer.host}`;
     journal.observe(who, bytes);
+    if (process.node.isTest) this.world.lateWork?.wrote(formatEndpoint(peer));
     const stream = this.streamTo(other);
     const offset = stream.written;
     const messages = stream.take(bytes);

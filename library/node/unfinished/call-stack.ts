@@ -14,7 +14,7 @@ export class CallStack {
   private known: readonly string[] | undefined;
 
   /** @param innermost the function from which on frames are left out */
-  constructor(innermost: (...args: never[]) => unknown) {
+  constructor(innermost?: (...args: never[]) => unknown) {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = MAX_FRAMES;
     Error.captureStackTrace(this.trace, innermost);
@@ -55,6 +55,7 @@ export class CallStack {
   }
 }
 
-function placeOf(frame: string): string[] {
+/** Returns `FILE:LINE` of a frame, or nothing if it belongs to Node or to the simulation. */
+export function placeOf(frame: string): string[] {
   return placesOf({ stack: frame }).filter((place) => place.startsWith("/") && !isOwnPlace(place));
 }

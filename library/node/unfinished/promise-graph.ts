@@ -90,11 +90,11 @@ export class PromiseGraph {
   }
 
   /** Returns the places at which code waits now and has not given up, the latest first. */
-  openWaits(): Step[] {
+  openWaits(matters: (step: Step) => boolean = () => true): Step[] {
     const isOpen = ({ awaited, stack }: Step): boolean =>
       awaited === undefined ? stack.frames[0]?.startsWith("at new Promise ") === true : isPending(awaited);
     return [...this.unsettled]
-      .filter((step) => isOpen(step) && step.stack.caller !== undefined && !isGivenUp(step))
+      .filter((step) => matters(step) && isOpen(step) && step.stack.caller !== undefined && !isGivenUp(step))
       .reverse();
   }
 }

@@ -1,3 +1,4 @@
+import assert from "node:assert";
 import { once } from "node:events";
 import fs from "node:fs";
 import http from "node:http";
@@ -9,10 +10,11 @@ import { simulate, type Sim } from "../../../library/node/index.ts";
 import * as helpers from "./support/helpers.ts";
 import { failureOf, folderWith, script } from "./support/programs.ts";
 
-/** It never answers /never, never ends /slow, echoes on port 7, and has a timer of its own. */
+/** It never answers /never, never ends /slow, echoes on port 7 and slowly on port 8, and has a timer of its own. */
 const SERVER = `
 require("node:http").createServer((request, response) => request.url === "/never" || response[request.url === "/slow" ? "write" : "end"]("ok")).listen(80);
 require("node:net").createServer((socket) => socket.on("error", () => {}).pipe(socket)).listen(7);
+require("node:net").createServer((socket) => socket.on("data", () => setTimeout(() => socket.write("late"), 7000))).listen(8);
 setInterval(() => {}, 1000);`;
 
 const LIBRARY = `
@@ -87,57 +89,88 @@ function deferred(startTimer: (giveUp: (error: Error) => void) => unknown): Prom
 }
 
 test.for<[string, Story]>([
-  ["sim.sleep(11)", (sim) => void healAndCheck(sim)],
-  ["sim.sleep(12)", (sim) => void flap(sim)],
-  ["sim.sleep(900)", (sim) => void checkAfterHealing(sim)],
-  ["sim.sleep(900)", (sim) => void healAfter(sim, sim.sleep).then(check)],
-  ['sim.exited("a")', (sim) => void sim.exited("a").then(compare)],
-  ['sim.import("node:os")', (sim) => void sim.import("node:os").then(compare)],
-  ["a call of fs.readFile()", () => fs.readFile(import.meta.filename, compare)],
-  ["a call of fs.stat()", () => void fs.promises.stat(import.meta.filename).then(compare)],
   ["a request to http://a/", () => void fetch("http://a/").then(check)],
   ["a request to http://a/never", (sim) => (void fetch("http://a/never").catch(ignore), sim.sleep(100))],
   ["a request to http://a/x", () => void http.get("http://a/x", check)],
   ["the reading of a response by text()", async () => void (await fetch("http://a/slow")).text().then(check)],
   ["a connection that is being made", () => void net.connect(7, "a", check)],
-  ["a timer of setTimeout()", () => void setTimeout(check, 100)],
-  ["a timer of setTimeout()", (sim) => void setTimeout(() => sim.kill("a"), 100)],
-  ["a timer of setTimeout()", () => void wait(100).then(check)],
-  ["a timer of setTimeout()", () => void Promise.race([wait(100), wait(200)])],
-  ["a timer of setTimeout()", (sim) => void setTimeout(() => (sim.heal(), check()), 100)],
-  ["a timer of setTimeout()", (sim) => void setTimeout(() => (sim.heal(), void sim.restart("a")), 100)],
-  ["a timer of setInterval()", (sim) => (setInterval(ignore, 10), sim.sleep(100))],
-  ["a timer", () => void delay(100).then(check)],
-  ["sim.sleep(100)", (sim) => void sim.sleep(100)],
-  ["sim.sleep(9)", (sim) => (void sim.sleep(9), Promise.race([sim.sleep(1), wait(50)]))],
   ['sim.after("a", "file")', (sim) => void sim.after("a", "file", { fault: "kill" })],
+  ['sim.after("a", "file")', (sim) => void sim.after("a", "file").then(() => sim.kill("a"))],
   ["the restart of a", (sim) => void sim.restart("a")],
-  ["a timer of setImmediate()", async (_, connect) => void (await connect()).ask("x").then(check)],
   ['sim.listening("a")', (sim) => void sim.listening("a", 99).then(check)],
-  ["sim.sleep(7)", (sim) => void sim.sleep(7).then(() => (sim.heal(), expect(1).toBe(2)))],
   ["a request to http://a/helped", () => void helpers.read("http://a/helped")],
   ["a request to http://a/chained", () => void helpers.chain("http://a/chained")],
-  ['the wait of a listener for "data"', async () => void (await connected()).on("data", compare).write("x")],
-  [
-    'the wait of a listener for "end"',
-    async () => {
-      const [response] = (await once(http.get("http://a/slow"), "response")) as [http.IncomingMessage];
-      response.resume().once("end", compare);
-    },
-  ],
-  ["a timer of setTimeout()", () => void helpers.readLater("http://a/")],
+  ["a request to http://a/later", () => void helpers.readLater("http://a/later")],
   ["the restart of a", (sim) => new Promise((resolve) => setTimeout(() => resolve(void sim.restart("a")), 10))],
+  ["a request to http://a/", () => void setInterval(() => helpers.subscribe("http://a/"), 100)],
+  [
+    "a request to a:7",
+    async (_, connect) => void setTimeout((client) => void client.ask("x").then(ignore), 9, await connect()),
+  ],
+  ["a request to a:7", async (_, connect) => void (await connect()).ask("x").then(ignore)],
   ["a request to a:7", async (sim, connect) => (void (await connect()).ask("x").then(check), sim.sleep(0.1))],
 ])("a test that leaves %s pending fails, and names the line: %#", { tags: ["slow"] }, async ([what, story]) => {
   const { message } = await failureOf(run(story));
   expect(message).toContain(`:\n  ${what}, started at test/library/node/unfinished.test.ts:`);
 });
 
+const HOUR = 3_600_000;
+const fault = "powerLoss" as const;
+const assertNoError = check;
+const close = check;
+
+test.for<[string, Story]>([
+  ["failed", (sim) => void healAndCheck(sim)],
+  ["failed", (sim) => void checkAfterHealing(sim)],
+  ["failed", (sim) => void healAfter(sim, sim.sleep).then(check)],
+  ["failed", (sim) => (sim.kill("a", "SIGTERM"), void sim.exited("a").then(compare))],
+  ["failed", (sim) => void sim.import("node:os").then(compare)],
+  ["failed", () => fs.readFile(import.meta.filename, compare)],
+  ["failed", () => void fs.promises.stat(import.meta.filename).then(compare)],
+  ["failed", () => void setTimeout(check, 100)],
+  ["failed", () => void setImmediate(check)],
+  ["failed", () => void wait(100).then(check)],
+  ["failed", () => void delay(HOUR).then(check)],
+  ["failed", () => void Promise.race([wait(100), wait(200)]).then(check)],
+  ["failed", (sim) => void setTimeout(() => (sim.heal(), assertNoError()), 500)],
+  ["failed", () => void setTimeout(() => close(), 500)],
+  ["failed", () => void setTimeout(() => [1].forEach(compare), 500)],
+  ["failed", async () => void (await connected()).on("data", helpers.refuse).write("x")],
+  ["failed", async () => void (await connected(net.connect(8, "a"))).on("data", compare).write("x")],
+  ["failed", async () => void (await connected()).resume().on("close", check).end()],
+  ["called sim.partition()", (sim) => void flap(sim)],
+  ["called sim.kill()", (sim) => void setTimeout(sim.kill, HOUR, "a")],
+  ["called sim.kill()", (sim) => new Promise((resolve) => (setTimeout(sim.kill, 50, "a"), setTimeout(resolve, 9)))],
+  ["called sim.powerLoss()", (sim) => void setTimeout(() => (sim.heal(), sim[fault]("a")), 500)],
+  ["called sim.powerLoss()", (sim) => void setTimeout(() => sim[fault]("a") /* near the end */, 500)],
+  ["called sim.restart()", (sim) => void setTimeout(() => (sim.heal(), void sim.restart("a")), 100)],
+  ["called sim.record()", (sim) => void sim.sleep(HOUR).then(() => sim.record({ f: "read" }, () => 1))],
+  ["called sim.check()", (sim) => void wait(9).then(() => sim.check("register"))],
+  ["wrote to a:7", async () => void setTimeout((socket) => socket.write("x"), 9, await connected())],
+])("a test fails if its code has %s after its end: %#", { tags: ["slow"] }, async ([deed, story]) => {
+  const { message } = await failureOf(run(story));
+  expect(message).toMatch(
+    /^Seed 1 fails: the test has ended, but[^]*test\/library\/node\/\S+\.ts:\d+[^]* test +returns\n/,
+  );
+  expect(message).toContain(` ${deed} afterwards`);
+});
+
+/** Returns the answer to a request whose timer of 5 s is never cleared. */
+function fetchWithTimer(giveUp: (controller: AbortController) => void): Promise<unknown> {
+  const controller = new AbortController();
+  setTimeout(giveUp, 5000, controller);
+  return fetch("http://a/", { signal: controller.signal });
+}
+
 const withTimeout = (work: Promise<unknown>, time: number) =>
   new Promise((resolve, reject) => {
     work.then(resolve, reject);
     setTimeout(() => resolve("late"), time);
   });
+
+async function poll(sim: Sim): Promise<never> {
+  for (;;) await helpers.read("http://a/").then(() => sim.sleep(400));
+}
 
 async function failAfter(sim: Sim, time: number): Promise<never> {
   await sim.sleep(0);
@@ -185,7 +218,7 @@ test.for<[string, Story]>([
       const socket = await connected();
       socket.on("end", compare).off("end", compare).on("data", compare).write("x");
       await sim.sleep(10);
-      socket.write("bye");
+      socket.write("x");
     },
   ],
   ["an unref'd timer and a cleared one", () => (setTimeout(check, 9).unref(), clearTimeout(setTimeout(check, 9)))],
@@ -197,12 +230,25 @@ test.for<[string, Story]>([
       for (const path of ["x", "y"]) await Promise.race([fetch(`http://a/${path}`), deadline]);
     },
   ],
+  ["a timer that aborts", () => fetchWithTimer((controller) => controller.abort())],
+  ["a timer with a word in a string", () => fetchWithTimer((controller) => controller.abort("fetch too slow"))],
+  ["a timer with a word in a comment", () => fetchWithTimer((controller) => controller.abort(/* we expect none */))],
+  ["a timer with a warning", () => fetchWithTimer((controller) => (console.warn("slow"), controller.abort()))],
+  ["an interval that does nothing", () => void setInterval(ignore, 10)],
+  ["an assertion that holds", () => void setTimeout(() => assert.ok(true), 100)],
+  ["a loop of faults that has lost a race", (sim) => Promise.race([flap(sim), sim.sleep(5)])],
+  ["a loop of requests that has lost a race", (sim) => Promise.race([poll(sim), sim.sleep(50)])],
+  ["an unref'd timer before another", (sim) => void (setTimeout(check, 9).unref(), setTimeout(sim.heal, 900))],
+  ["the timeout of an idle socket", async () => void (await connected()).resume().setTimeout(100, check)],
   [
-    "a timer that would abort",
-    () => {
-      const controller = new AbortController();
-      setTimeout(() => controller.abort(), 900);
-      return fetch("http://a/", { signal: controller.signal });
+    "a timer that destroys a socket",
+    async () => void setTimeout((s) => s.destroy(new Error("x")), 9, await connected()),
+  ],
+  [
+    "a sleep beside a message without an answer",
+    async (sim) => {
+      (await connected()).write("x");
+      void healAfter(sim, sim.sleep);
     },
   ],
   [
@@ -231,15 +277,28 @@ test.for<[string, Story]>([
   await expect(run(story)).resolves.toHaveProperty("fingerprints.length", 2);
 });
 
-test("work that is pending in a later seed only fails that seed", { tags: ["slow"] }, async () => {
-  const story: Story = (sim) =>
-    Promise.race([sim.sleep(1), wait(50)]).then(() => {
-      if (sim.seed === 2) setTimeout(check, 5);
-    });
+test("a late assertion is run in every seed", { tags: ["slow"] }, async () => {
+  const story: Story = (sim) => void setTimeout(() => expect(sim.seed).toBe(1), 5);
   expect((await failureOf(run(story))).seed).toBe(2);
+});
+
+test("a node that crashes after the test has returned does not fail it", { tags: ["slow"] }, async () => {
+  const nodes = { a: script(`${SERVER} setTimeout(() => { throw new Error("too late"); }, 500);`) };
+  const story = async (sim: Sim) => void (await connected(), setTimeout(sim.heal, 900));
+  await expect(simulate({ seeds: 1, nodes }, story)).resolves.toHaveProperty("crashes", 0);
+});
+
+test("the test's path may have spaces and parentheses", { tags: ["slow"] }, async () => {
+  const source = `export const heals = (sim) => void sim.sleep(900).then(sim.heal);
+    export const kills = (sim) => void setTimeout(() => sim.kill("a"), 900);`;
+  const file = join(folderWith({ "a folder (1)/stories.mjs": source }), "a folder (1)/stories.mjs");
+  const load = async (sim: Sim) => await sim.import<Record<"heals" | "kills", (sim: Sim) => void>>(file);
+  await run(async (sim) => (await load(sim)).heals(sim));
+  const { message } = await failureOf(run(async (sim) => (await load(sim)).kills(sim)));
+  expect(message).toContain(`called sim.kill() afterwards, at ${file}:2\n`);
 });
 
 test("the test's function may be in another file than the call of simulate", { tags: ["slow"] }, async () => {
   const { message } = await failureOf(simulate({ seeds: 1, nodes: { a: script(SERVER) } }, helpers.leaveTimer));
-  expect(message).toContain("a timer of setTimeout(), started at test/library/node/support/helpers.ts:");
+  expect(message).toContain("a request to http://a/, started at test/library/node/support/helpers.ts:");
 });

@@ -26,3 +26,7 @@ export async function readLater(address: string): Promise<string> {
 export function subscribe(address: string): void {
   fetch(address).catch(() => undefined);
 }
+
+export function refuse(): never {
+  throw new Error("a wrong answer");
+}

@@ -1,0 +1,162 @@
+/**
+ * A test that returns before its own work is done has not tested what it says. So the run goes on for a while, and fails
+ * if that work still throws, injects a fault, judges or starts a request. Every run notes such things as suspects; if
+ * one is new, a watched run of the seed decides whether it was the test's own.
+ */
+import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
+import { enhancerOf } from "../failure/emitters.ts";
+import { errorText, placesIn } from "../failure/error-text.ts";
+import { TEST } from "../options.ts";
+import { outside } from "../process/current.ts";
+import type { NodeProcess } from "../process/node-process.ts";
+import { shownPath } from "../process/refusal.ts";
+import type { Timeout } from "../process/timers.ts";
+import type { World } from "../world.ts";
+import { CallStack } from "./call-stack.ts";
+import { isOfPackage, MAX_LINES, type Work } from "./own-work.ts";
+import { isGivenUp } from "./promise-graph.ts";
+
+/** For how many seconds the run goes on while the test's own work is pending, or an answer to its machine. */
+const MAX_SECONDS = 10;
+
+/** The same if only open connections and libraries are left. After 5 s, Node's HTTP server would close idle ones. */
+const IDLE_SECONDS = 3;
+
+/** Then the test's remaining timers fire early. That takes several rounds, because a timer may start the next. */
+const EARLY = { rounds: 10, length: 100 * MILLISECOND } as const;
+
+/** A loop of immediates would take a million events for each second. */
+const MAX_EVENTS_PER_ROUND = 3_000;
+
+export class LateWork {
+  /** In words that are the same whenever the same calls have led to it. */
+  readonly suspects = new Set<string>();
+  private readonly test: NodeProcess;
+  private readonly world: World;
+  /** The timer that has begun the current job, and the test's line that has started it, if any has. */
+  private firing: { readonly what: string; readonly place: string | undefined } | undefined;
+
+  /** Make this at the moment at which the test has returned. */
+  constructor(test: NodeProcess) {
+    this.test = test;
+    this.world = test.world;
+    for (const { stack } of this.world.ownWork.pending()) this.suspects.add(stack.frames.join());
+    this.requireFinished("request");
+  }
+
+  async run(): Promise<void> {
+    const { world, test } = this;
+    const own = (): Work[] => world.ownWork.pending().filter((work) => world.ownWork.ownerOf(work) !== undefined);
+    world.journal.show("note", TEST, "returns");
+    for (let second = 0; second < MAX_SECONDS && !world.isOver; second++) {
+      const isBusy = test.busyWith.size > 0 && (second < IDLE_SECONDS || world.traffic.unanswered(TEST).length > 0);
+      if (!isBusy && own().length === 0) return;
+      await this.advance(SECOND);
+    }
+    for (let round = 0; round < EARLY.rounds && !world.isOver; round++) {
+      const timeouts = own().flatMap(({ timeout }) => timeout ?? []);
+      if (timeouts.length === 0) break;
+      if (round === 0) world.journal.show("note", TEST, "fires its remaining timers early");
+      test.job(() => timeouts.forEach((timeout) => Object.assign(timeout, { _idleTimeout: 1 }).refresh()));
+      await this.advance(EARLY.length);
+    }
+    this.requireFinished("wait");
+  }
+
+  /** Called before a timer of the test's machine fires. @returns false if it is to be left out */
+  admits(timeout: Timeout): boolean {
+    const { ownWork, afterJob } = this.world;
+    const work = ownWork.timers.get(timeout);
+    const firing = work && { what: work.what, place: ownWork.starterOf(work) };
+    // By unref(), a test says that a timer need not fire. Those of libraries may keep connections alive, and those below
+    // a millisecond belong to the simulation.
+    const isOfLibrary = firing !== undefined && firing.place === undefined;
+    if (!timeout.hasRef() && !isOfLibrary && timeout._idleTimeout >= 1) return false;
+    this.firing = firing;
+    afterJob.push(() => (this.firing = undefined));
+    return true;
+  }
+
+  /** Takes a request that begins now. It is the test's if a timer of the test leads to it, through whichever library. */
+  started(work: Work): Work {
+    const { stack } = work;
+    const timer = this.firing?.place;
+    if (this.isNew(`${timer} ${stack.frames.join()}`)) this.judgeAfterJob();
+    if (timer === undefined) return work;
+    return { ...work, starter: () => stack.places.find((place) => this.world.ownWork.isOwn(place)) ?? timer };
+  }
+
+  /** Called when the test's machine sends. What a library sends may be its way to close, unless the test awaits it. */
+  wrote(peer: string): void {
+    if (this.firing === undefined) return;
+    const stack = new CallStack();
+    const writer = stack.callerOf("node:net", "node:internal/streams/writable", "node:internal/stream_base_commons");
+    if (this.firing.place !== undefined && this.world.ownWork.isOwn(writer)) this.did(`wrote to ${peer}`, stack);
+    else if (this.isNew(`${this.firing.place} ${stack.frames.join()}`)) this.judgeAfterJob();
+  }
+
+  /** Called for an error that nobody on the test's machine has caught. */
+  threw(error: unknown): void {
+    // A connection that ends after the test has no need of a listener for its error.
+    if (enhancerOf(error) !== undefined) return;
+    outside(() => {
+      const isOfTest = (place: string): boolean =>
+        this.firing === undefined ? !isOfPackage(place) : this.world.ownWork.isOwn(place);
+      if (error instanceof Error && this.firing?.place === undefined && !placesIn(error).some(isOfTest)) return;
+      const text = errorText({ kind: "test", node: TEST, error });
+      this.suspects.add(text);
+      this.fail([`${this.actor()} failed afterwards: ${text}`], error);
+    });
+  }
+
+  /** Called for what the test must not do so late: "called sim.kill()". */
+  did(deed: string, stack = new CallStack()): void {
+    const { ownWork } = this.world;
+    const step = this.isNew(`${deed} ${this.firing?.place} ${stack.frames.join()}`) && ownWork.graph?.step(stack);
+    // A loop that has lost a race may go on. A timer's callback that strikes by itself was not meant to lose one.
+    if (!step || (step.cause?.promise !== undefined && isGivenUp(step))) return;
+    const place = stack.places.find((each) => ownWork.isOwn(each)) ?? stack.places[0];
+    outside(() => this.fail([`${this.actor()} ${deed} afterwards${place ? `, at ${shownPath(place)}` : ""}`]));
+  }
+
+  private actor(): string {
+    const { what, place } = this.firing ?? {};
+    return place === undefined ? "its code" : `${what}, started at ${shownPath(place)},`;
+  }
+
+  /** Judging takes long, so a loop is judged in its first turn only. */
+  private isNew(suspect: string): boolean {
+    return this.suspects.size < this.suspects.add(suspect).size;
+  }
+
+  /** Who waits for a request is known only when the job that has started it is over. */
+  private judgeAfterJob(): void {
+    this.test.job(() => outside(() => this.requireFinished("request")));
+  }
+
+  private requireFinished(kind: "request" | "wait"): void {
+    for (const { peer } of this.world.traffic.unanswered(TEST)) this.suspects.add(peer);
+    if (this.world.isWatched) this.fail(this.world.ownWork.unfinished(kind));
+  }
+
+  private fail(lines: readonly string[], cause?: unknown): void {
+    if (lines.length === 0 || !this.world.isWatched) return;
+    const message = [
+      "the test has ended, but its own work has not, so whatever was to follow has not been tested:",
+      ...lines.slice(0, MAX_LINES).map((line) => `  ${line}`),
+      "Await it, or else cancel it. A timer that need not fire can be cleared or unref'd.",
+    ].join("\n");
+    this.world.fail({
+      kind: "unfinished",
+      node: TEST,
+      error: new Error(message, cause === undefined ? {} : { cause }),
+    });
+  }
+
+  private async advance(duration: Duration): Promise<void> {
+    const { drain, simulation } = this.world;
+    const { now, event } = simulation.kernel;
+    const until = (): boolean => this.world.isOver;
+    await simulation.run({ drain, until, deadline: now + duration, maxEvents: event + MAX_EVENTS_PER_ROUND });
+  }
+}
