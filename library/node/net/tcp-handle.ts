@@ -65,6 +65,7 @@ export class TcpHandle extends StreamHandle {
   #wantsData = false;
   #isWaiting = false;
   #hasEnded = false;
+  #hasNotedLoss = false;
 
   get writeQueueSize(): number {
     return this.#writes.reduce((sum, { rest }) => sum + rest.length, 0);
@@ -192,6 +193,7 @@ export class TcpHandle extends StreamHandle {
   readStop(): Status {
     this.#wantsData = false;
     this.#weigh();
+    this.#failWrites();
     return 0;
   }
 
@@ -284,7 +286,7 @@ export class TcpHandle extends StreamHandle {
       node.after(
         room,
         () => this.#resume(connection),
-        (error) => this.#finishWrites(this.#writes.splice(0), () => this.#lost(codeOf(error))),
+        () => this.#failWrites(),
       );
       return false;
     }
@@ -294,6 +296,16 @@ export class TcpHandle extends StreamHandle {
   #resume(connection: SimulatedConnection): void {
     const waiting = this.#writes.findIndex((write) => !this.#transmit(connection, write));
     this.#finishWrites(this.#writes.splice(0, waiting === -1 ? Infinity : waiting), () => 0);
+  }
+
+  /**
+   * Fails the writes that wait for a broken connection, unless the socket is reading. libuv reads before it writes, so
+   * the read gets the error, and closing the socket then cancels the writes.
+   */
+  #failWrites(): void {
+    const code = this.#connection?.failedWith;
+    if (code === undefined || (this.#wantsData && !this.#hasEnded)) return;
+    this.#finishWrites(this.#writes.splice(0), () => this.#lost(code));
   }
 
   #finishWrites(writes: readonly Write[], status: () => Status): void {
@@ -353,6 +365,9 @@ export class TcpHandle extends StreamHandle {
     if (typeof first === "number") {
       this.#hasEnded = true;
       this.#weigh();
+      const closed = `sees that ${connection.peer.host} has closed the connection`;
+      if (first === statusOf("EOF")) node.world.journal.show("note", node.name, closed);
+      if (this.#writes.length > 0) node.job(() => this.#failWrites());
       return this.deliver(first);
     }
     this.#takeArrived(connection, MAX_CHUNK);
@@ -379,7 +394,9 @@ export class TcpHandle extends StreamHandle {
     const hasFin = this.#hasEnded || this.#connection?.incoming.finished === true;
     const code = reason === "ECONNRESET" && hasFin ? "EPIPE" : reason;
     const { world, name } = this.node;
-    world.journal.note(name, `loses its connection to ${this.#connection?.peer.host ?? ""}: ${code}`);
+    const peer = this.#connection?.peer.host ?? "";
+    if (!this.#hasNotedLoss) world.journal.note(name, `loses its connection to ${peer}: ${code}`);
+    this.#hasNotedLoss = true;
     return statusOf(code);
   }
 }

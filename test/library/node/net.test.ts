@@ -169,3 +169,20 @@ test("an idle HTTP server does not hide that a test waits for nothing", async ()
   const { message } = await failureOf(valueIn(hang, { nodes: { a: script(REGISTER) } }));
   expect(message).toContain("will never happen");
 });
+
+test("a client that has an early answer survives a reset during its upload", { tags: ["slow"] }, async () => {
+  const server = script(`
+    require("net").createServer((socket) => socket.once("data", () => {
+      socket.pause().write("HTTP/1.1 413 Too Large\\r\\ncontent-length: 0\\r\\n\\r\\n");
+      setTimeout(() => socket.resetAndDestroy(), 300);
+    })).listen(80);`);
+  const client = script(`
+    require("http")
+      .request({ host: "server", method: "PUT" }, (response) => console.log(response.resume().statusCode))
+      .on("error", (error) => console.log(error.message))
+      .end(Buffer.alloc(30_000_000));`);
+  await simulate({ seeds: 10, nodes: { server, client } }, async (sim) => {
+    await sim.exited("client");
+    expect(sim.output("client")).toEqual(["413", "read ECONNRESET"]);
+  });
+});

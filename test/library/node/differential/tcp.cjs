@@ -66,6 +66,20 @@ void tell({
     server.resetAndDestroy();
     return codeOf(client);
   },
+  async "a reset while a write waits"() {
+    const results = [];
+    for (const before of [() => {}, (server) => server.end(), (server) => server.write(Buffer.alloc(300_000))]) {
+      const [client, server] = await pair({ pauseOnConnect: true });
+      const events = [];
+      client.on("error", (error) => events.push(error.message));
+      client.write(Buffer.alloc(40 << 20), (error) => events.push(`written: ${error?.code}`));
+      before(server);
+      setTimeout(() => server.resetAndDestroy(), 100);
+      await new Promise((done) => client.on("close", done));
+      results.push(events);
+    }
+    return results;
+  },
   async "writing to a peer that has closed"() {
     const [client, server] = await pair({ allowHalfOpen: true });
     await once(client.destroy() && server.resume(), "end");
