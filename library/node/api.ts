@@ -109,8 +109,8 @@ export interface Sim {
   readonly pause: (node: string) => void;
   readonly resume: (node: string) => void;
   /**
-   * Loses all packets between the groups, until `heal`. A single group is cut off from the other nodes, but not from
-   * the test.
+   * Loses all packets between the groups, until `heal`. A single group is cut off from the other nodes; if there are
+   * no others, from the test.
    */
   readonly partition: (...groups: (string | readonly string[])[]) => void;
   /** Loses all packets from one machine to another, until `heal`. The machine of the test is called "test". */

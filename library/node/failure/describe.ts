@@ -8,9 +8,9 @@ import type { Run } from "../run-seed.ts";
 import { errorText, failureText, shortened } from "./error-text.ts";
 import { plainLine } from "./plain-text.ts";
 
-/** The lines before the failure that are shown, and those after each fault. */
+/** The lines before the failure that are shown. The faults share as many, but each has a few lines after it. */
 const LAST_LINES = 30;
-const LINES_AFTER_FAULT = 3;
+const FEW_LINES = 3;
 
 const MAX_TEXT = 140;
 
@@ -69,10 +69,16 @@ function describeEvents({ entries: all, failure }: Run): string {
   const { times, until } = evidenceOf(failure);
   const evidence = new Set(times.slice(0, LAST_LINES));
   const entries = all.filter(({ time, text }) => time <= until && !FRAME_OF_NODE.test(text));
+  const isFault = ({ kind }: JournalEntry): boolean => kind === "fault" || kind === "loss";
+  const after = Math.max(FEW_LINES, Math.floor(LAST_LINES / Math.max(1, entries.filter(isFault).length)));
+  const around = (at: number, back: number, on: number) => entries.slice(Math.max(0, at - back), at + on + 1);
+  // The middle of a row of like messages, such as ticks, says nothing new.
+  const isRoutine = (at: number): boolean =>
+    at < entries.length - FEW_LINES && new Set(around(at, FEW_LINES, FEW_LINES).map(sortOf)).size === 1;
   const isShown = (at: number): boolean =>
-    at >= entries.length - LAST_LINES ||
+    (at >= entries.length - LAST_LINES && !isRoutine(at)) ||
     evidence.has(entries[at]?.time ?? -1) ||
-    entries.slice(Math.max(0, at - LINES_AFTER_FAULT), at + 1).some(({ kind }) => kind === "fault" || kind === "loss");
+    around(at, after, 0).some(isFault);
   const shown = [...entries.entries()].filter(([at]) => isShown(at));
   const width = Math.max(0, ...shown.map(([, entry]) => whoOf(entry).length));
   const gap = (count: number): string[] => (count === 0 ? [] : [`${"…".padStart(moment(0).length)}  ${count} more`]);
@@ -81,6 +87,13 @@ function describeEvents({ entries: all, failure }: Run): string {
     `${moment(entry.time)}  ${whoOf(entry).padEnd(width)}  ${textOf(entry)}`,
   ]);
   return [...lines, ...gap(all.filter(({ time }) => time > until).length)].join("\n");
+}
+
+/** Messages are alike if they go the same way and agree up to their first digit. Other lines are like no other. */
+function sortOf(entry: JournalEntry): unknown {
+  return entry.kind === "message" && /^\D+\d/.test(entry.text)
+    ? `${entry.who} ${entry.text.replace(/\d.*/s, "")}`
+    : entry;
 }
 
 function moment(time: Duration): string {

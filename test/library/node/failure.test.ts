@@ -1,6 +1,8 @@
 import { once } from "node:events";
+import http from "node:http";
 import net from "node:net";
 import { expect, test } from "vitest";
+import type { Sim } from "../../../library/node/index.ts";
 import { WebSocketFrames } from "../../../library/node/traffic/web-socket-frames.ts";
 import { failureOf, script, valueIn } from "./support/programs.ts";
 
@@ -125,4 +127,48 @@ test("a very long error loses its middle in the message, and stays whole as the 
   expect(message).toMatch(/^Seed 1 fails: first x+ … \(\d+ more characters\) … x+ last\n/);
   expect(message.length).toBeLessThan(30_000);
   expect(cause).toHaveProperty("message", text);
+});
+
+test("soft assertions fail their seed, and each is told once", async ({ task }) => {
+  const { message } = await failureOf(valueIn(() => [2, 3].forEach((value) => expect.soft(1).toBe(value))));
+  expect(message).toMatch(/^Seed 1 fails: expected 1 to be 2.*\n +at test.*\nA soft assertion fails too: .* to be 3/);
+  expect(task.result?.errors ?? []).toEqual([]);
+});
+
+test("a soft assertion that fails after the test has returned fails its seed too", async () => {
+  const { message } = await failureOf(valueIn(() => void setTimeout(() => expect.soft(1).toBe(2), 5)));
+  expect(message).toMatch(/^Seed 1 fails: the test has ended[^]*failed afterwards: expected 1 to be 2/);
+});
+
+test("the story says that a peer has closed the connection", async () => {
+  const a = script(`require("net").createServer((socket) => socket.once("data", () => socket.end())).listen(80);`);
+  const { message } = await failureOf(valueIn(() => once(http.get("http://a/"), "response"), { nodes: { a } }));
+  expect(message).toMatch(/^Seed 1 fails: socket hang up[^]*GET \/\n.* test +sees that a has closed the connection\n/);
+});
+
+test("the loss of a connection is told once, however many writes it fails", async () => {
+  const a = script(`require("net").createServer({ pauseOnConnect: true }).listen(7);`);
+  const loses = async (sim: Sim) => {
+    const socket = net.connect(7, "a").end(Buffer.alloc(20 << 20));
+    setTimeout(sim.resetConnections, 100, "a");
+    await once(socket, "close");
+  };
+  const { message } = await failureOf(valueIn(loses, { nodes: { a }, tries: 0 }));
+  expect(message.match(/loses its connection/g)).toHaveLength(1);
+});
+
+test("the story shows what follows a fault, and not each of the ticks after that", async () => {
+  const a = script(`require("net").createServer((socket) => {
+    let count = 0;
+    setInterval(() => socket.write("tick " + ++count + ";"), 10);
+  }).listen(7);`);
+  const listens = async (sim: Sim) => {
+    net.connect(7, "a").resume();
+    sim.stepClock("a", 5);
+    await sim.sleep(1005);
+    throw new Error("the end");
+  };
+  const { message } = await failureOf(valueIn(listens, { nodes: { a }, tries: 0 }));
+  expect(message).toMatch(/tick 20;[^]* more\n[^]*tick 99;/);
+  expect(message).not.toContain("tick 80;");
 });
