@@ -50,6 +50,8 @@ const PLATFORMS = [
 /** The packages that the product may import. package.json cannot tell: they are bundled, so it lists them for development. */
 const PRODUCT_PACKAGES = [
   "@preact/signals",
+  "acorn",
+  "cjs-module-lexer",
   "d3",
   "fast-check",
   "fflate",

@@ -3,7 +3,7 @@
  * loop that catches everything and tries again would never end. So each `catch` first asks whether the process is
  * alive.
  */
-import { packageOfNode } from "./packages-of-node.ts";
+import { parse } from "acorn";
 import { Edits, forEachChild, type Syntax } from "./syntax.ts";
 
 /** The function that throws if the process has ended. */
@@ -17,14 +17,13 @@ const MAY_CATCH = /(?<![\w$.])catch\s*[({]/;
 /** Parsing takes time, so of installed packages, only the files that end the process themselves are guarded. */
 export function withGuardedCatches(file: string, script: string): string {
   if (!MAY_CATCH.test(script) || (file.includes("/node_modules/") && !script.includes("process.exit("))) return script;
-  const acorn = packageOfNode("acorn/acorn/dist/acorn") as { parse(source: string, options: object): Syntax };
   const edits = new Edits(script);
   const visit = (node: Syntax): void => {
     if (node.type === "CatchClause") edits.insert((node.body as Syntax).start + 1, GUARD);
     forEachChild(node, visit);
   };
   try {
-    visit(acorn.parse(script, { ecmaVersion: "latest", allowReturnOutsideFunction: true }));
+    visit(parse(script, { ecmaVersion: "latest", allowReturnOutsideFunction: true }));
   } catch {
     // V8 decides what is valid, and may know newer syntax.
     return script;

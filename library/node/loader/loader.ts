@@ -6,7 +6,7 @@ import { outside } from "../process/current.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { shownPath } from "../process/refusal.ts";
 import { MissingAddons } from "./addons.ts";
-import { exportsOfCommonJs, knowsExactExports } from "./common-exports.ts";
+import { exportsOfCommonJs } from "./common-exports.ts";
 import { compiled, UNDICI, type Compiled } from "./compile.ts";
 import { EsModule, type AnyModule } from "./es-module.ts";
 import { oncePerFile } from "./file-cache.ts";
@@ -241,7 +241,7 @@ const exportsOf: (file: string) => ForeignExports = oncePerFile((file) => {
   if (file.endsWith(".json")) return { names: new Set(), isExact: true };
   if (!file.startsWith("node:")) {
     const names = new Set([...exportsOfCommonJs(file), ...(EXPORTS_WHOLE ? [WHOLE] : [])]);
-    return { names, isExact: knowsExactExports() };
+    return { names, isExact: true };
   }
   const names = exportsOfNodeModule(file);
   return names === undefined ? ANY_EXPORTS : { names, isExact: true };
