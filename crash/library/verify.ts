@@ -85,9 +85,10 @@ async function verifyCheck(baseline: Baseline): Promise<void> {
   if (!sameOutcome(found, last)) {
     const isPerPath = sameOutcome((await stage.checkElsewhere(saved())).outcome, last);
     const lines = isPerPath ? [PER_PATH, LOAD_ANEW] : undefined;
-    const wanted = msg`the workload ended with saved(${describeValue(last.value)})`;
+    const shown = describeValue(last.value, "value" in found ? found.value : undefined);
+    const wanted = msg`the workload ended with saved(${shown})`;
     if ("error" in found) throw broken(stage, msg`${wanted}, but check failed, without any crash`, found.error, lines);
-    const returned = msg`${wanted}, but check returned ${describeValue(found.value)}, without any crash`;
+    const returned = msg`${wanted}, but check returned ${describeValue(found.value, last.value)}, without any crash`;
     throw explained([[returned], ...(lines ?? reasonLines(unseenWork(stage)))]);
   }
   if (!sameOutcome((await stage.check(stage.untouched())).outcome, untouched)) {

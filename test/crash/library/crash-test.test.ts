@@ -181,3 +181,15 @@ test("the library cannot change anything outside its folder", async () => {
   expect(message).toContain(`EROFS: read-only file system, open '${outside}'`);
   expect(message).toContain(`it tried to change ${outside}, which is outside the test's folder`);
 });
+
+test("a long text that check returns wrongly is shown where it differs from the saved one", async () => {
+  const start = "x".repeat(500);
+  const { message } = await failureOf({
+    workload: async ({ folder, saved }) => {
+      await writeFile(join(folder, "a"), "");
+      saved(`${start}!`);
+    },
+    check: () => `${start}?`,
+  });
+  expect(message).toMatch(/slice\(500, 520\) = '!'.* check returned .*slice\(500, 520\) = '\?'/);
+});
