@@ -1,6 +1,7 @@
 // Libraries that save files, under crashTest. Each saves a text of 6 KB twice.
 import { crashTest } from "faultline/crash";
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { once } from "node:events";
+import fs, { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import * as atomically from "atomically";
@@ -49,6 +50,25 @@ test("node-persist 4.0.4 leaves a damaged file after a kill", () => {
   const save = async (dir, text) => (await open(dir)).setItem("k", text);
   const load = async (dir) => (await open(dir)).getItem("k");
   return finds(/after the process was killed, data is damaged/, staysWhole(save, load));
+});
+
+test("Node's Utf8Stream writes a character again that a short write has split", { skip: !fs.Utf8Stream }, () => {
+  // Each character has three bytes, so the end of a block splits one.
+  const text = "€".repeat(2000);
+  const workload = async ({ folder, saved }) => {
+    const stream = new fs.Utf8Stream({ dest: join(folder, "log"), sync: true });
+    const closed = once(stream, "close");
+    // On a full disk, both of the next calls report an error, and `closed` takes only the first.
+    stream.on("error", () => {});
+    stream.write(text);
+    stream.end();
+    await closed;
+    saved("all");
+  };
+  // A log may lack its end, but nothing may follow a part of a character.
+  const check = ({ folder }) =>
+    /\uFFFD€/.test(read(join(folder, "log"))) ? "repeated" : read(join(folder, "log")) === text ? "all" : null;
+  return finds(/found 'repeated'/, crashTest({ promise: "whole", faults: "only", workload, check }));
 });
 
 function sqliteStaysWhole(pragmas) {

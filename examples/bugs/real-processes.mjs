@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import fs, { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -158,6 +158,17 @@ for (const [name, save] of Object.entries({ "write-file-atomic": "default", atom
     assert.equal(String(stdout), "x".repeat(4096), String(stderr));
   });
 }
+
+test("Utf8Stream writes a character again that a short write has split", { skip: !fs.Utf8Stream }, async (t) => {
+  const dest = newPath(t);
+  const limits = [2];
+  const writeSync = (fd, text) => fs.writeSync(fd, Buffer.from(text).subarray(0, limits.pop()));
+  const stream = new fs.Utf8Stream({ dest, sync: true, fs: { writeSync } });
+  stream.write("a€b");
+  stream.end();
+  await once(stream, "close");
+  assert.equal(readFileSync(dest, "utf8"), "a\uFFFD€b");
+});
 
 test("node-sqlite3-wasm keeps a part of a transaction that was never committed", (t) => {
   const path = newPath(t);
