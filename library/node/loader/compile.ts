@@ -7,13 +7,17 @@ import { basename, dirname, join } from "node:path";
 import { unescape } from "node:querystring";
 import { compileFunction } from "node:vm";
 import { nodeBinding } from "../patches/patches.ts";
+import { runAsCommonJs, type CommonJsParts } from "./as-common-js.ts";
 import { REQUIRE_ALIVE, withGuardedCatches } from "./catch-guard.ts";
+import { HELPERS, TYPESCRIPT_HELPERS } from "./decorator-helpers.ts";
 import { withOwnImport, IMPORT } from "./dynamic-import.ts";
 import { HELPER, transformModule, type ModuleShape } from "./es-transform.ts";
 import { oncePerFile } from "./file-cache.ts";
+import { HAS_IMPORT_ASSERTIONS } from "./node-features.ts";
 import { DATA_URL, TYPESCRIPT } from "./resolve.ts";
-import { rememberSourceMap } from "./source-maps.ts";
 import { toolkit } from "./toolkit.ts";
+import { compileTypeScript } from "./typescript.ts";
+import { wasmModule, WASM_MODULE } from "./wasm.ts";
 
 /** Node's own `fetch`. The built-in copy has one pool of connections and one timer, so each process loads it anew. */
 export const UNDICI = "node:internal/deps/undici/undici";
@@ -22,17 +26,26 @@ export const UNDICI = "node:internal/deps/undici/undici";
 const GLOBALS = ["global", "globalThis", REQUIRE_ALIVE];
 const COMMON_JS = ["exports", "require", "module", "__filename", "__dirname"];
 
-/** What V8 says if it compiles an ES module as CommonJS. */
-const MODULE_SYNTAX = /import statement outside|token 'export'|'import\.meta' outside|await is only valid/;
-
 /** Takes the values of the outer names, and returns the function that runs the file. */
 type Wrapper = (...outer: unknown[]) => (...args: unknown[]) => unknown;
 
-export type Compiled =
-  /** Its further outer name is `import()`. */
-  | { readonly format: "commonjs"; readonly wrapper: Wrapper }
-  /** TypeScript that may be meant as CommonJS also gets its three usual names. */
-  | { readonly format: "module"; readonly wrapper: Wrapper; readonly shape: ModuleShape };
+/** Its further outer name is `import()`. */
+interface CommonJs {
+  readonly format: "commonjs";
+  readonly wrapper: Wrapper;
+  /** Whether it is TypeScript that was written with `import` or `export`. */
+  readonly isConverted?: boolean;
+}
+
+/** TypeScript that may be meant as CommonJS also gets `require`, `__filename` and `__dirname`. */
+export interface Module {
+  readonly format: "module";
+  readonly wrapper: Wrapper;
+  readonly shape: ModuleShape;
+  readonly importsTypes?: boolean;
+}
+
+export type Compiled = CommonJs | Module;
 
 /** The field `type` of the package that a folder belongs to. */
 const packageType: (folder: string) => unknown = oncePerFile((folder) => {
@@ -42,25 +55,71 @@ const packageType: (folder: string) => unknown = oncePerFile((folder) => {
   return folder === dirname(folder) ? undefined : packageType(dirname(folder));
 });
 
-/** @throws SyntaxError, or MissingToolkitError */
+/** @throws SyntaxError, or UnsupportedFileError */
 export const compiled: (file: string) => Compiled = oncePerFile((file) => {
   if (file === UNDICI) return commonJs(file, String(nodeBinding("natives")[UNDICI.slice("node:".length)]));
   if (DATA_URL.test(file)) return esModule(file, sourceIn(file), []);
   if (file.endsWith(".json")) return commonJs(file, `module.exports = ${literalOf(file)};`);
-  const isTyped = TYPESCRIPT.test(file);
-  const written = read(file).replace(/^#!/, "//");
-  const source = isTyped ? withoutTypes(file, written) : written;
-  if (/\.m[jt]s$/.test(file) || (!/\.c[jt]s$/.test(file) && packageType(dirname(file)) === "module")) {
-    return esModule(file, source, []);
-  }
+  if (file.endsWith(".wasm")) return fromWasm(file);
+  const source = read(file).replace(/^#!/, "//");
+  if (TYPESCRIPT.test(file)) return fromTypeScript(file, source);
+  const format = declaredFormat(file);
+  if (format === "module") return esModule(file, source, []);
   try {
     return commonJs(file, source);
   } catch (error) {
-    const isDeclared = !isTyped && (file.endsWith(".cjs") || packageType(dirname(file)) === "commonjs");
-    if (!(error instanceof SyntaxError) || !MODULE_SYNTAX.test(error.message) || isDeclared) throw error;
-    return esModule(file, source, isTyped ? ["require", "__filename", "__dirname"] : []);
+    if (format === "commonjs" || !isDetectedAsModule(file, source)) throw error;
+    return esModule(file, source, []);
   }
 });
+
+function declaredFormat(file: string): unknown {
+  if (/\.m[jt]s$/.test(file)) return "module";
+  return /\.c[jt]s$/.test(file) ? "commonjs" : packageType(dirname(file));
+}
+
+/** Asks Node itself, because its rule has changed from version to version. */
+function isDetectedAsModule(file: string, source: string): boolean {
+  const detect = nodeBinding("contextify")["containsModuleSyntax"] as (...args: string[]) => boolean;
+  return detect(source, file, file);
+}
+
+function fromTypeScript(file: string, written: string): Compiled {
+  const { source, module = "", importsTypes } = compileTypeScript(file, written);
+  if (declaredFormat(file) === "module") return { ...esModule(file, source, []), importsTypes };
+  try {
+    return commonJs(file, source);
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+  }
+  if (file.endsWith(".cts") || module === "commonjs" || module.startsWith("node")) {
+    const code = esModule(file, source, COMMON_JS);
+    // tsc would reject these two in CommonJS, so the file is meant for another tool.
+    if (!code.shape.isAsync && !code.shape.usesMeta) return asCommonJs(code, module !== "commonjs");
+  }
+  return { ...esModule(file, source, ["require", "__filename", "__dirname"]), importsTypes };
+}
+
+function asCommonJs({ wrapper, shape }: Module, keepsImport: boolean): CommonJs {
+  return {
+    format: "commonjs",
+    isConverted: true,
+    wrapper:
+      (...outer) =>
+      (...names) => {
+        const [exports, require] = names;
+        const body = wrapper(...outer.slice(0, GLOBALS.length), ...names);
+        const ownImport = keepsImport ? outer[GLOBALS.length] : undefined;
+        runAsCommonJs({ shape, body, exports, require, import: ownImport } as CommonJsParts);
+      },
+  };
+}
+
+function fromWasm(file: string): Module {
+  const { source, module } = wasmModule(readFileSync(file));
+  const code = esModule(file, source, [WASM_MODULE]);
+  return { ...code, wrapper: (...outer) => code.wrapper(...outer.slice(0, GLOBALS.length), module) };
+}
 
 function sourceIn(dataUrl: string): string {
   const text = unescape(dataUrl.replace(DATA_URL, "").replace(/[?#].*/s, ""));
@@ -79,7 +138,7 @@ function literalOf(file: string): string {
   return JSON.stringify(JSON.parse(text));
 }
 
-function commonJs(file: string, source: string): Compiled {
+function commonJs(file: string, source: string): CommonJs {
   const compile = (text: string): Wrapper =>
     wrap(file, `return (function (${COMMON_JS.join(", ")}) {${text}\n})`, [IMPORT]);
   const wrapper = compile(source);
@@ -87,7 +146,7 @@ function commonJs(file: string, source: string): Compiled {
   return { format: "commonjs", wrapper: changed === source ? wrapper : compile(changed) };
 }
 
-function esModule(file: string, source: string, outer: readonly string[]): Compiled {
+function esModule(file: string, source: string, outer: readonly string[]): Module {
   const { program, errors } = toolkit().parse(file, source, {
     lang: "js",
     sourceType: "module",
@@ -99,25 +158,21 @@ function esModule(file: string, source: string, outer: readonly string[]): Compi
     throw new SyntaxError(`${error.message} (${file}:${line})`);
   }
   const { body, shape } = transformModule(source, program);
+  if (shape.hasAssertions && !HAS_IMPORT_ASSERTIONS && !TYPESCRIPT.test(file)) {
+    throw new SyntaxError(`Unexpected identifier 'assert' (${file})`);
+  }
   const code = `"use strict"; return (${shape.isAsync ? "async " : ""}function* (${HELPER}) {${body}\n})`;
   return { format: "module", wrapper: wrap(file, withGuardedCatches(file, code), outer), shape };
 }
 
 function wrap(filename: string, code: string, outer: readonly string[]): Wrapper {
   try {
-    return compileFunction(code, [...GLOBALS, ...outer], { filename }) as Wrapper;
+    const names = [...GLOBALS, ...outer];
+    if (!TYPESCRIPT.test(filename)) return compileFunction(code, names, { filename }) as Wrapper;
+    return (compileFunction(code, [HELPERS, ...names], { filename }) as Wrapper).bind(undefined, TYPESCRIPT_HELPERS);
   } catch (error) {
     // Node names the place in the first line of the stack only, which a failure does not show.
     if (error instanceof SyntaxError) error.message += ` (${error.stack?.split("\n", 1)[0] ?? filename})`;
     throw error;
   }
-}
-
-function withoutTypes(file: string, source: string): string {
-  const { code, map, errors } = toolkit().transform(file, source, { sourcemap: true });
-  const [error] = errors;
-  if (error !== undefined) throw new SyntaxError(`${file}: ${error.message}`);
-  if (map !== undefined) rememberSourceMap(file, map);
-  // This marks a file whose imports were only types. It may still be CommonJS.
-  return code.replace(/^export \{\};$/m, "");
 }

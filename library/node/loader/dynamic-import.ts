@@ -1,5 +1,5 @@
-/** The function that takes the place of `import()`. It is as long as the keyword, so that columns stay. */
-export const IMPORT = "$fl_im";
+/** The function that takes the place of `import()`. Messages such as "… is not a function" show this name. */
+export const IMPORT = "dynamicImport$";
 
 const MAY_BE_IMPORT = /(?<![\w$.])import(?=\s*\()/g;
 

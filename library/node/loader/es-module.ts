@@ -1,38 +1,48 @@
 import type { Imported, ModuleShape } from "./es-transform.ts";
 import { ForeignModule } from "./foreign-module.ts";
+import type { Attributes } from "./import-rules.ts";
 import { AMBIGUOUS, Importable, type Getter } from "./importable.ts";
 import { TYPESCRIPT } from "./resolve.ts";
 
 export type AnyModule = EsModule | ForeignModule;
 
-/** What the variable of an imported name holds. */
-class Binding {
-  #get: Getter = () => undefined;
+/** Connects an imported name with the variable that another module exports. */
+export class Binding {
+  read: Getter;
 
-  /** Returns the value of a variable. An inner variable may hide the imported one, and then holds its value itself. */
-  static readonly read = (held: unknown): unknown =>
-    typeof held === "object" && held !== null && #get in held ? held.#get() : held;
+  constructor(read: Getter = () => undefined) {
+    this.read = read;
+  }
 
-  connect(get: Getter): void {
-    this.#get = get;
+  get value(): unknown {
+    return this.read();
+  }
+
+  set value(_: unknown) {
+    throw new TypeError("Assignment to constant variable.");
   }
 }
 
 /** What the code of es-transform.ts calls. */
 export interface ModuleHelper {
-  readonly meta: object;
-  readonly read: typeof Binding.read;
-  import(specifier: unknown, options?: unknown): Promise<object>;
+  /** With `new`, it returns `import.meta`. */
+  readonly Meta?: () => object;
+  readonly import: (specifier: unknown, options?: unknown) => Promise<object>;
   binding(variable: string): Binding;
   export(getters: readonly [variable: string, get: Getter][]): void;
+  /** Called at the line of each statement that names another module. */
+  reached?(specifier: string): void;
 }
 
-export interface ModuleParts extends Pick<ModuleHelper, "meta" | "import"> {
+export interface ModuleParts extends Pick<ModuleHelper, "import"> {
   readonly file: string;
+  readonly meta: object;
   readonly shape: ModuleShape;
+  /** Whether an imported name that no module exports is a type of TypeScript. */
+  readonly importsTypes: boolean;
   readonly body: (helper: ModuleHelper) => unknown;
-  /** Returns the module that a specifier means. @param type its attribute of that name */
-  find(specifier: string, type: string | undefined): AnyModule;
+  /** Returns the module that a specifier means. */
+  find(specifier: string, attributes: Attributes): AnyModule;
 }
 
 /** The modules that a walk through the imports has entered, and whose cycle it has not left yet. */
@@ -68,12 +78,13 @@ export class EsModule extends Importable {
   private failure: { readonly error: unknown } | undefined;
 
   constructor(parts: ModuleParts) {
-    super();
+    super(parts.file);
     this.parts = parts;
     this.steps = parts.body.call(undefined, {
-      meta: parts.meta,
-      read: Binding.read,
-      import: (specifier, options) => parts.import(specifier, options),
+      Meta: function () {
+        return parts.meta;
+      },
+      import: parts.import,
       binding: (variable) => this.bindings.set(variable, new Binding()).get(variable) as Binding,
       export: (getters) => void (this.getters = new Map(getters)),
     }) as Generator | AsyncGenerator;
@@ -110,12 +121,18 @@ export class EsModule extends Importable {
     return first;
   }
 
-  /** Connects it and all that it imports, without running anything. */
-  link(): void {
+  /** Whether it, or another module of its cycle, is on the stack. */
+  get isRunning(): boolean {
+    return this.visit !== undefined;
+  }
+
+  /** Connects it and all that it imports, without running anything. @param check may throw for each import */
+  link(check?: (imported: AnyModule, importer: EsModule) => void): void {
     const graph = new Set<EsModule>(this.isLinked ? [] : [this]);
     for (const module of graph) {
-      for (const [specifier, type] of module.parts.shape.requests) {
-        const dependency = module.parts.find(specifier, type);
+      for (const [specifier, attributes] of module.parts.shape.requests) {
+        const dependency = module.parts.find(specifier, attributes);
+        check?.(dependency, module);
         module.dependencies.set(specifier, dependency);
         if (dependency instanceof EsModule && !dependency.isLinked) graph.add(dependency);
       }
@@ -154,15 +171,17 @@ export class EsModule extends Importable {
   }
 
   private connectImports(): void {
-    const { shape, file } = this.parts;
+    const { shape, file, importsTypes } = this.parts;
     const getterOf = (imported: Imported): Getter => {
       const found = this.resolveImport(imported, new Map());
       if (typeof found === "function") return found;
+      if (found === undefined && importsTypes) return () => undefined;
       const problem =
         found === AMBIGUOUS ? "contains conflicting star exports for name" : "does not provide an export named";
       throw new SyntaxError(`The requested module '${imported.specifier}' ${problem} '${imported.name}' (${file})`);
     };
-    for (const [variable, imported] of shape.imports) this.bindings.get(variable)?.connect(getterOf(imported));
+    for (const [variable, imported] of shape.imports)
+      (this.bindings.get(variable) as Binding).read = getterOf(imported);
     // TypeScript may pass on a type, of which nothing is left.
     if (TYPESCRIPT.test(file)) return;
     for (const origin of shape.exports.values()) if (typeof origin === "object") getterOf(origin);

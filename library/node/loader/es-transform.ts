@@ -1,15 +1,26 @@
 /**
  * Turns an ES module into the body of a generator, and keeps its lines. Up to the `yield`, the body hands out getters
- * of its exported variables; the rest is the module. Each use of an imported name calls such a getter.
+ * of its exported variables; the rest is the module. Each use of an imported name `x` becomes
+ * `(x = BINDING.value)`, which calls such a getter, and which V8 shows as `x` in messages such as "x is not a function".
  *
  * rolldown's `moduleRunnerTransform` cannot take the place of this. It is meant for Vite only, and awaits one import
  * after the other, so that nothing is linked before it runs, and `require()` could not load an ES module.
  */
+import { IMPORT } from "./dynamic-import.ts";
+import type { Attributes } from "./import-rules.ts";
+import { declaredBy, declaredFor } from "./scopes.ts";
 import { Edits, forEachChild, type Syntax } from "./syntax.ts";
+import { UnsupportedFileError } from "./toolkit.ts";
 
 /** The parameter through which the body reaches its module; see `ModuleHelper`. */
 export const HELPER = "$fl";
 const DEFAULT = "$fl_default";
+
+/** V8's own message would name that variable. */
+const READ_DEFAULT = `{ try { return ${DEFAULT}; } catch { throw new ReferenceError("Cannot access 'default' before initialization"); } }`;
+
+/** The syntax tree does not say which keyword follows the specifier. */
+const ASSERT = /^(\s|\/\*[^]*?\*\/)*assert\b/;
 
 /** An export of another module, or without a name, its namespace. */
 export interface Imported {
@@ -19,8 +30,8 @@ export interface Imported {
 
 /** What a module imports and exports. */
 export interface ModuleShape {
-  /** The modules that it names, in order, each with its attribute `type`. */
-  readonly requests: Map<string, string | undefined>;
+  /** The modules that it names, in order, each with its attributes. */
+  readonly requests: Map<string, Attributes>;
   /** By the name of the variable. */
   readonly imports: Map<string, Imported>;
   /** For each exported name, its variable or where it comes from. */
@@ -28,6 +39,9 @@ export interface ModuleShape {
   /** The modules of `export * from`. */
   readonly stars: string[];
   isAsync: boolean;
+  usesMeta: boolean;
+  /** Whether an import has `assert` in the place of `with`. */
+  hasAssertions: boolean;
 }
 
 export function transformModule(
@@ -35,39 +49,44 @@ export function transformModule(
   program: { readonly body: readonly unknown[] },
 ): { readonly body: string; readonly shape: ModuleShape } {
   const statements = program.body as readonly Syntax[];
-  const shape = shapeOf(statements);
+  const shape = shapeOf(source, statements);
   const exported = new Set([...shape.exports.values()].filter((origin) => typeof origin === "string"));
-  const rewriter = new Rewriter(source, shape.imports);
+  const rewriter = new Rewriter(source, shape);
   for (const statement of statements) rewriter.statement(statement);
-  shape.isAsync = rewriter.awaits;
-  const imports = [...shape.imports.keys()].map(
-    (name) => `const ${name} = ${HELPER}.binding("${name}"), ${readerOf(name)} = ${HELPER}.read;`,
-  );
-  const getters = [...exported].map((name) => `["${name}", () => ${name}]`);
+  const names = [...shape.imports.keys()];
+  const imports = names.map((name) => `let ${name}; const ${bindingOf(name)} = ${HELPER}.binding("${name}");`);
+  const getters = [...exported].map((name) => `["${name}", () => ${name === DEFAULT ? READ_DEFAULT : name}]`);
   const head = `${imports.join("")}${rewriter.naming}${HELPER}.export([${getters.join()}]); yield;`;
-  return { body: head + rewriter.edits.result(), shape };
+  // What `eval` runs is not rewritten, and so sees only the variables.
+  const values = rewriter.usesEval ? names.map((name) => `try { ${name} = ${bindingOf(name)}.value; } catch {}`) : [];
+  return { body: `const ${IMPORT} = ${HELPER}.import;${head}${values.join("")}${rewriter.edits.result()}`, shape };
 }
 
-/** Each imported name has a function of its own, so that a message such as "… is not a function" still shows it. */
-function readerOf(variable: string): string {
+/** Returns the variable that holds the `Binding` of an imported name. */
+function bindingOf(variable: string): string {
   return variable + HELPER;
 }
 
-function shapeOf(statements: readonly Syntax[]): ModuleShape {
+function shapeOf(text: string, statements: readonly Syntax[]): ModuleShape {
   const shape: ModuleShape = {
     requests: new Map(),
     imports: new Map(),
     exports: new Map(),
     stars: [],
     isAsync: false,
+    usesMeta: false,
+    hasAssertions: false,
   };
   const { imports, exports } = shape;
   for (const statement of statements) {
     const { type, source, declaration, specifiers = [], exported, attributes = [] } = statement;
     const specifier = source ? nameOf(source) : undefined;
     const from = (name?: string): Imported => ({ specifier: specifier ?? "", name });
-    const format = attributes.find(({ key }) => nameOf(key) === "type")?.value as Syntax | undefined;
-    if (specifier !== undefined) shape.requests.set(specifier, format && nameOf(format));
+    if (source) {
+      const pairs = attributes.map(({ key, value }) => [nameOf(key), nameOf(value as Syntax)] as const);
+      shape.requests.set(nameOf(source), Object.fromEntries(pairs));
+      shape.hasAssertions ||= ASSERT.test(text.slice(source.end, statement.end));
+    }
     const declared = declaration ?? statement;
     if (type === "ImportDeclaration") {
       for (const { type: how, local, imported } of specifiers) {
@@ -95,63 +114,52 @@ function nameOf(node: Syntax | null | undefined): string {
   return node?.name ?? String(node?.value);
 }
 
-function declaredBy({ type, id, declarations = [] }: Syntax): string[] {
-  if (type === "VariableDeclaration") return declarations.flatMap((each) => targetsOf(each.id));
-  return type === "FunctionDeclaration" || type === "ClassDeclaration" ? targetsOf(id) : [];
-}
-
-/** Returns the variables that a pattern assigns to. */
-function targetsOf(pattern: Syntax | null | undefined): string[] {
-  switch (pattern?.type) {
-    case "Identifier":
-      return [nameOf(pattern)];
-    case "ObjectPattern":
-    case "ArrayPattern":
-      return (pattern.properties ?? pattern.elements ?? []).flatMap(targetsOf);
-    case "Property":
-      return targetsOf(pattern.value as Syntax);
-    case "AssignmentPattern":
-    case "RestElement":
-      return targetsOf(pattern.left ?? pattern.argument);
-    default:
-      return [];
-  }
-}
-
-/** The fields of a node in which an identifier is a label, or is declared or assigned to. */
-const NOT_READ = /^(id|params?|label|meta)$/;
+/** The fields in which an identifier is no variable, unless they are computed. */
+const NAMES = /^(id|label|meta|key|property)$/;
 const ASSIGNS = /^(Assignment(Expression|Pattern)|For(In|Of)Statement)$/;
 
-/** Whether an identifier in a field of a node stands for the value of a variable. */
-function isRead(parent: Syntax, field: string, isInPattern: boolean): boolean {
-  const { type } = parent;
-  if (field === "key" || field === "property") return parent.computed === true;
-  if (field === "left") return !ASSIGNS.test(type);
-  if (type === "Property") return !isInPattern;
-  return !NOT_READ.test(field) && type !== "ArrayPattern" && type !== "RestElement" && type !== "UpdateExpression";
+/** Whether a field of a node is assigned to. @param isInTarget the same for the node itself */
+function isTarget({ type }: Syntax, field: string, isInTarget: boolean): boolean {
+  if (field === "left") return ASSIGNS.test(type);
+  if (type === "Property" || type === "ParenthesizedExpression") return isInTarget && field !== "key";
+  return /^(ObjectPattern|ArrayPattern|RestElement|UpdateExpression)$/.test(type);
+}
+
+/** Where a node stands. */
+interface Place {
+  /** The imported names that no inner variable hides. */
+  readonly visible: ReadonlySet<string>;
+  readonly isTopLevel: boolean;
+  readonly isTarget: boolean;
 }
 
 class Rewriter {
   readonly edits: Edits;
-  /** Whether the module waits at its top level. */
-  awaits = false;
+  usesEval = false;
   /** The statement that gives an anonymous default function its name. */
   naming = "";
   private readonly source: string;
-  private readonly imports: ReadonlyMap<string, unknown>;
+  private readonly shape: ModuleShape;
+  private readonly top: Place;
+  /** Where the latest statement in a list begins. A parenthesis there could continue the line before it. */
+  private statementStart = -1;
 
-  constructor(source: string, imports: ReadonlyMap<string, unknown>) {
+  constructor(source: string, shape: ModuleShape) {
     this.source = source;
     this.edits = new Edits(source);
-    this.imports = imports;
+    this.shape = shape;
+    this.top = { visible: new Set(shape.imports.keys()), isTopLevel: true, isTarget: false };
   }
 
   statement(statement: Syntax): void {
     const { edits } = this;
-    const { type, start, end, declaration } = statement;
+    const { type, start, end, declaration, source } = statement;
+    this.statementStart = start;
     if (!declaration) {
-      if (/^(Import|Export)/.test(type)) edits.replace(start, end, ";");
-      else this.visit(statement, true);
+      refusePhase(statement);
+      const reached = source ? `${HELPER}.reached?.(${JSON.stringify(source.value)});` : "";
+      if (/^(Import|Export)/.test(type)) edits.replace(start, end, `;${reached}`);
+      else this.visit(statement, this.top);
       return;
     }
     const isAnonymous = type === "ExportDefaultDeclaration" && declaredBy(declaration).length === 0;
@@ -159,8 +167,7 @@ class Rewriter {
     // The object gives an anonymous function or class the name "default".
     edits.replace(start, declaration.start, isValue ? `;const ${DEFAULT} = { default: ` : ";");
     if (isAnonymous && !isValue) this.nameFunction(declaration);
-    this.visit(declaration, true);
-    this.read(declaration);
+    this.visit(declaration, this.top);
     if (isValue) edits.replace(declaration.end, end, "}.default;");
   }
 
@@ -171,32 +178,50 @@ class Rewriter {
     this.naming = `({}).constructor.defineProperty(${DEFAULT}, "name", { value: "default" });`;
   }
 
-  private visit(node: Syntax, isTopLevel: boolean, isInPattern = false): void {
-    const { edits } = this;
+  private visit(node: Syntax, place: Place): void {
+    const { edits, shape } = this;
     const { type, start, end } = node;
-    if (isTopLevel && (type === "AwaitExpression" || node.await === true || node.kind === "await using"))
-      this.awaits = true;
-    if (type === "ImportExpression") edits.replace(start, start + "import".length, `${HELPER}.import`);
-    if (type === "MetaProperty" && node.meta?.name === "import") edits.replace(start, end, `${HELPER}.meta`);
-    const staysOnTop = isTopLevel && !type.includes("Function");
+    if (type === "Identifier") return this.use(node, place);
+    if (place.isTopLevel && (type === "AwaitExpression" || node.await === true || node.kind === "await using"))
+      shape.isAsync = true;
+    if (type === "ImportExpression") {
+      refusePhase(node);
+      edits.replace(start, start + "import".length, IMPORT);
+    }
+    if (type === "MetaProperty" && node.meta?.name === "import") {
+      shape.usesMeta = true;
+      // V8's messages call the result of `new` an "intermediate value", as they do `import.meta`.
+      edits.replace(start, end, `new ${HELPER}.Meta()`);
+    }
+    if (node.shorthand === true && place.visible.has(nameOf(node.key))) edits.insert(start, `${nameOf(node.key)}: `);
+    const isTopLevel = place.isTopLevel && !type.includes("Function");
+    let inner: Place & { readonly field: string } = { ...place, field: "" };
     forEachChild(node, (child, field) => {
-      // Without parentheses, `new` would take the call that reads a name for its own.
-      const isConstructor = type === "NewExpression" && field === "callee" && this.startsWithImport(child);
-      if (isConstructor) edits.insert(child.start, "(");
-      if (child.type !== "Identifier") this.visit(child, staysOnTop, type === "ObjectPattern");
-      else if (isRead(node, field, isInPattern)) this.read(child, node.shorthand === true);
-      if (isConstructor) edits.insert(child.end, ")");
+      if (NAMES.test(field) && child.type === "Identifier" && node.computed !== true) return;
+      if (field !== inner.field) {
+        const hidden = declaredFor(node, field).filter((name) => place.visible.has(name));
+        const visible =
+          hidden.length === 0 ? place.visible : new Set([...place.visible].filter((name) => !hidden.includes(name)));
+        inner = { field, visible, isTopLevel, isTarget: isTarget(node, field, place.isTarget) };
+      }
+      if (child.type === "ExpressionStatement" && Array.isArray(Reflect.get(node, field)))
+        this.statementStart = child.start;
+      this.visit(child, inner);
     });
   }
 
-  private startsWithImport(callee: Syntax): boolean {
-    const { object, tag } = callee as { readonly object?: Syntax; readonly tag?: Syntax };
-    const inner = object ?? tag;
-    return inner === undefined ? this.imports.has(callee.name ?? "") : this.startsWithImport(inner);
+  private use({ name = "", start, end }: Syntax, { visible, isTarget }: Place): void {
+    this.usesEval ||= name === "eval";
+    if (!visible.has(name)) return;
+    const value = `${bindingOf(name)}.value`;
+    this.edits.replace(
+      start,
+      end,
+      isTarget ? value : `${start === this.statementStart ? ";" : ""}(${name} = ${value})`,
+    );
   }
+}
 
-  private read({ type, name = "", start, end }: Syntax, isShorthand = false): void {
-    if (type !== "Identifier" || !this.imports.has(name)) return;
-    this.edits.replace(start, end, `${isShorthand ? `${name}: ` : ""}${readerOf(name)}(${name})`);
-  }
+function refusePhase({ phase }: Syntax): void {
+  if (phase) throw new UnsupportedFileError(`but "import ${phase}" is not simulated`);
 }

@@ -1,12 +1,7 @@
 import { Importable, type Getter } from "./importable.ts";
 
-/** The names that can be imported from a module, apart from "default". */
-export interface ForeignExports {
-  /** Undefined allows any, as TypeScript does. */
-  readonly names: ReadonlySet<string> | undefined;
-  /** Otherwise, the namespace has only those that the module turns out to have. */
-  readonly isExact: boolean;
-}
+/** The names that can be imported from a module, apart from "default". Undefined allows any, as TypeScript does. */
+export type ForeignExports = ReadonlySet<string> | undefined;
 
 /** Since Node 23, this name gives the whole of CommonJS too. */
 export const WHOLE = "module.exports";
@@ -15,28 +10,31 @@ export const WHOLE = "module.exports";
 export class ForeignModule extends Importable {
   private readonly load: () => unknown;
   private readonly findExports: () => ForeignExports;
+  private readonly hasDefault: boolean;
   private readonly getters = new Map<string, Getter>();
   /** Its properties when it had run. Later changes do not reach those who import it. */
   private properties: PropertyDescriptorMap = {};
   private outcome: { readonly whole?: unknown } | { readonly error: unknown } | undefined;
 
-  /** @param findExports is called only if more than the default export is needed, since it reads the source */
-  constructor(load: () => unknown, findExports: () => ForeignExports) {
-    super();
+  /**
+   * @param findExports is called only if more than the default export is needed, since it reads the source
+   * @param hasDefault whether it was written with `export`, so that its default export is a property like any other
+   */
+  constructor(file: string, load: () => unknown, findExports: () => ForeignExports, hasDefault: boolean) {
+    super(file);
     this.load = load;
     this.findExports = findExports;
+    this.hasDefault = hasDefault;
   }
 
   names(): string[] {
-    const { names, isExact } = this.findExports();
-    const present = Object.keys(this.properties).filter(
-      (name) => names?.has(name) ?? this.properties[name]?.enumerable,
-    );
-    return ["default", ...(isExact ? (names ?? []) : names?.has(WHOLE) === true ? [...present, WHOLE] : present)];
+    const names =
+      this.findExports() ?? Object.keys(this.properties).filter((name) => this.properties[name]?.enumerable);
+    return [...(this.hasDefault ? [] : ["default"]), ...names];
   }
 
   resolveExport(name: string): Getter | undefined {
-    if (name !== "default" && this.findExports().names?.has(name) === false) return undefined;
+    if (name !== "default" && this.findExports()?.has(name) === false) return undefined;
     const getter = this.getters.get(name) ?? (() => this.read(name));
     this.getters.set(name, getter);
     return getter;
@@ -44,7 +42,7 @@ export class ForeignModule extends Importable {
 
   /** Whether it is certain, before it has run, which names it has. */
   get isExact(): boolean {
-    return this.findExports().isExact;
+    return this.findExports() !== undefined;
   }
 
   evaluate(): void {
@@ -70,7 +68,7 @@ export class ForeignModule extends Importable {
   }
 
   private read(name: string): unknown {
-    if (name === "default" || name === WHOLE) return this.whole;
+    if ((name === "default" && !this.hasDefault) || name === WHOLE) return this.whole;
     const property = this.properties[name];
     // Getters are called only now, because some in Node's modules load more or print warnings.
     return property !== undefined && "value" in property

@@ -6,7 +6,12 @@ export const AMBIGUOUS = "ambiguous";
 
 /** A module of any format, as an `import` sees it. */
 export abstract class Importable {
+  readonly file: string;
   private knownNamespace: object | undefined;
+
+  constructor(file: string) {
+    this.file = file;
+  }
 
   readonly namespace: () => object = () => (this.knownNamespace ??= this.createNamespace());
 

@@ -7,14 +7,15 @@ import type { NodeProcess } from "../process/node-process.ts";
 import { shownPath } from "../process/refusal.ts";
 import { MissingAddons } from "./addons.ts";
 import { exportsOfCommonJs } from "./common-exports.ts";
-import { compiled, UNDICI, type Compiled } from "./compile.ts";
+import { compiled, UNDICI, type Compiled, type Module } from "./compile.ts";
 import { EsModule, type AnyModule } from "./es-module.ts";
 import { oncePerFile } from "./file-cache.ts";
 import { ForeignModule, WHOLE, type ForeignExports } from "./foreign-module.ts";
-import { checkFormat } from "./import-rules.ts";
+import { attributesIn, checkFormat, type Attributes } from "./import-rules.ts";
+import { EXPORTS_WHOLE, HAS_META_MAIN } from "./node-features.ts";
 import { exportsOfNodeModule, nodeModuleFor } from "./node-modules.ts";
 import { DATA_URL, packageFolders, PATH, resolveModule, TYPESCRIPT, type Request } from "./resolve.ts";
-import { MissingToolkitError } from "./toolkit.ts";
+import { UnsupportedFileError } from "./toolkit.ts";
 
 /** What CommonJS calls `module`. */
 interface CommonModule {
@@ -24,10 +25,6 @@ interface CommonModule {
   readonly children: CommonModule[];
   readonly [other: string]: unknown;
 }
-
-const ANY_EXPORTS: ForeignExports = { names: undefined, isExact: false };
-
-const EXPORTS_WHOLE = Number.parseInt(process.versions.node, 10) >= 23;
 
 /** The modules of one process. */
 export class Loader {
@@ -63,9 +60,8 @@ export class Loader {
 
   /** Does what `import()` does in a file. */
   async import(specifier: unknown, from: string, options?: unknown): Promise<object> {
-    const { with: attributes, assert = attributes } = Object(options) as Record<string, { type?: unknown } | undefined>;
     // Find it first, while the line that asks for it is on the stack.
-    const module = this.find(String(specifier), from, assert?.type);
+    const module = this.find(String(specifier), from, attributesIn(options));
     await new Promise<void>((resolve) => this.node.background(resolve));
     await this.run(module);
     return module.namespace();
@@ -122,7 +118,7 @@ export class Loader {
     try {
       return compiled(file);
     } catch (error) {
-      if (error instanceof MissingToolkitError) this.node.refuse(`loaded ${shownPath(file)}`, error.message);
+      if (error instanceof UnsupportedFileError) this.node.refuse(`loaded ${shownPath(file)}`, error.message);
       throw error;
     }
   }
@@ -170,7 +166,10 @@ export class Loader {
   private requireEsModule(file: string): unknown {
     const module = this.importable(file) as EsModule;
     if (this.required.has(module)) return this.required.get(module);
-    module.link();
+    this.refuseCycle(module, `require() ES Module ${file}`);
+    module.link((imported, importer) => {
+      if (!this.isLenient(importer.file)) this.refuseCycle(imported, `import ${imported.file} from ${importer.file}`);
+    });
     if (module.mayWait) {
       throw nodeError("ERR_REQUIRE_ASYNC_MODULE", `require() cannot load ${file}, which has a top-level await`);
     }
@@ -183,6 +182,14 @@ export class Loader {
     return this.required.get(module);
   }
 
+  /** Node lets no cycle pass through `require()` of an ES module. TypeScript may be meant as CommonJS, which allows it. */
+  private refuseCycle(module: AnyModule, deed: string): void {
+    const isRunning = module instanceof EsModule ? module.isRunning : this.cache[module.file]?.loaded === false;
+    if (isRunning && !TYPESCRIPT.test(module.file)) {
+      throw nodeError("ERR_REQUIRE_CYCLE_MODULE", `Cannot ${deed} in a cycle.`);
+    }
+  }
+
   /** As in Node, imported modules run within a microtask, so that their promises go on before their ticks. */
   private async run(module: AnyModule): Promise<void> {
     if (module instanceof EsModule) module.link();
@@ -190,11 +197,11 @@ export class Loader {
     await (module.evaluate() as Promise<void> | undefined);
   }
 
-  /** Returns the module that an import means. @param type its attribute of that name */
-  private find(specifier: string, from: string, type: unknown): AnyModule {
+  /** Returns the module that an import means. */
+  private find(specifier: string, from: string, attributes: Attributes): AnyModule {
     const file = this.resolve(specifier, from, "import");
     const isLenient = this.isLenient(from) || this.node.world.settings.modules.has(specifier);
-    if (!isLenient && !file.endsWith(".node") && !DATA_URL.test(file)) checkFormat(file, type);
+    if (!isLenient && !file.endsWith(".node") && !DATA_URL.test(file)) checkFormat(file, attributes);
     // Each query gives a module of its own.
     const query = PATH.test(specifier) ? (/[?#].*/.exec(specifier)?.[0] ?? "") : "";
     return this.importable(file, query, isLenient || TYPESCRIPT.test(file));
@@ -208,21 +215,23 @@ export class Loader {
       (code?.format === "module"
         ? this.createEsModule(file, query, code)
         : new ForeignModule(
+            file,
             () => this.require(file, undefined),
-            () => (isLenient ? ANY_EXPORTS : exportsOf(file)),
+            () => (isLenient ? undefined : exportsOf(file)),
+            code?.isConverted === true,
           ));
     this.importables.set(key, module);
     return module;
   }
 
-  private createEsModule(file: string, query: string, code: Extract<Compiled, { format: "module" }>): EsModule {
+  private createEsModule(file: string, query: string, code: Module): EsModule {
     const { global, node, requireAlive } = this.node;
     const urlOf = (path: string): string => (/^(node|data):/.test(path) ? path : pathToFileURL(path).href);
     const meta = {
       url: urlOf(file) + query,
       filename: file,
       dirname: dirname(file),
-      main: file === node.program.file,
+      ...(HAS_META_MAIN && { main: file === node.program.file && query === "" }),
       resolve: (specifier: string) =>
         PATH.test(specifier) ? new URL(specifier, urlOf(file)).href : urlOf(this.resolve(specifier, file, "import")),
     };
@@ -230,19 +239,16 @@ export class Loader {
       file,
       meta,
       shape: code.shape,
+      importsTypes: code.importsTypes === true,
       body: code.wrapper(global, global, requireAlive, this.requireFor(file), file, meta.dirname),
       import: (specifier, options) => this.import(specifier, file, options),
-      find: (specifier, type) => this.find(specifier, file, type),
+      find: (specifier, attributes) => this.find(specifier, file, attributes),
     });
   }
 }
 
 const exportsOf: (file: string) => ForeignExports = oncePerFile((file) => {
-  if (file.endsWith(".json")) return { names: new Set(), isExact: true };
-  if (!file.startsWith("node:")) {
-    const names = new Set([...exportsOfCommonJs(file), ...(EXPORTS_WHOLE ? [WHOLE] : [])]);
-    return { names, isExact: true };
-  }
-  const names = exportsOfNodeModule(file);
-  return names === undefined ? ANY_EXPORTS : { names, isExact: true };
+  if (file.endsWith(".json")) return new Set();
+  if (file.startsWith("node:")) return exportsOfNodeModule(file);
+  return new Set([...exportsOfCommonJs(file), ...(EXPORTS_WHOLE ? [WHOLE] : [])]);
 });

@@ -64,6 +64,9 @@ function search(specifier: string, from: string, request: Request, isExact: bool
   if (error.includes("is not exported") || error.includes('not defined by "exports"')) {
     throw nodeError("ERR_PACKAGE_PATH_NOT_EXPORTED", `${error}, imported from ${from}`);
   }
+  if (specifier.startsWith("#") && error.includes("is not defined")) {
+    throw nodeError("ERR_PACKAGE_IMPORT_NOT_DEFINED", `${error}, imported from ${from}`, TypeError);
+  }
   const code = request === "import" ? "ERR_MODULE_NOT_FOUND" : "MODULE_NOT_FOUND";
   throw nodeError(code, `Cannot find module '${specifier}' imported from ${from}`);
 }
@@ -73,7 +76,7 @@ function resolverFor(request: Request, isTyped: boolean, fullySpecified: boolean
   const resolver =
     resolvers.get(key) ??
     new (toolkit().Resolver)({
-      conditionNames: ["node", request, "module-sync"],
+      conditionNames: ["node", "node-addons", request, "module-sync"],
       builtinModules: true,
       fullySpecified,
       extensions: [".js", ".json", ".ts", ".tsx", ".node"],

@@ -25,6 +25,19 @@ export interface Syntax {
   readonly left?: Syntax;
   readonly argument?: Syntax;
   readonly properties?: readonly Syntax[];
+  readonly params?: readonly Syntax[];
+  readonly param?: Syntax | null;
+  readonly init?: Syntax | null;
+  readonly cases?: readonly Syntax[];
+  readonly consequent?: unknown;
+  readonly phase?: string | null;
+  readonly expression?: unknown;
+  readonly decorators?: readonly Syntax[];
+  readonly superClass?: Syntax | null;
+  readonly declare?: boolean;
+  readonly static?: boolean;
+  readonly async?: boolean;
+  readonly generator?: boolean;
   readonly elements?: readonly (Syntax | null)[];
 }
 

@@ -9,10 +9,16 @@ export interface Toolkit {
   readonly parse: typeof Utils.parseSync;
   readonly transform: typeof Utils.transformSync;
   readonly Resolver: typeof Experimental.ResolverFactory;
+  readonly resolveTsconfig: typeof Experimental.resolveTsconfig;
+}
+
+/** Node could load a file, and a simulated process cannot. The message continues a sentence that names the file. */
+export class UnsupportedFileError extends Error {
+  override readonly name: string = "UnsupportedFileError";
 }
 
 /** A file needs rolldown, which is not installed. */
-export class MissingToolkitError extends Error {
+export class MissingToolkitError extends UnsupportedFileError {
   override readonly name = "MissingToolkitError";
 }
 
@@ -30,6 +36,6 @@ export function toolkit(): Toolkit {
     });
   }
   const { parseSync, transformSync } = load("rolldown/utils") as typeof Utils;
-  const { ResolverFactory } = load("rolldown/experimental") as typeof Experimental;
-  return (loaded = { parse: parseSync, transform: transformSync, Resolver: ResolverFactory });
+  const { ResolverFactory, resolveTsconfig } = load("rolldown/experimental") as typeof Experimental;
+  return (loaded = { parse: parseSync, transform: transformSync, Resolver: ResolverFactory, resolveTsconfig });
 }

@@ -153,3 +153,69 @@ test("an import must name a file in a package in full, unless the package export
   const expected = ["found", "ERR_MODULE_NOT_FOUND", "found", "found", "ERR_PACKAGE_PATH_NOT_EXPORTED"];
   expect(await outputOf({ file: join(folder, "main.mjs") })).toEqual(expected);
 });
+
+/** Prints how loading a module ends. */
+const attempt = (load: string): string =>
+  `Promise.resolve().then(() => ${load}).then(() => console.log("loads"), (error) => console.log(error.code ?? error.name));`;
+
+/** Programs whose result depends on the version of Node, or on a rule that bundlers do not have. */
+const AS_THIS_NODE: Readonly<Record<string, Readonly<Record<string, string | Buffer>>>> = {
+  "import.meta.main": { "main.mjs": `console.log(import.meta.main, "main" in import.meta);` },
+  "an assertion in import()": { "main.mjs": attempt(`import("./data.json", { assert: { type: "json" } })`) },
+  "an assertion in an import statement": {
+    "main.mjs": attempt(`import("./old.mjs")`),
+    "old.mjs": `import data from "./data.json" /* old */ assert { type: "json" };`,
+  },
+  "an unknown attribute": { "main.mjs": attempt(`import("./data.json", { with: { type: "json", lazy: "yes" } })`) },
+  "an unknown type": { "main.mjs": attempt(`import("./data.json", { with: { type: "css" } })`) },
+  "WebAssembly that exports a function of JavaScript again": {
+    "main.mjs": attempt(`import("./a.wasm").then(({ g }) => g())`),
+    "f.js": `exports.f = () => console.log("called");`,
+    "a.wasm": Buffer.from("0061736d01000000010401600000020c01062e2f662e6a730166000007050101670000", "hex"),
+  },
+  "a name that the field imports lacks": {
+    "main.mjs": attempt(`import("#missing")`),
+    "package.json": `{ "imports": { "#a": "./a.js" } }`,
+  },
+  "the condition node-addons": {
+    "main.mjs": `import which from "native"; console.log(which);`,
+    "node_modules/native/package.json": `{ "exports": { "node-addons": "./addon.cjs", "default": "./plain.cjs" } }`,
+    "node_modules/native/addon.cjs": `module.exports = "node-addons";`,
+  },
+  "require() of the ES module that is running": {
+    "main.mjs": `import "./back.cjs";`,
+    "back.cjs": `try { require("./main.mjs"); console.log("loads"); } catch ({ code }) { console.log(code); }`,
+  },
+  "require() of an ES module that imports its caller": {
+    "main.mjs": attempt(`import("./caller.cjs")`),
+    "caller.cjs": `require("./back.mjs");`,
+    "back.mjs": `import "./caller.cjs";`,
+  },
+  "a file that declares __dirname": { "main.mjs": attempt(`import("./a.js")`), "a.js": `const __dirname = 1;` },
+  "a file that awaits an argument": { "main.mjs": attempt(`import("./a.js")`), "a.js": `String(await 1);` },
+  "a name that is only mentioned in CommonJS": {
+    "main.mjs": attempt(`import("./a.mjs")`),
+    "a.mjs": `import { hidden } from "./b.cjs";`,
+    "b.cjs": `module.exports = { ...{ hidden: 1 } };`,
+  },
+  "messages, eval and the text of a function that name an import": {
+    "main.mjs": `import path, { sep } from "node:path"
+      const last = (path) => path.at(-1)
+      path.join()
+      for (const step of [
+        () => new Function("return " + last)()("ab"), () => eval("sep"), () => sep.missing(), () => new sep(),
+        () => import.meta.glob(), () => { [sep] = [1] }, () => { { var sep = 2 } return sep }, (a = sep) => { var sep; return a },
+      ]) try { console.log(step()) } catch ({ message }) { console.log(message) }`,
+  },
+};
+
+test.each(Object.entries(AS_THIS_NODE))("%s: as in the Node that runs the test", async (_, files) => {
+  const file = join(folderWith({ "data.json": "1", ...files }), "main.mjs");
+  const real = execFileSync(process.execPath, ["--no-warnings", file], { encoding: "utf8" });
+  expect(await outputOf({ file })).toEqual(real.trimEnd().split("\n"));
+});
+
+test("an import of a module's source is refused", async () => {
+  const { message } = await failureOf(outputOf(script(`import source code from "./a.wasm";`, "main.mjs")));
+  expect(message).toMatch(/loaded .*main\.mjs, but "import source" is not simulated/);
+});

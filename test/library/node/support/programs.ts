@@ -5,7 +5,7 @@ import { onTestFinished } from "vitest";
 import { simulate, SimulationError, type Sim, type SimulateOptions } from "../../../../library/node/index.ts";
 
 /** Writes files into a folder that lasts for one test. */
-export function folderWith(files: Readonly<Record<string, string>>): string {
+export function folderWith(files: Readonly<Record<string, string | Buffer>>): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "faultline-programs-")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [name, text] of Object.entries(files)) {
