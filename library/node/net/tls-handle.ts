@@ -1,25 +1,17 @@
-import { X509Certificate } from "node:crypto";
+import { createHash, X509Certificate } from "node:crypto";
 import type { NodeProcess } from "../process/node-process.ts";
 import { statusOf } from "./addresses.ts";
 import { StreamHandle, type Request, type Status } from "./stream-handle.ts";
 import { TcpHandle } from "./tcp-handle.ts";
+import { chainOf, isTrusted, shownBy, versionsOf, type NativeContext } from "./tls-contexts.ts";
 import { encodeRecord, sslError, takeRecord, type Alert, type Hello } from "./tls-records.ts";
-
-/** OpenSSL's side of `tls.createSecureContext`. */
-interface NativeContext {
-  getCertificate(): Buffer | null;
-}
-
-interface SecureContext {
-  readonly context: NativeContext | null;
-}
 
 /** What the handle needs of the `TLSSocket` that it stands behind. */
 interface TlsOwner {
   readonly isServer: boolean;
-  readonly secureContext: SecureContext;
-  /** Called just before the socket learns that the handshake is done. */
-  secured(): void;
+  readonly context: NativeContext;
+  /** Called just before the socket learns that the handshake is done. @param insists on a valid certificate */
+  secured(insists: boolean): void;
   /** Closes what carries the connection. */
   close(closed: () => void): void;
 }
@@ -28,14 +20,14 @@ interface TlsOwner {
 const PASSED_ON = ["ref", "unref", "bind", "bind6", "getsockname", "getpeername", "setNoDelay", "setKeepAlive"];
 
 /** Methods about sessions, keys and tracing, none of which exist. */
-const WITHOUT_EFFECT = `destroySSL enableKeylogCallback enableSessionCallbacks enableTrace getFinished getPeerFinished
-  getSession getTLSTicket requestOCSP setKeyCert setOCSPResponse setSession writesIssuedByPrevListenerDone`.split(
-  /\s+/,
-);
+const WITHOUT_EFFECT = `destroySSL enableKeylogCallback enableSessionCallbacks enableTrace getTLSTicket requestOCSP
+  setKeyCert setOCSPResponse setSession writesIssuedByPrevListenerDone`.split(/\s+/);
+
+const NEWEST = "TLSv1.3";
 
 /**
- * Stands in for OpenSSL behind a `TLSSocket`. The handshake has the three messages of TLS 1.3, and agrees on the name
- * of the server and on the protocol. After it, bytes travel as they are. Certificates are shown, and never checked.
+ * Stands in for OpenSSL behind a `TLSSocket`. The handshake has the three messages of TLS 1.3, and agrees on the
+ * version, the name of the server and the protocol. After it, bytes travel as they are. No certificate is rejected.
  */
 export class TlsHandle extends StreamHandle {
   /** Node sets these. */
@@ -61,7 +53,8 @@ export class TlsHandle extends StreamHandle {
   #requiresCertificate = false;
   #servername: string | undefined;
   #protocol: string | undefined;
-  #peerCertificate: string | undefined;
+  #version: string | undefined;
+  #peerCertificates: readonly string[] = [];
 
   constructor(node: NodeProcess, below: StreamHandle, owner: TlsOwner) {
     super(node);
@@ -139,7 +132,8 @@ export class TlsHandle extends StreamHandle {
   start(): void {
     if (this.#state !== "new") return;
     this.#state = "waiting";
-    this.#sendRecord({ servername: this.#servername, protocols: protocolsIn(this.#protocols) });
+    const versions = versionsOf(this.#owner.context);
+    this.#sendRecord({ servername: this.#servername, protocols: protocolsIn(this.#protocols), versions });
     this.#regulate();
   }
 
@@ -154,8 +148,12 @@ export class TlsHandle extends StreamHandle {
   certCbDone(): void {
     if (this.#state !== "choosing") return;
     this.#state = "answered";
-    const certificate = this.#ownCertificate();
-    this.#sendRecord({ protocol: this.#protocol, certificate, requestsCertificate: this.#requestsCertificate });
+    this.#sendRecord({
+      protocol: this.#protocol,
+      version: this.#version,
+      certificates: this.#ownCertificates(),
+      requestsCertificate: this.#requestsCertificate,
+    });
   }
 
   enableCertCb(): void {
@@ -186,23 +184,37 @@ export class TlsHandle extends StreamHandle {
     this.#requiresCertificate = requests && rejectsUnauthorized;
   }
 
-  /** A program that insists on a valid certificate could not go on otherwise. Any other is told the truth. */
+  /** A program that insists on a valid certificate could not go on otherwise. Any other is told whether its `ca` signed it. */
   verifyError(): Error | null {
-    if (this.#requiresCertificate) return null;
+    if (this.#requiresCertificate || isTrusted(this.chainOf("peer"), this.#context)) return null;
     return Object.assign(new Error("certificates are not checked in a simulation"), { code: "CERT_NOT_CHECKED" });
   }
 
   hasPeerCertificate(): boolean {
-    return this.#peerCertificate !== undefined;
+    return this.#peerCertificates.length > 0;
   }
 
-  certificateOf(side: "peer" | "own"): X509Certificate | undefined {
-    const base64 = side === "peer" ? this.#peerCertificate : this.#ownCertificate();
-    return base64 === undefined ? undefined : new X509Certificate(Buffer.from(base64, "base64"));
+  /** Returns the certificate of one side, followed by those of its issuers. */
+  chainOf(side: "peer" | "own"): X509Certificate[] {
+    if (side === "own") return shownBy(this.#context);
+    const shown = this.#peerCertificates.map((base64) => new X509Certificate(Buffer.from(base64, "base64")));
+    return chainOf(shown, this.#context);
   }
 
   getProtocol(): string {
-    return "TLSv1.3";
+    return this.#version ?? NEWEST;
+  }
+
+  getFinished(): Buffer | undefined {
+    return this.#placeholder(this.#owner.isServer ? "server" : "client");
+  }
+
+  getPeerFinished(): Buffer | undefined {
+    return this.#placeholder(this.#owner.isServer ? "client" : "server");
+  }
+
+  getSession(): Buffer | undefined {
+    return this.#placeholder("session");
   }
 
   getCipher(): object {
@@ -227,6 +239,7 @@ export class TlsHandle extends StreamHandle {
 
   /** TLS 1.3 has no renegotiation. */
   renegotiate(): never {
+    if (this.getProtocol() !== NEWEST) this.node.refuse("called renegotiate() of a TLS socket");
     throw sslError("wrong ssl version");
   }
 
@@ -243,15 +256,16 @@ export class TlsHandle extends StreamHandle {
     this.#arrived = rest;
     if (record.alert !== undefined) return this.#fail(sslError(record.alert));
     if (this.#owner.isServer && this.#state === "waiting") return this.#greet(record);
-    this.#peerCertificate = record.certificate;
+    this.#peerCertificates = record.certificates ?? [];
     if (!this.#owner.isServer) {
       this.#protocol = record.protocol;
-      this.#sendRecord({ certificate: record.requestsCertificate === true ? this.#ownCertificate() : undefined });
-    } else if (this.#requiresCertificate && record.certificate === undefined) {
+      this.#version = record.version;
+      this.#sendRecord({ certificates: record.requestsCertificate === true ? this.#ownCertificates() : [] });
+    } else if (this.#requiresCertificate && !this.hasPeerCertificate()) {
       return this.#fail(sslError("peer did not return a certificate"), "tlsv13 alert certificate required");
     }
     this.#state = "secure";
-    this.#owner.secured();
+    this.#owner.secured(this.#requiresCertificate);
     this.#regulate();
     this.#passOnSoon();
     // A program that rejects the connection in its listener has sent nothing over it.
@@ -262,9 +276,12 @@ export class TlsHandle extends StreamHandle {
     }
   }
 
-  #greet({ servername, protocols: offered = [] }: Hello): void {
+  #greet({ servername, protocols: offered = [], versions = [] }: Hello): void {
     this.#state = "choosing";
     this.#servername = servername;
+    this.#version = versionsOf(this.#owner.context).find((version) => versions.includes(version));
+    if (this.#version === undefined)
+      return this.#fail(sslError("unsupported protocol"), "tlsv1 alert protocol version");
     if (offered.length > 0 && (this.ALPNCallback !== undefined || this.#protocols?.length)) {
       this.#protocol = this.#chooseProtocol(offered);
       if (this.#protocol === undefined) {
@@ -282,8 +299,21 @@ export class TlsHandle extends StreamHandle {
     return offset === undefined ? undefined : protocolsIn(list.subarray(offset))[0];
   }
 
-  #ownCertificate(): string | undefined {
-    return (this.sni_context ?? this.#owner.secureContext.context)?.getCertificate()?.toString("base64");
+  get #context(): NativeContext {
+    return this.sni_context ?? this.#owner.context;
+  }
+
+  #ownCertificates(): string[] {
+    return this.chainOf("own").map(({ raw }) => raw.toString("base64"));
+  }
+
+  /** Returns bytes in the place of a secret of the handshake. Both ends get the same, as channel binding expects. */
+  #placeholder(name: string): Buffer | undefined {
+    if (this.#state !== "secure") return undefined;
+    return createHash("sha384")
+      .update(name)
+      .digest()
+      .subarray(0, this.#version === NEWEST ? 48 : 12);
   }
 
   #sendRecord(record: Hello): void {

@@ -1,15 +1,19 @@
 /** The messages of the simulated handshake: the header of a TLS record, by which servers recognize one, and JSON. */
 
 /** The names that OpenSSL has for them. */
-export type Alert = "tlsv1 alert no application protocol" | "tlsv13 alert certificate required";
+export type Alert =
+  "tlsv1 alert protocol version" | "tlsv1 alert no application protocol" | "tlsv13 alert certificate required";
 
 export interface Hello {
   readonly servername?: string | undefined;
   /** Those that a client offers, and the one that the server has chosen. */
   readonly protocols?: readonly string[];
   readonly protocol?: string | undefined;
-  /** In DER and Base64. */
-  readonly certificate?: string | undefined;
+  /** The same for the versions of TLS. */
+  readonly versions?: readonly string[];
+  readonly version?: string | undefined;
+  /** The sender's own and those of its issuers, in DER and Base64. */
+  readonly certificates?: readonly string[];
   readonly requestsCertificate?: boolean;
   readonly alert?: Alert;
 }

@@ -8,6 +8,7 @@ import { DuplexHandle, type StreamSocket } from "./duplex-handle.ts";
 import { requireOwn, type NodeSocket } from "./socket.ts";
 import { StreamHandle } from "./stream-handle.ts";
 import { TcpHandle } from "./tcp-handle.ts";
+import { linkedObjects, patchContexts, type NativeContext } from "./tls-contexts.ts";
 import { TlsHandle } from "./tls-handle.ts";
 
 /** The private members of a TLS socket that matter here. */
@@ -16,6 +17,7 @@ interface NodeTlsSocket extends tls.TLSSocket {
 }
 
 export function patchTls(patches: Patches): void {
+  patchContexts(patches);
   patches.replace(tls.TLSSocket.prototype, "_wrapHandle", wrapHandle);
   for (const [prefix, side] of [
     ["getPeer", "peer"],
@@ -25,8 +27,9 @@ export function patchTls(patches: Patches): void {
       const name = `${prefix}${format}Certificate`;
       patches.replace(tls.TLSSocket.prototype, name, function (this: NodeSocket, _, args: unknown[], real) {
         if (!(this._handle instanceof TlsHandle)) return real.apply(this, args);
-        const certificate = this._handle.certificateOf(side);
-        return format === "X509" ? certificate : (certificate?.toLegacyObject() ?? {});
+        const chain = this._handle.chainOf(side);
+        if (format === "X509") return chain[0];
+        return side === "peer" && args[0] === true ? linkedObjects(chain) : (chain[0]?.toLegacyObject() ?? {});
       });
     }
   }
@@ -61,10 +64,13 @@ function wrapHandle(this: NodeTlsSocket, node: NodeProcess, [plain]: [NodeSocket
   const secureContext = options.secureContext ?? tls.createSecureContext(options);
   const handle = new TlsHandle(node, below, {
     isServer: Boolean(options.isServer),
-    secureContext,
-    secured: () => {
-      // The name in a certificate is not checked either: that of a node is hardly the one in it.
-      Object.assign(hiddenField(this, /^connect-options$/) ?? {}, { checkServerIdentity: () => undefined });
+    context: secureContext.context as NativeContext,
+    secured: (insists) => {
+      const connecting = hiddenField(this, /^connect-options$/) as tls.ConnectionOptions | undefined;
+      // The name of a node is hardly the one in its certificate, so only a check that the program has written is made.
+      if (insists && connecting?.checkServerIdentity === tls.checkServerIdentity) {
+        connecting.checkServerIdentity = () => undefined;
+      }
     },
     close: (closed) => {
       Object.assign(this, { ssl: null });

@@ -1,4 +1,6 @@
+const { constants } = require("node:crypto");
 const { once } = require("node:events");
+const { readFileSync } = require("node:fs");
 const https = require("node:https");
 const net = require("node:net");
 const { Duplex } = require("node:stream");
@@ -8,6 +10,9 @@ const { codeOf, identity, listen, pair, tell, textOf } = require("./lib/sockets.
 const TRUSTING = { host: "127.0.0.1", servername: "localhost", ca: identity.cert };
 
 const connect = async (server, options) => tls.connect({ ...TRUSTING, port: await listen(server), ...options });
+
+/** A certificate that the one of `identity` has signed, for the same key. */
+const signed = { ...identity, cert: readFileSync(`${__dirname}/lib/service.pem`) };
 
 const echo = (socket) => socket.pipe(socket);
 
@@ -40,6 +45,52 @@ void tell({
   },
   async "no common protocol"() {
     return codeOf(await connect(tls.createServer({ ...identity, ALPNProtocols: ["a"] }), { ALPNProtocols: ["b"] }));
+  },
+  async "no common version"() {
+    const server = tls.createServer({ ...identity, minVersion: "TLSv1.3" });
+    return Promise.all([codeOf(server, "tlsClientError"), codeOf(await connect(server, { maxVersion: "TLSv1.2" }))]);
+  },
+  async "the newest common version, and what both ends know of the handshake"() {
+    const seen = [];
+    for (const limit of [{}, { maxVersion: "TLSv1.2" }, { secureOptions: constants.SSL_OP_NO_TLSv1_3 }]) {
+      const server = tls.createServer({ ...identity, ...limit }, (socket) => socket.end(socket.getPeerFinished()));
+      const client = await connect(server);
+      const [finished] = await once(client, "data");
+      seen.push(
+        client.getProtocol(),
+        finished.length,
+        finished.equals(client.getFinished()),
+        typeof client.getSession(),
+      );
+    }
+    return seen;
+  },
+  async "a client that pins another certificate"() {
+    const checkServerIdentity = (name, { subject }) => Object.assign(new Error(), { code: `${name} ${subject.CN}` });
+    return codeOf(await connect(tls.createServer(identity), { checkServerIdentity }));
+  },
+  async "the chain of issuers"() {
+    const client = await connect(tls.createServer(signed), { servername: "service" });
+    await once(client, "secureConnect");
+    const { subject, issuerCertificate: root } = client.end().getPeerCertificate(true);
+    return [
+      subject.CN,
+      root.subject.CN,
+      root.issuerCertificate === root,
+      client.getPeerCertificate().issuerCertificate,
+    ];
+  },
+  async "a server that asks for a certificate, and does not insist"() {
+    const ask = async (ca, options) => {
+      const settings = { ...identity, ca, requestCert: true, rejectUnauthorized: false };
+      return textOf(
+        await connect(
+          tls.createServer(settings, (socket) => socket.end(`${socket.authorized}`)),
+          options,
+        ),
+      );
+    };
+    return [await ask(identity.cert, signed), await ask(identity.cert, {}), await ask(undefined, signed)];
   },
   async "a server that demands a certificate"() {
     const options = { ...identity, ca: identity.cert, requestCert: true };
