@@ -77,7 +77,7 @@ export class DeclarationError extends Error {
 export async function buildLibrary() {
   await replaceFolder(join(root, "dist/lib"), async (folder) => {
     await bundle(folder, { ...ENTRIES, ...NODE_ENTRIES }, "es");
-    await bundle(folder, REQUIRED_ENTRIES, "cjs");
+    await bundle(folder, { ...REQUIRED_ENTRIES, node: "library/node/required.ts" }, "cjs");
     for (const name of readdirSync(folder).filter((each) => /\.c?js$/.test(each))) {
       writeFileSync(join(folder, name), withStatementLines(readFileSync(join(folder, name), "utf8")));
     }

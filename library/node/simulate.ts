@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { runInThisContext } from "node:vm";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { requireAwait } from "../../host/nodejs/require-await.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
@@ -16,7 +15,7 @@ import { withPatches } from "./patches/install.ts";
 import { currentProcess } from "./process/current.ts";
 import { callers } from "./process/refusal.ts";
 import { AS_DRAWN, runSeed, type Run, type TestFunction, type Variant } from "./run-seed.ts";
-import { whyUnsupported } from "./supported.ts";
+import { thisPlatform, whyUnsupported } from "./supported.ts";
 
 /** A seed has failed, or does not repeat. The message tells the run; `cause` is the error that ended it. */
 export class SimulationError extends Error {
@@ -40,8 +39,7 @@ let previous: Promise<unknown> = Promise.resolve();
  */
 export async function simulate(options: SimulateOptions, test: (sim: Sim) => unknown): Promise<SimulationReport> {
   currentProcess()?.refuse("called simulate()", "but a simulation cannot contain another");
-  const { versions, platform } = process;
-  const unsupported = whyUnsupported({ versions, platform, isSandboxed: runInThisContext("Object") !== Object });
+  const unsupported = whyUnsupported(thisPlatform());
   if (unsupported !== undefined) throw new Error(unsupported);
   const caller = new Error("for its stack");
   Error.captureStackTrace(caller, simulate);

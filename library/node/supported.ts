@@ -1,3 +1,5 @@
+import { runInThisContext } from "node:vm";
+
 /** The patches use private names of Node, so each major version has to be tested before it is added here. */
 const MIN_MINOR: ReadonlyMap<number, number> = new Map([
   [20, 19],
@@ -11,10 +13,18 @@ export interface Platform {
   readonly platform: string;
   /** Whether the test runs with other globals than Node's modules do. */
   readonly isSandboxed: boolean;
+  /** Whether Node's permission model is on, which forbids `process.binding`. */
+  readonly isRestricted?: boolean;
+}
+
+export function thisPlatform(): Platform {
+  const { versions, platform } = process;
+  const isRestricted = "permission" in process;
+  return { versions, platform, isSandboxed: runInThisContext("Object") !== Object, isRestricted };
 }
 
 /** Returns why programs cannot be simulated on a platform; undefined if they can. */
-export function whyUnsupported({ versions, platform, isSandboxed }: Platform): string | undefined {
+export function whyUnsupported({ versions, platform, isSandboxed, isRestricted }: Platform): string | undefined {
   const [major = 0, minor = 0] = (versions["node"] ?? "").split(".").map(Number);
   const other = ["bun", "deno"].find((name) => name in versions);
   if (other !== undefined || minor < (MIN_MINOR.get(major) ?? Infinity)) {
@@ -24,6 +34,9 @@ export function whyUnsupported({ versions, platform, isSandboxed }: Platform): s
   }
   if (platform !== "linux" && platform !== "darwin") {
     return `faultline/node runs on Linux and macOS, not on ${platform}; on Windows, use WSL`;
+  }
+  if (isRestricted === true) {
+    return "faultline/node replaces internals of Node, which its permission model forbids; run the test without --permission";
   }
   return isSandboxed
     ? "faultline/node cannot run in a vm context, as in Jest or vitest's pools vmThreads and vmForks; use node:test or vitest's default pool"

@@ -7,6 +7,8 @@ const root = join(import.meta.dirname, "../..");
 
 const PACKAGES = ["lowdb@7.0.1", "vitest@4.1.12", "jest@30.5.2"];
 
+const SIMULATION = `test("simulates", () => require("faultline/node").simulate({ nodes: {}, seeds: 1 }, () => {}));`;
+
 /** A CommonJS test of a store, which passes if the store syncs what it writes. */
 const STORE = `
 const { crashTest } = require("faultline/crash");
@@ -89,4 +91,10 @@ export async function checkCrashTest(home, archive) {
     const careless = await test(store, { ...options, CARELESS: "1" });
     check(`${runner} fails for the same store without syncs`, careless.status !== 0, careless.stdout);
   }
+
+  writeFileSync(join(home, "simulate.test.cjs"), SIMULATION);
+  const refused = await test([...runners.jest.words, "simulate.test.cjs"], {});
+  check("faultline/node tells jest which runners to use", refused.stdout.includes("use node:test or"), refused.stdout);
+  const required = await test(["node", "-e", `const { test } = require("node:test"); ${SIMULATION}`], {});
+  check("faultline/node can be required in node:test", required.status === 0, required.stdout);
 }

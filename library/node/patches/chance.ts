@@ -19,7 +19,7 @@ export function patchChance(patches: Patches): void {
   );
   patches.replace(crypto.webcrypto, "getRandomValues", fill);
   for (const owner of [crypto, crypto.webcrypto]) patches.replace(owner, "randomUUID", (node) => uuid(node, 4));
-  patches.replace(crypto, "randomUUIDv7", (node) => uuid(node, 7));
+  patches.replaceIfPresent(crypto, "randomUUIDv7", (node) => uuid(node, 7));
 
   // What these hold would otherwise depend on earlier runs.
   for (const name of ["allocUnsafe", "allocUnsafeSlow"]) {

@@ -35,8 +35,8 @@ export function patchClocks(patches: Patches): void {
     return real.call(performance, name, isComplete ? given : { end: uptime(node) / MILLISECOND, ...given });
   });
   // fetch reports each request here. Node keeps a limited number for the whole process, and warns by a real immediate.
-  patches.replace(performance, "markResourceTiming", () => undefined);
-  patches.replace(performance, "eventLoopUtilization", () => ({ idle: 0, active: 0, utilization: 0 }));
+  patches.replaceIfPresent(performance, "markResourceTiming", () => undefined);
+  patches.replaceIfPresent(performance, "eventLoopUtilization", () => ({ idle: 0, active: 0, utilization: 0 }));
   patches.replace(process, "uptime", (node) => uptime(node) / SECOND);
   patches.replace(process.hrtime, "bigint", (node) => BigInt(node.readClock().monotonic()));
   patches.replace(process, "hrtime", (node, [since]: [[number, number]?], real) => {

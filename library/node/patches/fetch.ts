@@ -15,7 +15,7 @@ const CLASSES = [
 
 export function patchFetch(patches: Patches): void {
   for (const name of CLASSES) patches.perProcess(globalThis, name, ({ loader }) => loader.undici[name]);
-  patches.replace(globalThis, "fetch", async (node, [resource, options]: [unknown, object?]) => {
+  patches.replaceIfPresent(globalThis, "fetch", async (node, [resource, options]: [unknown, object?]) => {
     const address = String(Reflect.get(Object(resource) as object, "url") ?? resource);
     // It connects later, when the line that called it is no longer on the stack.
     if (/^https?:/.test(address) && URL.canParse(address) && !("dispatcher" in Object(options))) {

@@ -90,5 +90,5 @@ function guardRealFiles(patches: Patches): void {
     });
   }
   for (const name of ["WriteFileJob", "CpDirJob"])
-    patches.replace(binding, name, (node, [path]: unknown[]) => refuse(node, path));
+    patches.replaceIfPresent(binding, name, (node, [path]: unknown[]) => refuse(node, path));
 }

@@ -13,6 +13,7 @@ import { patchClocks } from "./clocks.ts";
 import { patchFetch } from "./fetch.ts";
 import { patchFiles } from "./files.ts";
 import { patchFlock } from "./flock.ts";
+import { patchLoopDelay } from "./loop-delay.ts";
 import { patchMachine } from "./machine.ts";
 import { patchOldTimers } from "./old-timers.ts";
 import { Patches } from "./patches.ts";
@@ -29,6 +30,7 @@ const PARTS = [
   patchTimers,
   patchOldTimers,
   patchClocks,
+  patchLoopDelay,
   patchChance,
   patchMachine,
   patchFiles,

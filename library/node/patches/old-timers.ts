@@ -20,7 +20,7 @@ export function patchOldTimers(patches: Patches): void {
     ["_unrefActive", "DEP0127", (node: NodeProcess, args: [Enrolled]) => start(node, args)?.unref()],
   ] as const;
   for (const [name, code, simulated] of functions) {
-    patches.replace(timers, name, (node, args: never, real) => {
+    patches.replaceIfPresent(timers, name, (node, args: never, real) => {
       warnOnce(node, `timers.${name}() is deprecated.`, code);
       simulated(node, args, real);
     });

@@ -1,5 +1,5 @@
 import process from "node:process";
-import { currentProcess } from "../process/current.ts";
+import { currentProcess, outside } from "../process/current.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 
 export type RealFunction = (this: unknown, ...args: unknown[]) => unknown;
@@ -12,7 +12,15 @@ type Simulated = (this: never, node: NodeProcess, args: never, real: RealFunctio
 
 /** Returns a part of Node's native side. There is no public way to it. */
 export function nodeBinding(name: string): Record<string, unknown> {
-  return (process as unknown as { binding(name: string): Record<string, unknown> }).binding(name);
+  const real = process as unknown as { binding(name: string): Record<string, unknown> };
+  if (process.noDeprecation === true) return real.binding(name);
+  // With --pending-deprecation, Node would warn of a call that the user has not made, or even throw.
+  process.noDeprecation = true;
+  try {
+    return outside(() => real.binding(name));
+  } finally {
+    delete process.noDeprecation;
+  }
 }
 
 /** Returns what Node keeps in an object under a symbol that it does not export. */
@@ -25,10 +33,18 @@ export function hiddenField(owner: object, description: RegExp): unknown {
 export class Patches {
   private readonly undos: (() => void)[] = [];
 
-  /** Replaces a function or a class, if this version of Node has it. */
+  /** Replaces a function or a class that only some of the supported versions of Node have, or that a flag removes. */
+  replaceIfPresent(owner: object, name: PropertyKey, simulated: Simulated): void {
+    if (Reflect.get(owner, name) !== undefined) this.replace(owner, name, simulated);
+  }
+
+  /** Replaces a function or a class. @throws Error if Node has dropped it, since its successor would stay real */
   replace(owner: object, name: PropertyKey, simulated: Simulated): void {
     const real = Reflect.get(owner, name) as RealFunction | undefined;
-    if (typeof real !== "function") return;
+    if (typeof real !== "function") {
+      const problem = `faultline/node must replace ${String(name)}, which Node ${process.version} does not have`;
+      throw new Error(`${problem}; use another version of Node, or a newer Faultline`);
+    }
     const replacement = function (this: unknown, ...args: unknown[]): unknown {
       const node = currentProcess();
       if (node !== undefined) return simulated.call(this as never, node, args as never, real);
@@ -42,7 +58,7 @@ export class Patches {
     this.set(owner, name, replacement);
   }
 
-  /** Gives a property another value in each simulated process. */
+  /** Gives a property another value in each simulated process, if this version of Node has it. */
   perProcess(owner: object, name: string, valueIn: (node: NodeProcess) => unknown): void {
     if (!(name in owner)) return;
     let real: unknown = Reflect.get(owner, name);

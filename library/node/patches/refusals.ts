@@ -36,7 +36,7 @@ export function patchRefusals(patches: Patches): void {
   refuse("cluster.", cluster, /^fork$/, noProcesses);
   refuse("worker_threads.", threads, /^(Worker|MessageChannel|BroadcastChannel)$/, "but threads are not simulated");
   for (const name of ["MessageChannel", "BroadcastChannel"]) {
-    patches.replace(globalThis, name, (node) => node.refuse(`created a ${name}`));
+    patches.replaceIfPresent(globalThis, name, (node) => node.refuse(`created a ${name}`));
   }
   refuse("Atomics.", Atomics, /^wait/);
   refuse("process.", process, /^dlopen$/, "but native addons are not simulated");
@@ -50,9 +50,10 @@ export function patchRefusals(patches: Patches): void {
   const noHttp2 = "but HTTP/2 is not simulated, and so neither is gRPC: use HTTP/1.1 in the test, with or without TLS";
   refuse("http2.", http2, /^(connect|create.*Server|performServerHandshake)$/, noHttp2);
   refuse("dgram.", dgram, /^createSocket$/, "but UDP is not simulated");
+  const onlyLookup = "but of DNS, only lookup() is simulated";
   const queries = /^(resolve|reverse|lookupService)/;
   for (const owner of [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype]) {
-    refuse("dns.", owner, queries, "but of DNS, only lookup() is simulated");
+    refuse("dns.", owner, queries, onlyLookup);
   }
 
   const inOpenSsl = "whose random numbers come from OpenSSL and would not repeat: give the program fixed keys";
@@ -65,8 +66,11 @@ export function patchRefusals(patches: Patches): void {
   refuse("ChildProcess.", childProcess.ChildProcess.prototype, /^spawn$/, noProcesses);
   refuse("child_process.", nodeBinding("spawn_sync"), /^spawn$/, noProcesses);
   refuse("dgram.Socket.", dgram.Socket.prototype, /^(bind|connect|send)/, "but UDP is not simulated");
-  refuse("", resolver, /^getnameinfo$/, KEPT_ORIGINAL);
-  refuse("dns.", (resolver["ChannelWrap"] as { readonly prototype: object }).prototype, /^(query|getHostBy)/);
+  patches.replace(resolver, "getnameinfo", (node) => node.refuse("called dns.lookupService()", KEPT_ORIGINAL));
+  const { prototype: channel } = resolver["ChannelWrap"] as { readonly prototype: object };
+  for (const name of functionsOf(channel, /^(query|getHostBy)/)) {
+    patches.replace(channel, name, (node) => node.refuse("called dns.resolve() or one of its relatives", onlyLookup));
+  }
   const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
   if (moduleLoadList.includes("NativeModule sqlite")) {
     refuse("node:sqlite ", createRequire(import.meta.url)("node:sqlite") as object, /^(Database|backup)/);

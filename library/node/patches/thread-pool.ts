@@ -23,7 +23,7 @@ export function nowOrLater(work: Work): (node: NodeProcess, args: unknown[], rea
 }
 
 export function patchThreadPool(patches: Patches): void {
-  for (const name of ["pbkdf2", "scrypt", "hkdf", "argon2", "checkPrime"]) {
+  for (const name of ["pbkdf2", "scrypt", "hkdf", "checkPrime", ...("argon2" in crypto ? ["argon2"] : [])]) {
     const atOnce = Reflect.get(crypto, `${name}Sync`) as RealFunction;
     patches.replace(
       crypto,

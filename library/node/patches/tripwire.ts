@@ -14,15 +14,34 @@ import { KEPT_ORIGINAL } from "./refusals.ts";
 const NATIVE =
   /WRAP$|REQUEST$|^(FSREQ|FILEHANDLE|DIRHANDLE|HTTP2|QUIC|DNS|STATWATCHER|MESSAGEPORT|WORKER|ELDHISTOGRAM|LOCKS)/;
 
-/** These do their work at once. The functions that would do it on another thread are replaced. */
-const HARMLESS = /^(HTTPCLIENT|SCRYPT|PBKDF2|DERIVEBITS|ARGON2|SIGN|CHECKPRIME)REQUEST$|^UNDICI_/;
+/**
+ * These do their work at once. The functions that would do it on another thread are replaced. A resolver
+ * of DNS waits for nothing until it is asked, which refusals.ts refuses.
+ */
+const HARMLESS = /^(HTTPCLIENT|SCRYPT|PBKDF2|DERIVEBITS|ARGON2|SIGN|CHECKPRIME)REQUEST$|^UNDICI_|^DNSCHANNEL$/;
 
-const NAMES: Readonly<Record<string, string>> = {
-  RANDOMBYTESREQUEST: "source of random bytes",
-  FSREQCALLBACK: "file",
-  FSREQPROMISE: "file",
-  WORKER: "worker thread",
-};
+/** What users know these resources as. Their usual functions are replaced, so a module must have kept the original. */
+const REPLACED: readonly (readonly [type: RegExp, name: string])[] = [
+  [/^RANDOM/, "source of random bytes"],
+  [/^(FS|FILEHANDLE|DIRHANDLE|STATWATCHER)/, "file"],
+  [/^(TCP|TLS|WRITE|SHUTDOWN)/, "socket of node:net"],
+  [/^(GETADDRINFO|GETNAMEINFO|QUERY)/, "query of node:dns"],
+  [/^ELDHISTOGRAM/, "monitorEventLoopDelay()"],
+];
+
+/** The same for those that have no simulated form. */
+const NOT_SIMULATED: typeof REPLACED = [
+  [/^WORKER$/, "worker thread"],
+  [/^MESSAGEPORT/, "MessagePort"],
+  [/^LOCKS/, "lock of navigator.locks"],
+  [/^HTTP2/, "session of node:http2"],
+  [/^UDP/, "socket of node:dgram"],
+  [/^PIPE/, "pipe or Unix socket"],
+  [/^TTY/, "terminal of node:tty"],
+  [/^PROCESS/, "child process"],
+  [/^SIGNALWRAP/, "signal handler"],
+  [/REQUEST$/, "background job of node:crypto"],
+];
 
 /** The methods by which a native socket or thread, once it exists, begins to reach the world. */
 const STARTERS = ["bind", "bind6", "connect", "connect6", "listen", "startThread"];
@@ -56,9 +75,9 @@ export function setTripwire(patches: Patches): void {
 
 /** A hook must not throw, so the call goes on. But it opens no socket, and files.ts keeps it from changing a file. */
 function stop(node: NodeProcess, type: string, resource: object): void {
-  const known = NAMES[type];
-  const deed = known === undefined ? `used a real resource of the type ${type}` : `used a real ${known}`;
-  const reason = known === undefined || type === "WORKER" ? undefined : KEPT_ORIGINAL;
+  const known = [...REPLACED, ...NOT_SIMULATED].find(([types]) => types.test(type));
+  const deed = `used a real ${known?.[1] ?? `resource of the type ${type}`}`;
+  const reason = known !== undefined && REPLACED.includes(known) ? KEPT_ORIGINAL : undefined;
   const error = outside(() => new NotSimulatedError(node.name, deed, reason));
   // Wait until the job ends: a patch that is reached in the meantime has a better explanation.
   node.world.afterJob.push(() => {

@@ -9,10 +9,11 @@ import { STATUS_CODES } from "node:http";
 import net, { type AddressInfo } from "node:net";
 import { join } from "node:path";
 import threads from "node:worker_threads";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { crashTest } from "../../../crash/library/index.ts";
 import { originalOf, type AnyFunction } from "../../../crash/library/node-fs/replace.ts";
 import { simulate } from "../../../library/node/index.ts";
+import { nodeBinding, Patches } from "../../../library/node/patches/patches.ts";
 import { whyUnsupported } from "../../../library/node/supported.ts";
 import { failureOf, folderWith, outputOf, script, valueIn } from "./support/programs.ts";
 
@@ -43,7 +44,7 @@ test.each([
   [`require("node:fs").promises.rm(__filename).catch(() => {})`, "tried to change"],
   [`require("node:crypto").generateKeyPairSync("ed25519")`, "random numbers come from OpenSSL"],
   [`new (require("node:inspector").Session)()`, "used Session of node:inspector"],
-  [`require("node:perf_hooks").monitorEventLoopDelay()`, "a real resource of the type ELDHISTOGRAM"],
+  [`new (require("node:dns").promises.Resolver)().resolveTxt("a")`, "called dns.resolveTxt()"],
   [`new PerformanceObserver(() => {}).observe({ type: "gc" })`, "called PerformanceObserver.observe()"],
   [`require("node:fs").openAsBlob(__filename)`, "called fs.openAsBlob()"],
   [`require("node:domain").create()`, "used create of node:domain"],
@@ -121,7 +122,7 @@ test("functions of Node that were kept before the test are stopped too", async (
       () => new Worker(`require("node:fs").writeFileSync(${JSON.stringify(target)}, "")`, { eval: true }),
       "worker thread",
     ],
-    [() => (Reflect.get(net, "_createServerHandle") as AnyFunction)("127.0.0.1", 0, 4), "the type TCPSERVERWRAP"],
+    [() => (Reflect.get(net, "_createServerHandle") as AnyFunction)("127.0.0.1", 0, 4), "a real socket of node:net"],
     [() => createSocket("udp4").bind(0, "127.0.0.1"), "UDP is not simulated"],
     [() => lookupService("127.0.0.1", 80, () => undefined), "sim.import()"],
     [() => new Promise((done) => realTimeout(done, 0)).then(() => writeFileSync(target, "")), "the real file"],
@@ -218,4 +219,37 @@ test.each([
   expect(reason?.includes(`does not support Node ${node}; use Node 20 from 20.19`)).toBe(
     isSupported ? undefined : true,
   );
+});
+
+test("Node's permission model is refused by the name of its flag", () => {
+  const platform = { versions: { node: "24.0.0" }, platform: "linux", isSandboxed: false, isRestricted: true };
+  expect(whyUnsupported(platform)).toContain("without --permission");
+});
+
+test("deprecation warnings are off while Faultline asks for a part of Node's native side, and only then", () => {
+  const binding = vi.spyOn(process as unknown as { binding(): unknown }, "binding");
+  onTestFinished(() => binding.mockRestore());
+  binding.mockImplementation(() => ({ isQuiet: process.noDeprecation }));
+  expect([nodeBinding("fs"), process.noDeprecation]).toEqual([{ isQuiet: true }, undefined]);
+});
+
+test("a function that Node has dropped is reported, unless only some versions are known to have it", () => {
+  const [patches, owner] = [new Patches(), {}];
+  patches.replaceIfPresent(owner, "dropped", () => undefined);
+  expect(owner).toEqual({});
+  expect(() => patches.replace(owner, "dropped", () => undefined)).toThrow("must replace dropped, which Node v");
+});
+
+test("a program may create a resolver, and the delay of its event loop shows a pause", async () => {
+  const a = script(`new (require("node:dns").promises.Resolver)();
+    const delay = require("node:perf_hooks").monitorEventLoopDelay({ resolution: 20 });
+    delay.enable();
+    setTimeout(() => console.log(Math.round(delay.percentile(50) / 1e7), delay.max > 4e8, delay.disable()), 3000);`);
+  await simulate({ seeds: 1, nodes: { a } }, async (sim) => {
+    sim.pause("a");
+    await sim.sleep(500);
+    sim.resume("a");
+    await sim.exited("a");
+    expect(sim.output("a")).toEqual(["2 true true"]);
+  });
 });
