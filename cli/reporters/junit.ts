@@ -67,7 +67,7 @@ function modeCase(report: SuiteReport, entry: SuiteReportEntry, time: number): T
     ...testedText(counts, "en"),
   ];
   return {
-    classname: topology,
+    classname: classOf(topology),
     name: file === null ? scenario : `${scenario} case ${file}`,
     time,
     outcome: modeOutcome(entry),
@@ -104,12 +104,17 @@ function seedCase(report: SuiteReport, entry: SuiteReportEntry, run: UnexpectedR
   const hint = against === undefined ? "" : `\n${english["twin-hint"]} ${against}`;
   const text = `${what}\nfingerprint ${fingerprint === "" ? "none" : fingerprint}${hint}`;
   return {
-    classname: entry.topology,
+    classname: classOf(entry.topology),
     name: entry.case === null ? `${entry.scenario} seed ${seed}` : `${entry.scenario} case ${entry.case} seed ${seed}`,
     time: 0,
     outcome: { element: verdict === "failed" ? "error" : "failure", type: verdict, message: what, text },
     output: replayOf(report, entry, seed),
   };
+}
+
+/** Jenkins takes what follows the last dot for the class, so every design from a file would be the class "mjs". */
+function classOf(topology: string): string {
+  return topology.replace(/^\.\//, "").replaceAll(".", "_");
 }
 
 /** A test case that fails if there are problems. */

@@ -65,3 +65,9 @@ test("characters that XML does not allow are shown as codes, and all others are 
     "&lt;a href=&quot;x&quot;&gt;&amp;amp; 'q' ]]&gt; \\u0000\\u001b[31m&#13;\n\t\\ud800 \\ufffe 漢字 😀 &amp;#13;",
   );
 });
+
+test("the class of a design from a file has no dot, at which Jenkins would split it", () => {
+  const entries = report.entries.slice(0, 1).map((entry) => ({ ...entry, topology: "./designs/v1.2.mjs:fast" }));
+  const classes = xmlOf({ ...report, entries }).match(/(?<=classname=")[^"]*/g);
+  expect(classes).toEqual(Array.from({ length: 3 }, () => "designs/v1_2_mjs:fast"));
+});
