@@ -4,9 +4,9 @@ import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
 import { isWithin } from "../../crash/library/disk/root.ts";
 import { checkKeys } from "../../host/check-keys.ts";
+import { runningTest, type RunningTest } from "../../host/nodejs/running-test.ts";
 import type { NodeOptions, SimulateOptions } from "./api.ts";
 import { resolveModule } from "./loader/resolve.ts";
-import { runningTest, type RunningTest } from "./vitest.ts";
 
 /** The machine on which the test's function runs. */
 export const TEST = "test";

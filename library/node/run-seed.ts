@@ -14,8 +14,8 @@ import { outside, setYielding } from "./process/current.ts";
 import type { NodeProcess } from "./process/node-process.ts";
 import { createSim, whenReady } from "./sim.ts";
 import { SimulatedNode } from "./simulated-node.ts";
+import { followSoftErrors } from "./soft-errors.ts";
 import { LateWork } from "./unfinished/late-work.ts";
-import { followSoftErrors } from "./vitest.ts";
 import { World, type Failure, type Watching } from "./world.ts";
 
 const { setTimeout: realSleep } = promised;

@@ -32,6 +32,13 @@ export async function checkTestRunners(home, archive) {
   writeFileSync(join(home, "jest.test.js"), testFile(""));
   const node = await run([process.execPath, "--test-reporter=tap", "node.mjs"], home);
   check("faultline/test works in node:test", node.stdout.includes("# pass 3"), node.stdout);
+  const unawaited = `import { assertHolds } from "faultline/test";
+import { test } from "node:test";
+test("forgets", () => void assertHolds("hot-key", { topology: "single", seeds: 1000 }));`;
+  writeFileSync(join(home, "unawaited.mjs"), unawaited);
+  const forced = await run([process.execPath, "--test", "--test-force-exit", "unawaited.mjs"], home);
+  const isNoticed = forced.status === 1 && forced.stdout.includes("ended while assertHolds was still running");
+  check("a missing await fails a process that node:test ends by force", isNoticed, forced.stdout);
   const jest = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--testTimeout=300000"];
   const { stdout } = await run([process.execPath, ...jest, "--json"], home);
   check("faultline/test works in jest", stdout.includes('"numPassedTests":3,'), stdout);

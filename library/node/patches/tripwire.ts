@@ -58,8 +58,6 @@ export function setTripwire(patches: Patches): void {
   // After the first call of this function, Node adds a frame to the stack of every callback. That must not happen
   // between two runs of a seed, since programs print stacks.
   executionAsyncResource();
-  // From its first call on, Node adds a frame to each stack. A printed error must not differ between the runs.
-  executionAsyncResource();
   const hook = createHook({
     init(_id, type, _trigger, resource: object) {
       const node = currentProcess();

@@ -1,13 +1,4 @@
-/** What vitest knows of the test that is running. It has no public way to that which works without importing it. */
-export interface RunningTest {
-  readonly concurrent?: boolean;
-  readonly context?: { readonly signal?: unknown };
-  readonly result?: { state: string; errors?: object[] };
-}
-
-export function runningTest(): RunningTest | undefined {
-  return (globalThis as { __vitest_worker__?: { current?: RunningTest } }).__vitest_worker__?.current;
-}
+import type { RunningTest } from "../../host/nodejs/running-test.ts";
 
 /**
  * `expect.soft` does not throw, but adds its error to the test's result, where it would stand without a seed and once
