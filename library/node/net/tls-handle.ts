@@ -24,6 +24,7 @@ const WITHOUT_EFFECT = `destroySSL enableKeylogCallback enableSessionCallbacks e
   setKeyCert setOCSPResponse setSession writesIssuedByPrevListenerDone`.split(/\s+/);
 
 const NEWEST = "TLSv1.3";
+const CERTIFICATE_REQUIRED: Alert = "tlsv13 alert certificate required";
 
 /**
  * Stands in for OpenSSL behind a `TLSSocket`. The handshake has the three messages of TLS 1.3, and agrees on the
@@ -47,6 +48,9 @@ export class TlsHandle extends StreamHandle {
   #wantsData = false;
   /** Writes and the shutdown wait for the handshake. Each gets 0, or why it has failed. */
   readonly #waiting: ((status: Status) => void)[] = [];
+  #hasWaitingWrite = false;
+  /** In TLS 1.3, a client has finished its handshake before the server can refuse it. What arrives next is no data. */
+  #expectsAlert = false;
   #protocols: Buffer | undefined;
   #asksForContext = false;
   #requestsCertificate = false;
@@ -95,6 +99,7 @@ export class TlsHandle extends StreamHandle {
     if (this.#state === "secure") return this.#below.send(bytes, done);
     // Without tls.connect(), the first write begins the handshake.
     this.start();
+    this.#hasWaitingWrite = true;
     this.#waiting.push((failure) => {
       const status = failure || this.#below.send(bytes, done);
       if (status !== undefined) this.later(() => done(status));
@@ -153,6 +158,7 @@ export class TlsHandle extends StreamHandle {
       version: this.#version,
       certificates: this.#ownCertificates(),
       requestsCertificate: this.#requestsCertificate,
+      requiresCertificate: this.#requiresCertificate || undefined,
     });
   }
 
@@ -260,9 +266,11 @@ export class TlsHandle extends StreamHandle {
     if (!this.#owner.isServer) {
       this.#protocol = record.protocol;
       this.#version = record.version;
-      this.#sendRecord({ certificates: record.requestsCertificate === true ? this.#ownCertificates() : [] });
+      const certificates = record.requestsCertificate === true ? this.#ownCertificates() : [];
+      this.#expectsAlert = record.requiresCertificate === true && certificates.length === 0;
+      this.#sendRecord({ certificates });
     } else if (this.#requiresCertificate && !this.hasPeerCertificate()) {
-      return this.#fail(sslError("peer did not return a certificate"), "tlsv13 alert certificate required");
+      return this.#fail(sslError("peer did not return a certificate"), CERTIFICATE_REQUIRED);
     }
     this.#state = "secure";
     this.#owner.secured(this.#requiresCertificate);
@@ -323,10 +331,15 @@ export class TlsHandle extends StreamHandle {
 
   #fail(error: Error, alert?: Alert): void {
     if (alert !== undefined) this.#sendRecord({ alert });
+    const failsWrite = this.#hasWaitingWrite && this.#state !== "secure";
     this.#state = "over";
     this.#arrived = Buffer.alloc(0);
     this.node.world.journal.note(this.node.name, `fails in the handshake of TLS: ${error.message}`);
-    this.onerror?.(error);
+    if (!failsWrite) return this.onerror?.(error);
+    // OpenSSL runs the handshake within a write that waits, so Node reports the failure as that of the write. The end
+    // of the stream must not overtake it.
+    this.#below.readStop();
+    for (const fail of this.#waiting.splice(0)) fail(statusOf("EPROTO"));
   }
 
   #ended(status: Status): void {
@@ -351,6 +364,7 @@ export class TlsHandle extends StreamHandle {
 
   #passOn(): void {
     if (this.#state !== "secure" || !this.#wantsData) return;
+    if (this.#expectsAlert && this.#arrived.length > 0) return this.#fail(sslError(CERTIFICATE_REQUIRED));
     const result = this.#arrived.length > 0 ? this.#arrived.subarray(0, this.readLimit) : this.#ending;
     if (result === undefined) return;
     if (typeof result === "number") this.#ending = undefined;

@@ -15,6 +15,7 @@ export interface Hello {
   /** The sender's own and those of its issuers, in DER and Base64. */
   readonly certificates?: readonly string[];
   readonly requestsCertificate?: boolean;
+  readonly requiresCertificate?: true | undefined;
   readonly alert?: Alert;
 }
 

@@ -100,6 +100,18 @@ void tell({
     const refusal = await codeOf(strict, "tlsClientError");
     return [refusal, await textOf(await connect(tls.createServer(options, greet), identity))];
   },
+  async "a client without the required certificate gets an error, and no data"() {
+    const server = tls.createServer({ ...identity, ca: identity.cert, requestCert: true }, (socket) =>
+      socket.end("in"),
+    );
+    const received = [];
+    const client = (await connect(server)).on("data", (bytes) => received.push(String(bytes)));
+    return [await codeOf(client), received];
+  },
+  async "a request that waits for a handshake that fails"() {
+    const port = await listen(https.createServer({ ...identity, maxVersion: "TLSv1.2" }));
+    return codeOf(https.get({ ...TRUSTING, port, minVersion: "TLSv1.3", agent: false }));
+  },
   async "a client that trusts nobody"() {
     const client = await connect(tls.createServer(identity), { ca: undefined, rejectUnauthorized: false });
     await once(client, "secureConnect");
