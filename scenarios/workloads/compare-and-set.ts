@@ -1,7 +1,7 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { ClientPlan } from "../../runs/plan.ts";
-import { CLIENTS_KEYS, keyName, planTogether, type ClientsOptions } from "./draw.ts";
+import { checkWeights, CLIENTS_KEYS, keyName, planTogether, type ClientsOptions } from "./draw.ts";
 
 export interface CompareAndSetOptions extends ClientsOptions {
   readonly keys: number;
@@ -17,7 +17,7 @@ export interface CompareAndSetOptions extends ClientsOptions {
  */
 export function compareAndSetClients(random: RandomStream, options: CompareAndSetOptions): ClientPlan[] {
   checkKeys("compareAndSetClients", options, { ...CLIENTS_KEYS, keys: 0, weights: 0, wrongOneIn: 0 });
-  checkKeys("weights", options.weights, { read: 0, write: 0, cas: 0 });
+  checkWeights("compareAndSetClients", options.weights, ["read", "write", "cas"]);
   const { keys, weights, wrongOneIn } = options;
   return planTogether("cas", "register", random, options, (client, step) => {
     const key = keyName(random.below(keys));

@@ -1,3 +1,4 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import { isReadOnly } from "../../topologies/operation.ts";
 import type { ReadTarget } from "../../topologies/topology.ts";
@@ -22,6 +23,13 @@ export function drawTarget(random: RandomStream, from: ReadRole): ReadTarget {
   const { role, fresh } = typeof from === "string" ? { role: from } : from;
   const choice = role === "replica" ? random.below(CHOICES) : 0;
   return fresh === undefined ? { role, choice } : { role, choice, fresh };
+}
+
+/** @throws TypeError if an operation has no weight, which would otherwise fail later as a random bound of NaN */
+export function checkWeights(where: string, weights: object, operations: readonly string[]): void {
+  checkKeys("weights", weights, operations);
+  const missing = operations.find((operation) => typeof Reflect.get(weights, operation) !== "number");
+  if (missing !== undefined) throw new TypeError(`${where} needs a number for weights.${missing}; 0 means never`);
 }
 
 /** Returns "k00", "k01" and so on. Names sort like their numbers, up to a hundred keys. */

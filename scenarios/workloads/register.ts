@@ -3,6 +3,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import type { ClientPlan, ClientStep } from "../../runs/plan.ts";
 import {
+  checkWeights,
   CLIENTS_KEYS,
   drawn,
   drawTarget,
@@ -83,7 +84,7 @@ export interface RegisterOptions extends ClientsOptions {
 /** Creates clients that read, overwrite and delete a few keys in random order. Every value is unique. */
 export function registerClients(random: RandomStream, options: RegisterOptions): ClientPlan[] {
   checkKeys("registerClients", options, { ...CLIENTS_KEYS, keys: 0, bytes: 0, weights: 0 });
-  checkKeys("weights", options.weights, READS_ALONE);
+  checkWeights("registerClients", options.weights, ["read", "write", "delete"]);
   const { keys, bytes, weights } = options;
   return planTogether("register", "register", random, options, (client, step) => {
     const key = keyName(random.below(keys));

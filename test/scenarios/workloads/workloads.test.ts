@@ -283,3 +283,9 @@ test("most read-modify-writes of YCSB succeed", { tags: ["slow"] }, async () => 
   expect(succeeded).toBeGreaterThan(2 * refused);
   expect(refused).toBeGreaterThan(0);
 });
+
+test("a weight that is missing is named", () => {
+  const [random, options] = [new NamedStream("one"), { ...COMMON, keys: 1, weights: { read: 1, write: 1 } }];
+  expect(() => registerClients(random, { ...options, bytes: [8, 8] })).toThrow("needs a number for weights.delete");
+  expect(() => compareAndSetClients(random, { ...options, wrongOneIn: 5 })).toThrow("needs a number for weights.cas");
+});
