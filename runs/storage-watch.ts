@@ -17,9 +17,8 @@ export class StorageWatch {
   /** @param host the host whose code ran. What it writes before it is ready, such as an empty database, is no client's data. */
   stepped(host: string | undefined): void {
     if (this.hasWritten) return;
-    const { localDisks, sharedDisk } = this.cluster;
-    let calls = sharedDisk === undefined ? 0 : sharedDisk.counters.writes + sharedDisk.counters.syncs;
-    for (const { counters } of localDisks.values()) calls += counters.writes + counters.syncs;
+    let calls = 0;
+    for (const { counters } of this.cluster.disks.values()) calls += counters.writes + counters.syncs;
     if (calls === this.calls) return;
     this.calls = calls;
     this.hasWritten = host === undefined || this.cluster.sample().get(host)?.ready !== false;

@@ -1,6 +1,10 @@
 import { expect, test } from "vitest";
 import { openDatabase } from "../../engine/index.ts";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { assertHolds } from "../../library/test/index.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { runPlan } from "../../scenarios/run-plan.ts";
 import type { Design, OperationHandler } from "../../topologies/design.ts";
 import { tolerates } from "../../topologies/fault-model.ts";
 
@@ -41,4 +45,10 @@ test("a design whose fault model has no crash needs no disk", async () => {
   };
   const pauses = { plan: { faults: [{ fault: "pause" as const }] } };
   await expect(assertHolds(pauses, { design, seeds: 2 })).resolves.toBeUndefined();
+});
+
+test("a disk that all nodes mount like a local one stores data too", { tags: ["slow"] }, async () => {
+  const plan = drawPlan(scenarios.get("hazard-compaction"), "shared-disk:as-written+posix-disk", 1);
+  const { tested } = await runPlan(plan, { drain: new NodeDrain(), unmeasured: true });
+  expect(tested.promises.find(({ property }) => property === "durable").status).toBe("judged");
 });
