@@ -165,14 +165,17 @@ function completeFault(draft: FaultDraft, random: RandomStream): PlannedFault {
   const subject = typeof on === "string" ? { role: on } : on;
   // Draw both times in any case, so that giving one of them does not change the other.
   const [at, lasts] = [random.below(LATEST), random.between(MILLISECOND, LONGEST)];
-  return { at, lasts, duringWrite: false, ...rest, on: { choice: 0, ...subject }, fault: withSettings(fault) };
+  return { at, lasts, duringWrite: false, ...rest, on: { choice: 0, ...subject }, fault: withSettings(fault, random) };
 }
 
-/** Completes a kind of fault with its simplest settings. */
-export function withSettings(given: FaultDraft["fault"]): Fault {
+/** Completes a kind of fault with its simplest settings. `random` draws those that are left to the seed. */
+export function withSettings(given: FaultDraft["fault"], random?: RandomStream): Fault {
   const fault = typeof given === "string" ? { kind: given } : given;
   const known: Readonly<Record<string, FaultDefinition>> = FAULTS;
   const settings = Object.entries(known[fault.kind]?.settings ?? {});
-  const defaults = settings.map(([name, { simplest, drawn }]) => [name, simplest ?? drawn[0]]);
+  const defaults = settings.map(([name, { simplest, drawn, isLeftToSeed }]) => [
+    name,
+    isLeftToSeed && random ? random.pick(drawn) : (simplest ?? drawn[0]),
+  ]);
   return { ...Object.fromEntries(defaults), ...fault } as Fault;
 }

@@ -1,5 +1,6 @@
 import type { RandomStream } from "../host/random.ts";
 import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
+import { drawFaultOf } from "../runs/faults/draw-faults.ts";
 import type { ClientPlan } from "../runs/plan.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import type { ReadTarget } from "../topologies/topology.ts";
@@ -58,7 +59,10 @@ export const stoppedClock: Scenario = {
           isPrimary ? { role: "primary", choice: 0 } : { role: "replica", choice: place, fresh: SECOND },
         ),
       ]),
-      faults: [...(faults.chance(1, 2) ? [late] : []), strike(STOPS, WAKES - STOPS, on, { kind: "suspend" })],
+      faults: [
+        ...(faults.chance(1, 2) ? [late] : []),
+        strike(STOPS, WAKES - STOPS, on, drawFaultOf(random("clock"), "suspend")),
+      ],
       unbounded: true,
       onCall: { reaction: 500 * MILLISECOND },
       healing: { after: WAKES + 5 * SECOND, core: faults.below(60) },

@@ -6,6 +6,9 @@ const RUN_BEGINS: WallTime = 1_767_225_600_000_000;
 
 const MILLION = 1_000_000;
 
+/** Whether the wall clock of a suspended machine makes up for the time that it has missed. */
+export type SuspendedWallClock = "jumps" | "stops";
+
 export interface ClockOptions {
   /** The clock drift in parts per million. A positive value means that the clock is fast. Default: 0. */
   readonly driftPpm?: number;
@@ -26,6 +29,7 @@ export class MachineClock {
   private bootReading: MonotonicTime = 0;
   /** The true time at which the clocks were stopped; undefined while they run. */
   private stoppedAt: Duration | undefined;
+  private wallClock: SuspendedWallClock = "jumps";
 
   constructor(kernel: Kernel, options: ClockOptions) {
     this.kernel = kernel;
@@ -67,18 +71,19 @@ export class MachineClock {
   }
 
   /** Stops both clocks, because the machine is suspended. */
-  stop(): void {
+  stop(wallClock: SuspendedWallClock): void {
+    this.wallClock = wallClock;
     this.anchorReading = this.reading();
     this.stoppedAt ??= this.kernel.now;
   }
 
   /**
-   * Lets stopped clocks run again. As on Linux, the monotonic clock goes on where it stopped, and the wall clock is set
-   * forward by the time that it has missed.
+   * Lets stopped clocks run again. The monotonic clock goes on where it stopped. Linux sets the wall clock forward if it
+   * has suspended itself, but a hypervisor can stop a guest without its knowledge.
    */
   start(): void {
     if (this.stoppedAt === undefined) return;
-    this.stepWall(Math.floor((this.kernel.now - this.stoppedAt) / 1000));
+    if (this.wallClock === "jumps") this.stepWall(Math.floor((this.kernel.now - this.stoppedAt) / 1000));
     this.anchorTrue = this.kernel.now;
     this.stoppedAt = undefined;
   }

@@ -30,6 +30,8 @@ export interface Setting<Value = unknown> {
   readonly schema: v.GenericSchema<Value>;
   readonly drawn: readonly Value[];
   readonly simplest?: Value;
+  /** Whether it is drawn even where a scenario names only the kind of fault, because a design must cope with each value. */
+  readonly isLeftToSeed?: boolean;
 }
 
 export type Settings = Readonly<Record<string, Setting>>;

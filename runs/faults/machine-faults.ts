@@ -1,3 +1,4 @@
+import type { SuspendedWallClock } from "../../sim/machine-clock.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { Conditions } from "./conditions.ts";
@@ -44,11 +45,11 @@ export function pause(machine: Machine): Effect {
  * Suspends a whole machine, as a hypervisor does: its process pauses, its clocks stop, and packets wait for it. Does
  * nothing if the process is already paused or down.
  */
-export function suspend(machine: Machine, network: SimulatedNetwork): Effect {
+export function suspend(machine: Machine, network: SimulatedNetwork, wallClock?: SuspendedWallClock): Effect {
   if (!machine.running || machine.paused) return NOTHING;
   const { incarnation, name } = machine;
   const clog = network.clog({ host: name });
-  machine.suspend();
+  machine.suspend(wallClock);
   return {
     hosts: [name],
     fired: () => true,

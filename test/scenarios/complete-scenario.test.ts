@@ -34,6 +34,16 @@ test("a fault needs only its kind, and clients are busy until it is over", () =>
   }
 });
 
+test("the seed decides whether the wall clock jumps after a suspend, unless the scenario does", () => {
+  const drawn = (settings: object) => {
+    const scenario = completeScenario({ plan: { faults: [{ fault: { kind: "suspend", ...settings } }] } });
+    return Array.from({ length: 20 }, (_, seed) => drawPlan(scenario, "single", seed).faults[0].fault);
+  };
+  const [jumps, stops] = ["jumps", "stops"].map((wallClock) => ({ kind: "suspend", wallClock }));
+  expect(drawn({})).toEqual(expect.arrayContaining([jumps, stops]));
+  expect(drawn({ wallClock: "stops" })).not.toContainEqual(jumps);
+});
+
 test("a complete scenario stays as it is", () => {
   for (const seed of SEEDS) {
     const again = completeScenario(compactionRace);

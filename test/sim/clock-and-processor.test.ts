@@ -96,6 +96,20 @@ describe("a suspended machine", () => {
     expect(events).toBeLessThan(20);
   });
 
+  test("cannot tell from its wall clock either, if the hypervisor has stopped that too", async () => {
+    const sim = simulation();
+    let passed = 0;
+    const machine = sim.host("a", async ({ clock }) => {
+      const wall = clock.wall();
+      await clock.sleep(SECOND);
+      passed = (clock.wall() - wall) * 1000;
+    });
+    sim.at(MILLISECOND, () => machine.suspend("stops"));
+    sim.at(10 * SECOND, () => machine.resume());
+    await run(sim);
+    expect(Math.round(passed / SECOND)).toBe(1);
+  });
+
   test("has a running clock again if its process is killed", async () => {
     const sim = simulation();
     const machine = sim.host("a", ({ clock }) => clock.sleep(SECOND));
