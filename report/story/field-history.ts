@@ -16,7 +16,14 @@ export interface FieldChange {
 /** Invariants read more than `fields`, but nothing deeper than this. */
 const MAX_DEPTH = 6;
 
-type Branch = Map<string, Branch | TraceValue>;
+/** What is known of a field. Once it has had members, only their changes count. */
+interface Field {
+  readonly path: string;
+  /** The value as it was last found, which may be an object. */
+  found: unknown;
+  value: TraceValue;
+  members: Map<string, Field> | undefined;
+}
 
 /**
  * Records every change of the plain data in the nodes' states, including what a design adds for its own invariants. Instances
@@ -24,7 +31,7 @@ type Branch = Map<string, Branch | TraceValue>;
  */
 export class FieldHistory {
   readonly changes: FieldChange[] = [];
-  private readonly known: Branch = new Map();
+  private readonly known = new Map<string, Field>();
   private running = new Set<string>();
   private event = 0;
   private readonly only: "roles" | undefined;
@@ -42,31 +49,40 @@ export class FieldHistory {
   sample(event: number, ran: string | undefined, states: ReadonlyMap<string, NodeState>): void {
     this.event = event;
     for (const host of new Set([...this.running, ...states.keys()])) {
-      const hasChanged = host === ran || states.has(host) !== this.running.has(host);
-      if (hasChanged && this.only === "roles") this.update(this.known, host, states.get(host)?.role, host, "role", 0);
-      else if (hasChanged) this.update(this.known, host, states.get(host), host, "", 0);
+      const state = states.get(host);
+      if (host !== ran && (state !== undefined) === this.running.has(host)) continue;
+      const field = this.known.get(host) ?? newField(this.only === "roles" ? "role" : "");
+      this.known.set(host, field);
+      this.update(field, this.only === "roles" ? state?.role : state, host, 0);
     }
     this.running = new Set(states.keys());
   }
 
-  private update(parent: Branch, name: string, value: unknown, host: string, path: string, depth: number): void {
-    const old = parent.get(name);
-    const members = depth < MAX_DEPTH ? membersOf(value) : undefined;
-    if (members === undefined && !(old instanceof Map)) {
-      const after = leafOf(value);
-      if (!Object.is(old, after)) this.changes.push({ event: this.event, host, path, before: old, after });
-      parent.set(name, after);
+  private update(field: Field, found: unknown, host: string, depth: number): void {
+    // This runs for every field after every step, and nearly all of them are unchanged.
+    if (typeof found !== "object" && Object.is(found, field.found)) return;
+    field.found = found;
+    const { path, value: before } = field;
+    const members = depth < MAX_DEPTH ? membersOf(found) : undefined;
+    if (members === undefined && field.members === undefined) {
+      const after = (field.value = leafOf(found));
+      if (!Object.is(before, after)) this.changes.push({ event: this.event, host, path, before, after });
       return;
     }
-    const branch = old instanceof Map ? old : new Map<string, Branch | TraceValue>();
-    parent.set(name, branch);
-    for (const member of new Set([...branch.keys(), ...(members?.keys() ?? [])])) {
-      this.update(branch, member, members?.get(member), host, path === "" ? member : `${path}.${member}`, depth + 1);
+    const known = (field.members ??= new Map<string, Field>());
+    const isMap = members instanceof Map;
+    for (const name of isMap ? members.keys() : Object.keys(members ?? {})) {
+      if (!known.has(name)) known.set(name, newField(path === "" ? name : `${path}.${name}`));
     }
+    for (const [name, each] of known) this.update(each, isMap ? members.get(name) : members?.[name], host, depth + 1);
   }
 }
 
-function membersOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
+function newField(path: string): Field {
+  return { path, found: undefined, value: undefined, members: undefined };
+}
+
+function membersOf(value: unknown): Map<string, unknown> | Record<string, unknown> | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   if (value instanceof Map) return new Map([...value].map(([name, member]) => [String(name), member]));
   if (Array.isArray(value)) {
@@ -74,7 +90,7 @@ function membersOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
     if (items.every((item) => typeof item !== "object")) return undefined;
     return new Map(items.map((item, at) => [typeof item?.id === "string" ? item.id : String(at), item]));
   }
-  return Object.getPrototypeOf(value) === Object.prototype ? new Map(Object.entries(value)) : undefined;
+  return Object.getPrototypeOf(value) === Object.prototype ? (value as Record<string, unknown>) : undefined;
 }
 
 function leafOf(value: unknown): TraceValue {
