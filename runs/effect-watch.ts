@@ -3,14 +3,14 @@ import type { ClusterConfig, NodeState, OperatorAction, StepInvariant, StepWatch
 import type { Cluster } from "./cluster.ts";
 
 /** An action under way whose effect no node has shown yet. */
-interface Awaited {
+interface AwaitedEffect {
   readonly shows: (nodes: ReadonlyMap<string, NodeState>) => boolean;
 }
 
 /** Checks that an operator's action has had its effect when it reports success. */
 export class EffectWatch implements StepInvariant {
   readonly name = "success-is-real";
-  private readonly awaited = new Set<Awaited>();
+  private readonly awaited = new Set<AwaitedEffect>();
   private broken: TraceEvent | undefined;
 
   watch(): StepWatch {
@@ -28,7 +28,7 @@ export class EffectWatch implements StepInvariant {
     const run: OperatorAction["run"] = (operator, own, subject) => action.run(operator, own, subject);
     if (effect === undefined) return run;
     return async (operator, own, subject) => {
-      const awaited: Awaited = { shows: effect(subject, config) };
+      const awaited: AwaitedEffect = { shows: effect(subject, config) };
       this.awaited.add(awaited);
       const before = incarnationsOf(cluster);
       try {

@@ -11,7 +11,7 @@ import { canonicalText } from "./value-table.ts";
 const LONGEST_VALUE = 60;
 
 /** The longest partial linearization of a partition. */
-interface Partial {
+interface PartialLinearization {
   readonly order: readonly number[];
   readonly state: HistoryValue;
 }
@@ -20,7 +20,12 @@ interface Partial {
  * Explains why an operation cannot be linearized. If the value it returned shows the reason, the message says what
  * happened to that value; otherwise it says how far the search got.
  */
-export function explain(model: Model, partition: Partition, culprit: Operation, partial: Partial): Violation {
+export function explain(
+  model: Model,
+  partition: Partition,
+  culprit: Operation,
+  partial: PartialLinearization,
+): Violation {
   const flow = model.valuesOf?.(partition.operations);
   const cause = flow === undefined ? undefined : causeOf(flow, partition.operations, culprit);
   const message = cause ?? {

@@ -52,9 +52,7 @@ describe.each([
   // Only an export gets a heading. test/package/light-package.js imports each from the installed package.
   test("names nothing that cannot be imported", { tags: ["slow"] }, () => {
     const [page, ours] = [read(path), declaredNames()];
-    // A file may have a type of its own with the name of one of these of TypeScript.
-    const builtIn = ["Awaited", "ErrorOptions", "Partial"];
-    const named = namesIn(page).filter((name) => ours.has(name) && !builtIn.includes(name));
+    const named = namesIn(page).filter((name) => ours.has(name));
     expect(named.length).toBeGreaterThan(10);
     expect(named.filter((name) => !page.includes(`\n### ${name}\n`) && !passedOn.includes(name))).toEqual([]);
   });

@@ -16,7 +16,7 @@ import { RecoveryCheck } from "./recovery.ts";
 import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 import type { CrashWorkload } from "./workload.ts";
 
-export interface ErrorOptions {
+export interface ErrorExplorationOptions {
   readonly drain: Drain;
   readonly parts?: EngineParts;
   readonly model?: ExploredModel;
@@ -68,7 +68,7 @@ const MOMENTS_AFTER = 3;
  */
 export class ErrorExplorer {
   private readonly workload: CrashWorkload;
-  private readonly options: ErrorOptions;
+  private readonly options: ErrorExplorationOptions;
   private readonly parts: EngineParts;
   private readonly model: ExploredModel;
   private readonly slabs = new SlabPool();
@@ -76,7 +76,7 @@ export class ErrorExplorer {
   private readonly check: RecoveryCheck;
   private readonly report: ErrorReport = { errors: 0, recoveries: 0, byFault: new Map(), failures: [] };
 
-  constructor(workload: CrashWorkload, options: ErrorOptions) {
+  constructor(workload: CrashWorkload, options: ErrorExplorationOptions) {
     const { options: engine } = workload;
     // An error would kill a process that has its tables mapped.
     this.workload =
