@@ -49,6 +49,6 @@ function ownHeadline(row: HazardRow, language: Language): string {
   return say(language, worst.isBroken ? "overview-own-harm-broken" : "overview-own-harm", { design, harm });
 }
 
-function hasPassed({ cells, elsewhere }: HazardRow): boolean {
-  return elsewhere === undefined && cells.every(({ result }) => result === "safe");
+function hasPassed({ cells, elsewhere, isJudged }: HazardRow): boolean {
+  return isJudged && elsewhere === undefined && cells.every(({ result }) => result === "safe");
 }

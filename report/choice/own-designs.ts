@@ -6,6 +6,7 @@ import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { ownDesignsOf } from "../designs/family.ts";
+import { hasUnjudgedRuns } from "../hazard-table.ts";
 import type { SuiteReport } from "../suite-report.ts";
 
 type Report = Pick<SuiteReport, "entries">;
@@ -20,10 +21,7 @@ export function ownDesignsIn(report: Report | undefined, measurements: Measureme
     const entries = report?.entries.filter(({ topology }) => topology === id) ?? [];
     if (entries.some(({ counts }) => counts.verdicts.violated > 0)) return { id, is: "broken" };
     const isTested = entries.some(({ data }) => data?.state === "safe" || data?.state === "allowed");
-    const isSound = entries.every(
-      ({ counts, nondeterministic }) => counts.verdicts.failed + nondeterministic.length === 0,
-    );
-    if (!isTested || !isSound) return { id, is: "untested" };
+    if (!isTested || entries.some(hasUnjudgedRuns)) return { id, is: "untested" };
     const outline = measurements.designs?.find((each) => each.id === id);
     const topology = outline && outlinedDesign(outline);
     return topology === undefined || chooseDesign([topology], measurements).unmeasured.length > 0

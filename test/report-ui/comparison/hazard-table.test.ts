@@ -83,6 +83,23 @@ test.each([
   expect(screen.all("tbody")[0]?.all("tr")[0]?.attributes.get("data-topology")).toBe("./mine.ts");
 });
 
+test("a user's design has not passed if a run of another scenario failed, or could not be repeated", () => {
+  const report = reportOf(
+    [...COLUMNS, "failover"].map((scenario) => [
+      { ...single, topology: "./mine.ts", scenario, planned: 1 },
+      [{ ...holding(1), data: SAFE }],
+    ]),
+  );
+  const { counts } = report.entries[0]!;
+  const failed = { counts: { ...counts, verdicts: { ...counts.verdicts, holds: 0, failed: 1 } } };
+  const headlines = [{}, failed, { nondeterministic: [{ seed: 1 }] }].map((change) => {
+    const entries = report.entries.map((entry) => (entry.scenario === "failover" ? { ...entry, ...change } : entry));
+    return firstScreen({ ...report, entries } as typeof report).all("h1")[0]?.text;
+  });
+  const untested = "Your design ./mine.ts has not been fully tested.";
+  expect(headlines).toEqual(["Your design ./mine.ts passed all 5 tests.", untested, untested]);
+});
+
 test("every row has words instead of an id, and on the first screen it has figures", () => {
   expect(tableOf().text + firstScreen().text).not.toMatch(/overview-|as-written|raft:/);
   expect(firstScreen().text).not.toContain(english["overview-unmeasured"]);
