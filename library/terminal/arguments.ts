@@ -31,7 +31,7 @@ export function parseArguments(syntax: Syntax, words: readonly string[]): Argume
     const names = [...shown, ...Object.keys(GENERAL_OPTIONS)].map((name) => `--${name}`);
     const { code, message } = error as NodeJS.ErrnoException;
     const [option = ""] = /--?[\w-]+/.exec(message) ?? [];
-    const meant = code === "ERR_PARSE_ARGS_UNKNOWN_OPTION" ? didYouMean(option, names) : [];
+    const meant = code === "ERR_PARSE_ARGS_UNKNOWN_OPTION" ? suggestOption(option, names, syntax) : [];
     const valid = text("error-valid-options", { names: names.join(", ") });
     throw new UsageError(mistakeOf(command, option, error), ...meant, valid);
   }
@@ -52,6 +52,15 @@ export function parseArguments(syntax: Syntax, words: readonly string[]): Argume
     else values[name] = value ?? true;
   }
   return { values, lists, words: parsed.positionals };
+}
+
+/** A misspelt name that help no longer shows, such as `--topolgy`, leads to the name that it shows. */
+function suggestOption(typed: string, shown: readonly string[], syntax: Syntax): Sentence[] {
+  const declared = allOptions(syntax);
+  const targetOf = (name: string): string => declared.get(name)?.aliasOf?.[0] ?? name;
+  const [similar = ""] = similarNames(typed.slice(2), [...declared.keys()]);
+  const taught = declared.get(similar)?.hidden && shown.find((name) => targetOf(name.slice(2)) === targetOf(similar));
+  return taught ? [text("error-did-you-mean", { names: `'${taught}'` })] : didYouMean(typed, shown);
 }
 
 /** Returns the names of the options that were given. */

@@ -145,7 +145,7 @@ const STILL_RUNNING = /still running; put 'await'/;
 const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, said: RegExp])[]>> = {
   run: [
     [AS_INTENDED, command(`${run} ${ONE}`), LOSS],
-    ["a misspelt option", command(`run ${killing} --desgn ${broken}`), /did you mean '--design'/],
+    ["a misspelt option", command(`run ${killing} --topolgy ${broken}`), /did you mean '--design'/],
     [
       "a misspelt field of the design",
       command(`run ${killing} --design ${file("typo.mjs", designWith("faultmodel: {}"))}`),
