@@ -54,7 +54,7 @@ try {
   const unknown = wanted.find((part) => !parts.has(part));
   if (unknown !== undefined) throw new Error(`unknown part '${unknown}'; known: ${[...parts.keys()].join(", ")}`);
 
-  // Most parts use one processor at a time.
+  // Most parts use one processor at a time. One more part keeps them busy while npm waits for the registry.
   const worker = async () => {
     for (let part = wanted.shift(); part !== undefined; part = wanted.shift()) {
       const start = performance.now();
@@ -62,7 +62,7 @@ try {
       process.stdout.write(`✔ ${part}: ${((performance.now() - start) / 1000).toFixed(0)} s\n`);
     }
   };
-  const ended = await Promise.allSettled(Array.from({ length: availableParallelism() }, worker));
+  const ended = await Promise.allSettled(Array.from({ length: availableParallelism() + 1 }, worker));
   for (const { reason } of ended.filter((each) => each.status === "rejected")) {
     process.stderr.write(`${reason.message}\n`);
     process.exitCode = 1;
