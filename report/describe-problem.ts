@@ -26,23 +26,26 @@ export function subjectOf(
 /** Explains in one line why an expectation was missed or is undecided. */
 export function problemText(problem: ExpectationProblem, language: Language = "en"): string {
   const { kind, ...rest } = problem;
-  const words = { language };
   switch (problem.kind) {
     case "failed-runs":
     case "unknown-verdicts":
       return say(language, `problem-${problem.kind}` satisfies MessageId, {
-        runs: counted("run", problem.runs, words),
+        runs: counted("run", problem.runs, language),
       });
     case "unforeseen-finding": {
       const { finding, claim, seeds, smallestSeed: smallest } = problem;
       const title = findingTitle(finding, claim, language);
-      return say(language, "problem-unforeseen-finding", { title, seeds: counted("seed", seeds, words), smallest });
+      return say(language, "problem-unforeseen-finding", {
+        title,
+        seeds: counted("seed", seeds, language),
+        smallest,
+      });
     }
     case "not-found":
       return say(language, "problem-not-found", { what: subjectOf(problem, language), seeds: problem.withinSeeds });
     case "too-many-excused": {
       const { excused, seeds } = problem;
-      return say(language, "problem-too-many-excused", { excused, runs: counted("run", seeds, words) });
+      return say(language, "problem-too-many-excused", { excused, runs: counted("run", seeds, language) });
     }
     case "nothing-succeeded":
     case "nothing-judged":
@@ -58,6 +61,6 @@ export function problemText(problem: ExpectationProblem, language: Language = "e
 }
 
 /** "1 seed", "2 seeds". */
-export function counted(noun: Noun, count: number, { language }: { readonly language: Language }): string {
+export function counted(noun: Noun, count: number, language: Language): string {
   return say(language, (count === 1 ? `count-${noun}-one` : `count-${noun}`) satisfies MessageId, { count });
 }

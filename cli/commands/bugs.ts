@@ -59,7 +59,7 @@ async function hunt(
   timed: boolean,
   { out, interrupted }: CommandContext,
 ): Promise<number> {
-  printHeading(out, "bugs", counted("bug", chosen.length, out), counted("worker", workers, out));
+  printHeading(out, "bugs", counted("bug", chosen.length, out.language), counted("worker", workers, out.language));
   const pool = new CrashPool({ workers, program: crashWorkerProgram, interrupted });
   const results = new Map<string, CrashJobResult>();
   const waiting = chosen.map((bug) => bug.id);
@@ -71,9 +71,10 @@ async function hunt(
       if (result === undefined || bug === undefined) return;
       waiting.shift();
       const time = timed ? [out.say("bug-time", { seconds: rounded(result.seconds) })] : [];
-      const tries = [counted("topology" in bug ? "seed-tried" : "state-tried", result.states, out), ...time].join(
-        " · ",
-      );
+      const tries = [
+        counted("topology" in bug ? "seed-tried" : "state-tried", result.states, out.language),
+        ...time,
+      ].join(" · ");
       printTitle(out, bug);
       if ("topology" in bug) printInDesign(out, bug, result, tries);
       else printInEngine(out, bug, result, tries);

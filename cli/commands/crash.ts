@@ -149,7 +149,7 @@ async function explore(settings: Settings, { out, err, interrupted }: CommandCon
   const { workloads, models, seed, workers, states: goal, bound, bug, file } = settings;
   const about = JSON.stringify({ workloads, models, seed, bound, bug });
   const saved = file === undefined ? undefined : loadExploration(file, about);
-  const library = counted("workload", workloads.length, out);
+  const library = counted("workload", workloads.length, out.language);
   const explored = settings.drawn ? out.say("crash-and-random", { workloads: library }) : workloads.join(", ");
   printHeading(
     out,
@@ -157,7 +157,7 @@ async function explore(settings: Settings, { out, err, interrupted }: CommandCon
     explored,
     models.join(", "),
     out.say("replay-seed", { seed }),
-    counted("worker", workers, out),
+    counted("worker", workers, out.language),
   );
   if (goal !== undefined && goal >= LONG_STATES) printWrapped(err, err.say("console-takes-minutes"));
   const tally = new CrashTally(out, err, goal);

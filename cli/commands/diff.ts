@@ -87,7 +87,7 @@ function printFinding(out: Terminal, changed: ChangedFinding): void {
       ? problemText({ kind: "failed-runs", runs: shown }, out.language)
       : findingTitle(finding, claim ?? undefined, out.language);
   const details = [
-    out.say("diff-shown", { shown, runs: counted("run", runs, out) }),
+    out.say("diff-shown", { shown, runs: counted("run", runs, out.language) }),
     ...(smallestSeed === null ? [] : [out.say("run-smallest-seed", { seed: smallestSeed })]),
     ...(needed === null ? [] : [out.say("diff-needed", { needed })]),
     ...(expected ? [out.say("diff-expected")] : []),

@@ -23,12 +23,12 @@ export const merge = defineCommand({
     const { out } = context;
     const reporters = new ReporterSet(lists.reporter, out);
     const report = join(paths.map(readBlob));
-    const shards = counted("shard", paths.length, out);
+    const shards = counted("shard", paths.length, out.language);
     const build = out.say("console-build", { build: report.build });
     const modes = report.entries.filter((entry) => entry.case === null);
     const [only] = modes;
     if (report.suite === null && only !== undefined) {
-      const designs = modes.length === 1 ? only.topology : counted("mode", modes.length, out);
+      const designs = modes.length === 1 ? only.topology : counted("mode", modes.length, out.language);
       reporters.begin({ name: only.scenario, details: [designs, shards, build] });
     } else {
       reporters.begin({

@@ -102,10 +102,10 @@ async function search(
     budget,
     stopped: () => interrupted.aborted,
     onTry: (tries, size) =>
-      progress.show(() => err.say("shrink-progress", { tries: counted("try", tries, err), size })),
+      progress.show(() => err.say("shrink-progress", { tries: counted("try", tries, err.language), size })),
   });
   progress.clear();
-  const tries = counted("try", small.tries, out);
+  const tries = counted("try", small.tries, out.language);
   if (small.minimal) out.write(out.dim(`  ${out.say("shrink-minimal", { tries })}\n`));
   else out.write(`  ${out.yellow(out.say("shrink-cut-short", { tries }))}\n`);
   return small.plan;

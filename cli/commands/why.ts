@@ -97,7 +97,7 @@ function print(
   const cell = mode.cells.find(({ column }) => column.id === metric);
   const { lines, seed } = cell === undefined ? aboutConsistency(out, mode) : aboutCell(out, cell);
   const { firstSeed: first, counts } = entry;
-  const runs = counted("run", counts.seeds, out);
+  const runs = counted("run", counts.seeds, out.language);
   lines.push(["why-rests-on", out.say("why-seeds", { runs, first, last: first + counts.seeds - 1 })]);
   lines.push(["why-definition", out.say(`define-${metric}`)]);
   if (cell !== undefined) lines.push(["why-worked-out", out.render(describeFormula(cell.column.formula))]);
@@ -127,7 +127,7 @@ interface About {
 function aboutConsistency(out: Terminal, { consistency, entry }: ComparedMode): About {
   const { promised, held } = consistency;
   const { verdicts, findings, seeds: all } = entry.counts;
-  const runs = counted("run", all, out);
+  const runs = counted("run", all, out.language);
   const open = entry.problems.map((problem) => problemText(problem, out.language));
   const kept: Line = held
     ? ["why-kept", out.say("why-kept-always", { share: zeroFailureUpperBound(all) })]
@@ -136,7 +136,7 @@ function aboutConsistency(out: Terminal, { consistency, entry }: ComparedMode): 
       : ["why-kept", out.say("why-not-kept", { violated: verdicts.violated, runs }), out.red];
   const found = findings.map(({ kind, claim, seeds, smallestSeed: smallest }): Line => {
     const title = findingTitle(kind, claim, out.language);
-    return ["why-found", out.say("why-finding", { title, seeds: counted("seed", seeds, out), smallest })];
+    return ["why-found", out.say("why-finding", { title, seeds: counted("seed", seeds, out.language), smallest })];
   });
   const data = dataTexts(entry, out.language).map((text): Line => ["data-row", text]);
   return { lines: [...data, ["why-promised", out.render(promised)], kept, ...found], seed: undefined };

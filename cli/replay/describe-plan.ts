@@ -27,7 +27,7 @@ const OPERATIONS = {
 export function describePlan({ clients, faults, load }: Plan, machines: readonly string[], out: Terminal): string {
   const operations = countEach(clients.flatMap(({ steps }) => steps.map(({ operation }) => OPERATIONS[operation.op])));
   const work = [
-    counted("client", load === undefined ? clients.length : LOAD_CLIENTS.length, out),
+    counted("client", load === undefined ? clients.length : LOAD_CLIENTS.length, out.language),
     ...(load === undefined ? [] : [describeLoad(load, out)]),
     ...[...operations]
       .sort(([a], [b]) => (a < b ? 1 : -1))

@@ -182,7 +182,7 @@ function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal
     ...report.entries.map((entry) => {
       const found = entry.counts.findings.map(({ kind, claim, seeds, smallestSeed: smallest }) => {
         const title = findingTitle(kind, claim, language);
-        return out.say("why-finding", { title, seeds: counted("seed", seeds, out), smallest });
+        return out.say("why-finding", { title, seeds: counted("seed", seeds, out.language), smallest });
       });
       const cells = [
         entryName(entry),

@@ -80,7 +80,7 @@ function modeOutcome(entry: SuiteReportEntry): JunitResult | undefined {
   if (agreement === "met" && drifting.length === 0) return undefined;
   const found = counts.findings.map(
     ({ kind, claim, seeds, smallestSeed }) =>
-      `${findingTitle(kind, claim)}: ${counted("seed", seeds, { language: "en" })}, smallest ${smallestSeed}`,
+      `${findingTitle(kind, claim)}: ${counted("seed", seeds, "en")}, smallest ${smallestSeed}`,
   );
   const reasons = [...drifting, ...problems.map((problem) => problemText(problem))];
   const text = [`expected: ${expectationText(expectation)}`, ...reasons, ...found].join("\n");

@@ -121,7 +121,10 @@ export class ListReporter implements Reporter {
     const safe = entries.filter((entry) => entry.case === null && markedState(entry) === "safe");
     if (safe.length === 0) return;
     const runs = Math.min(...safe.map(({ data }) => data?.runs ?? 0));
-    const doubt = out.say("compare-kept", { runs: counted("run", runs, out), share: zeroFailureUpperBound(runs) });
+    const doubt = out.say("compare-kept", {
+      runs: counted("run", runs, out.language),
+      share: zeroFailureUpperBound(runs),
+    });
     out.write(`\n${wrap(doubt, out.width, "  ").map(out.dim).join("\n")}\n`);
   }
 

@@ -2,9 +2,7 @@ import { problemText as crashProblemText } from "../crash/crash-failure.ts";
 import { expectedText, openText, verdictWord } from "../../report/describe-claim.ts";
 import { dataRows, stateOf } from "../../report/describe-data.ts";
 import { counted, subjectOf } from "../../report/describe-problem.ts";
-import type { Message } from "../../host/text/message.ts";
-import type { MessageId } from "../../report/messages/english.ts";
-import { render, wordFor, type Language } from "../../report/messages/render.ts";
+import { render, say, wordFor, type Language } from "../../report/messages/render.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { untestedFaults } from "../../runs/agreement.ts";
 import type { DataState } from "../../runs/judge/data-outcome.ts";
@@ -16,17 +14,10 @@ import { build } from "../../library/files/build.ts";
 import { replayCommand } from "../files/choose.ts";
 import type { Terminal } from "../../library/terminal/terminal.ts";
 
-type Params = Message["params"];
-
-function say(id: MessageId, params: Params, language: Language): string {
-  return render({ id, params }, language);
-}
-
 /** Returns "holds" or, for example, "violates SD-2". */
 export function expectationText(expectation: Expectation, language: Language = "en"): string {
-  if (expectation.kind === "holds")
-    return say(expectation.except ? "expect-holds-except" : "expect-holds", {}, language);
-  return say("expect-violates", { what: subjectOf(expectation, language) }, language);
+  if (expectation.kind === "holds") return say(language, expectation.except ? "expect-holds-except" : "expect-holds");
+  return say(language, "expect-violates", { what: subjectOf(expectation, language) });
 }
 
 /** Says whether an entry went as expected, and what was expected. */
@@ -34,13 +25,13 @@ export function agreementText({ agreement, expectation, counts }: SuiteReportEnt
   const params = { expectation: expectationText(expectation, language) };
   if (agreement === "met") {
     const hasHeld = expectation.kind === "holds" && counts.verdicts.violated === 0;
-    return say(hasHeld ? "run-held-as-expected" : "run-violated-as-expected", params, language);
+    return say(language, hasHeld ? "run-held-as-expected" : "run-violated-as-expected", params);
   }
   const expected =
     expectation.kind === "holds"
-      ? say("run-expected", params, language)
-      : say("run-expected-within", { ...params, seeds: expectation.withinSeeds }, language);
-  return `${say(agreement === "missed" ? "run-unexpected" : "run-undecided", {}, language)} · ${expected}`;
+      ? say(language, "run-expected", params)
+      : say(language, "run-expected-within", { ...params, seeds: expectation.withinSeeds });
+  return `${say(language, agreement === "missed" ? "run-unexpected" : "run-undecided")} · ${expected}`;
 }
 
 /**
@@ -54,10 +45,10 @@ export function markedState({ data, agreement, nondeterministic }: SuiteReportEn
 /** Says what happened to the data of an entry, with a line for each harm and for the other runs. */
 export function dataTexts({ data, counts }: SuiteReportEntry, language: Language): string[] {
   return dataRows(data, counts.seeds, language).map(({ text, runs, seed }) => {
-    const params = { text, runs: counted("run", runs, { language }) };
+    const params = { text, runs: counted("run", runs, language) };
     return seed === undefined
-      ? say("data-in-runs", params, language)
-      : say("data-in-runs-from", { ...params, seed }, language);
+      ? say(language, "data-in-runs", params)
+      : say(language, "data-in-runs-from", { ...params, seed });
   });
 }
 
@@ -73,9 +64,9 @@ export function markProblems({ marks }: SuiteReport, language: Language = "en"):
   return marks.problems.map((name) => {
     const runs = marks.reached.find((mark) => mark.name === name)?.runs;
     const what = wordFor("mark", name, language);
-    if (runs === undefined) return say("problem-mark-never-reached", { name, what }, language);
+    if (runs === undefined) return say(language, "problem-mark-never-reached", { name, what });
     const reason = wordFor("exemption", marks.exempt[name] ?? "", language);
-    return say("problem-mark-exempt-reached", { name, reason, runs: counted("run", runs, { language }) }, language);
+    return say(language, "problem-mark-exempt-reached", { name, reason, runs: counted("run", runs, language) });
   });
 }
 
@@ -88,7 +79,7 @@ export function partFailures(part: SuiteReport["engine" | "raftCore"], out: Term
 export function untestedTexts({ agreement, counts }: SuiteReportEntry, language: Language = "en"): string[] {
   if (agreement !== "met") return [];
   return untestedFaults(counts).map(({ class: name, planned }) =>
-    say("problem-untested", { class: name, planned }, language),
+    say(language, "problem-untested", { class: name, planned }),
   );
 }
 
@@ -102,9 +93,9 @@ export function claimText(claim: JudgedClaim, language: Language = "en"): string
 
 /** "3 cases, 12 entries". */
 export function casesAndModes(cases: number, modes: number, out: Terminal): string {
-  const all = counted("entry", modes, out);
+  const all = counted("entry", modes, out.language);
   if (cases === 0) return all;
-  return out.list([counted("case", cases, out), all]);
+  return out.list([counted("case", cases, out.language), all]);
 }
 
 /** Returns the name of an entry: "compaction-race · single", or the file of a case. */
@@ -156,21 +147,20 @@ export function outOfTimeTexts(
   const done = total(entries, ({ counts }) => counts.seeds);
   // Without --seeds, only cases are planned: the time limit is the end that was asked for.
   const all = Math.floor(total(entries, ({ planned }) => planned ?? Infinity) / (shard?.of ?? 1));
-  return ended === "time" && all < Infinity && done < all ? [say("run-out-of-time", { done, all }, language)] : [];
+  return ended === "time" && all < Infinity && done < all ? [say(language, "run-out-of-time", { done, all })] : [];
 }
 
 /** Returns the verdict of the whole report in words. */
 export function verdictText({ verdict, ended, entries }: SuiteReport, language: Language = "en"): string {
-  if (entries.some(({ nondeterministic }) => nondeterministic.length > 0))
-    return say("run-nondeterministic", {}, language);
+  if (entries.some(({ nondeterministic }) => nondeterministic.length > 0)) return say(language, "run-nondeterministic");
   switch (verdict) {
     case "as-expected":
-      return say("run-as-expected", {}, language);
+      return say(language, "run-as-expected");
     case "unexpected":
-      return say("run-unexpected", {}, language);
+      return say(language, "run-unexpected");
     case "undecided":
-      return say(ended === "interrupted" ? "run-cut-short" : "run-undecided", {}, language);
+      return say(language, ended === "interrupted" ? "run-cut-short" : "run-undecided");
     case "failed":
-      return say("run-some-not-judged", {}, language);
+      return say(language, "run-some-not-judged");
   }
 }

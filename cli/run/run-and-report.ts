@@ -157,12 +157,18 @@ function titleOf(request: SuiteRequest, before: number, out: Terminal): RunTitle
       ? out.say("console-seconds-of-seeds", { seconds: options.time ?? 0 })
       : total === 1
         ? out.say("replay-seed", { seed: options.firstSeed })
-        : counted("seed", total, out);
+        : counted("seed", total, out.language);
   const part = shard === undefined ? [] : [out.say("console-shard", { index: shard.index, of: shard.of })];
   const past = before === 0 ? [] : [out.say("console-resumed", { count: before })];
-  const common = [seeds, ...past, ...part, counted("worker", workers, out), out.say("console-build", { build })];
+  const common = [
+    seeds,
+    ...past,
+    ...part,
+    counted("worker", workers, out.language),
+    out.say("console-build", { build }),
+  ];
   if (suite === undefined && only !== undefined) {
-    const designs = modes.length === 1 ? only.topology : counted("mode", modes.length, out);
+    const designs = modes.length === 1 ? only.topology : counted("mode", modes.length, out.language);
     return { name: only.scenario.name, details: [designs, ...traceDetails(only.scenario, out), ...common] };
   }
   return {

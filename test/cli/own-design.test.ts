@@ -20,7 +20,8 @@ function project(design: string, others: Readonly<Record<string, string>> = {}):
 }
 
 const run = (design: string) => faultline(`run hazard-crash --design ${design} --seeds 2 --workers 1`);
-const start = (design: string) => faultline(`start ${design} --seeds 1 --workers 1 --out ${design}.out`);
+const start = (design: string, options = "") =>
+  faultline(`start ${design} --seeds 1 --workers 1 --out ${design}.out${options}`);
 
 test("a design in TypeScript may import its parts in each way that the compiler allows", SLOW, async () => {
   const design = project(CHAIN.replace("const PORT = 7500;", 'import { PORT } from "./a.ts";'), {
@@ -66,6 +67,7 @@ test("start neither measures a broken design nor recommends another, and offers 
 });
 
 test("start tells what happened to a sound design before it measures it, and then puts it first", SLOW, async () => {
-  const { out } = await start(project(CHAIN));
-  expect(out).toMatch(/Your design[^]*"wipe"[^]*Measuring[^]*Your design\n.*\n.*\d ms\b[^]*Raft[^]*Choose/);
+  const { out, err } = await start(project(CHAIN), " --json");
+  expect(JSON.parse(out)).toMatchObject({ ended: "complete", measurements: { designs: [{}] } });
+  expect(err).toMatch(/Your design[^]*"wipe"[^]*Measuring[^]*Your design\n.*\n.*\d ms\b[^]*Raft[^]*Choose/);
 });

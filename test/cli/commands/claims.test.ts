@@ -1,4 +1,7 @@
-import { beforeAll, expect, test } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { displayWidth } from "../../../library/terminal/terminal.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { answer, bundled } from "../support/faultline.ts";
@@ -49,12 +52,18 @@ test("a claim that is not entirely right comes with what the document should hav
 });
 
 test("--run judges a claim, and leaves it undecided after too few seeds", { tags: ["slow"] }, async () => {
-  const few = await answer("claims SD-2 --run --seeds 2 --workers 1");
+  const folder = mkdtempSync(join(tmpdir(), "faultline-claims-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const few = await answer(
+    `claims SD-2 --run --seeds 2 --workers 1 --reporter list --reporter json=${folder}/few.json`,
+  );
   expect(few.out).toMatch(/SD-2 +undecided · expected: confirmed\n/);
   expect(few.out).toMatch(/too few\s+runs: 50 are needed/);
   expect(few.out).not.toMatch(/never:|marks/i);
   // The scenarios' own expectations need more seeds too.
   expect(few.code).toBe(2);
+  const { out } = await answer(`claims --report ${folder}/few.json --json`);
+  expect(JSON.parse(out)).toMatchObject({ claims: [{ id: "SD-2", verdict: "undecided" }] });
 });
 
 test("invalid arguments are refused in one line", async () => {

@@ -43,8 +43,7 @@ function sumsOf(out: string): string {
 
 test("a workload is explored with every kind of crash and fault, and holds", () => {
   const { code, out, err } = whole;
-  // A busy machine takes long enough for lines of progress.
-  expect(err).toMatch(/^(.* cases in progress, .*\n)*$/);
+  expect(err).toBe("");
   expect(out).toMatch(/first-write +21 +\d+ +\d+ +\d+\n/);
   expect(out).toMatch(/flipped bits: \d+; reported \d+/);
   expect(out).toMatch(/disk faults: \d+, \d+ recoveries after them\n +EIO:before \d+, /);

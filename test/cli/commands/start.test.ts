@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { spawn } from "node:child_process";
 import { get } from "node:http";
@@ -55,11 +56,17 @@ describe("faultline start", () => {
     expect(`the title\n${out.text}`.trimEnd().split("\n").length).toBeLessThanOrEqual(36);
   });
 
-  test("offers a command that opens the worst run of a cell", { tags: ["slow"] }, async () => {
+  test("offers a command that opens the worst run of a cell", async () => {
     const [, words = ""] = /npx faultline (replay D4 .*)\n/.exec(started.out) ?? [];
     const { out, err } = await answer(words);
     expect(err).toBe("");
     expect(out).toMatch(/primary-crash.*wal-stream:async.*seed 1/);
+  });
+
+  test("with --json, prints only the report, also if it is interrupted", async () => {
+    const { out, err } = await faultline(`start --json --seeds 100000 --workers 1 --out ${folder}/cut`, "worker");
+    expect(readSuiteReport(JSON.parse(out)).ended).toBe("interrupted");
+    expect(err).toMatch(/^faultline · /);
   });
 
   test("fails before it runs anything if it could not write the report", async () => {
@@ -104,7 +111,7 @@ describe("faultline start", () => {
 });
 
 describe("faultline report", () => {
-  test("writes a page from a saved report, and the same page each time", { tags: ["slow"] }, async () => {
+  test("writes a page from a saved report, and the same page each time", async () => {
     const pages = [join(folder, "one.html"), join(folder, "other.html")];
     for (const page of pages) {
       const { code, out } = await faultline(`report ${json} --out ${page}`);
@@ -131,7 +138,7 @@ describe("faultline report", () => {
 });
 
 describe("faultline why", () => {
-  test("explains every cell, and prints the command to replay it", { tags: ["slow"] }, async () => {
+  test("explains every cell, and prints the command to replay it", async () => {
     for (const metric of ["consistency", ...COLUMN_IDS]) {
       const { code, out } = await answer(`why raft:as-written ${metric} --report ${json}`);
       expect(code, metric).toBe(0);
@@ -159,6 +166,7 @@ describe("faultline why", () => {
     ]);
     const { err: other } = await answer(`why raft:lease rto --report ${json}`);
     expect(other).toContain("error: unknown metric 'rto'");
+    expect(other).toContain("faultline compare raft:lease");
   });
 });
 
@@ -172,7 +180,7 @@ function statusFor(address: string, host: string): Promise<number | undefined> {
   });
 }
 
-test("faultline ui serves the page on this machine only, until it is stopped", { tags: ["slow"] }, async () => {
+test("faultline ui serves the page on this machine only, until it is stopped", async () => {
   const launcher = join(import.meta.dirname, "../../../cli/faultline.js");
   const child = spawn(process.execPath, [launcher, "ui", json, "--port", "0"], {
     stdio: ["ignore", "pipe", "inherit"],

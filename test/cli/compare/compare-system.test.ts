@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -68,7 +69,7 @@ async function compare(
 const flowing = (text: string): string => text.replaceAll(/\s+/g, " ");
 
 describe("faultline compare --system", () => {
-  test("names the design to choose, what the others miss, and the defaults", { tags: ["slow"] }, async () => {
+  test("names the design to choose, what the others miss, and the defaults", async () => {
     const file = systemFile(
       "far.json5",
       `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0, writeP99: "60ms" }, } // far`,
@@ -85,7 +86,7 @@ describe("faultline compare --system", () => {
     expect(await compare(file, undefined, "zh-CN")).toContain("选择 raft:read-index：");
   });
 
-  test("says what to choose if only a need that the file leaves open rules it out", { tags: ["slow"] }, async () => {
+  test("says what to choose if only a need that the file leaves open rules it out", async () => {
     const open = await compare(systemFile("open.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`));
     expect(open).toContain("Choose raft:read-index");
     expect(flowing(open)).toContain("sets no limit for write latency, so its default rules nothing out");
@@ -98,7 +99,7 @@ describe("faultline compare --system", () => {
     );
   });
 
-  test("names a third site only if the runs with one show that it helps", { tags: ["slow"] }, async () => {
+  test("names a third site only if the runs with one show that it helps", async () => {
     const within = (time: string): Promise<string> =>
       compare(systemFile("two.json5", `{ machines: { zones: 2 }, needs: { lost: 0, writesBackWithin: "${time}" } }`));
     expect(await within("30min")).toContain("No design meets all needs.\nA third site would do (machines.zones 3");
@@ -122,7 +123,7 @@ describe("faultline compare --system", () => {
     }
   });
 
-  test("shows between which values of a field the choice changes", { tags: ["slow"] }, async () => {
+  test("shows between which values of a field the choice changes", async () => {
     const text = await compare(
       systemFile("near.json5", `{ needs: { lost: 0, writeP99: "10ms" } }`),
       "node-node=0.1ms..100ms",
@@ -145,22 +146,18 @@ describe("faultline compare --system", () => {
     expect(text).not.toContain("no design");
   });
 
-  test(
-    "takes the load from a trace or from YCSB, apart from what the file says itself",
-    { tags: ["slow"] },
-    async () => {
-      systemFile("trace.csv", "time,op,key,size\n0,get,a,\n1,set,b,300\n2,get,a,\n4,get,c,\n");
-      const traced = await compare(systemFile("traced.json5", `{ load: { trace: "trace.csv", rate: 70 } }`));
-      expect(traced).toContain("70 operations per second, 75 % of them reads");
-      expect(await compare(systemFile("ycsb.json5", `{ load: { ycsb: "b" } }`))).toContain("95 % of them reads");
-      const { err } = await answer(
-        `compare --system ${systemFile("no.json5", `{ load: { trace: "no.csv", ycsb: "Z" } }`)}`,
-      );
-      expect(err).toContain("2 mistakes");
-      expect(err).toContain('load.ycsb: "Z" is not a workload of YCSB; write one of A, B, C, D, E, F');
-      expect(err).toContain("there is no such file");
-    },
-  );
+  test("takes the load from a trace or from YCSB, apart from what the file says itself", async () => {
+    systemFile("trace.csv", "time,op,key,size\n0,get,a,\n1,set,b,300\n2,get,a,\n4,get,c,\n");
+    const traced = await compare(systemFile("traced.json5", `{ load: { trace: "trace.csv", rate: 70 } }`));
+    expect(traced).toContain("70 operations per second, 75 % of them reads");
+    expect(await compare(systemFile("ycsb.json5", `{ load: { ycsb: "b" } }`))).toContain("95 % of them reads");
+    const { err } = await answer(
+      `compare --system ${systemFile("no.json5", `{ load: { trace: "no.csv", ycsb: "Z" } }`)}`,
+    );
+    expect(err).toContain("2 mistakes");
+    expect(err).toContain('load.ycsb: "Z" is not a workload of YCSB; write one of A, B, C, D, E, F');
+    expect(err).toContain("there is no such file");
+  });
 
   test("takes disks from fio and round trips from ping", () => {
     const percentile = (p50: number, p99: number) => ({ percentile: { "50.000000": p50, "99.000000": p99 } });

@@ -37,10 +37,7 @@ const at = (name: string): string => join(folder, name);
 const read = (name: string): SuiteReport => readSuiteReport(JSON.parse(readFileSync(at(name), "utf8")));
 const stable = (report: SuiteReport): string => JSON.stringify(deterministicPart(report));
 
-/** Removes the progress lines that a run prints on a slow machine. */
-const withoutProgress = (text: string): string => text.replace(/^ +\d+ of \d+ seeds, .*\n/gm, "");
-
-describe("a suite", () => {
+describe("a suite", { tags: ["slow"] }, () => {
   // One topology has cases, modes and claims of each verdict.
   const topology = "shared-disk:as-written";
   const words = `run --suite ci --seeds 1 --design ${topology}`;
@@ -54,13 +51,13 @@ describe("a suite", () => {
     for (const index of [1, 2, 3]) {
       const workers = index === 1 ? 2 : 1;
       const shard = await answer(`${words} --workers ${workers} --shard ${index}/3 --blob ${at(`${index}.blob`)}`);
-      expect([index, shard.code, withoutProgress(shard.err)]).toEqual([index, 0, ""]);
+      expect([index, shard.code, shard.err]).toEqual([index, 0, ""]);
     }
   });
 
   test("prints its size, a line for every mode, and how to replay one", () => {
     const { code, out, err } = whole;
-    expect(withoutProgress(err)).toBe("");
+    expect(err).toBe("");
     // With so few seeds, some expectations stay undecided.
     expect([0, 2]).toContain(code);
     const all = cases + modes;
@@ -86,22 +83,18 @@ describe("a suite", () => {
     expect(timings.entrySeconds).toHaveLength(cases + modes);
   });
 
-  test(
-    "leaves an expectation undecided in one shard, which fails the run unless a blob is written",
-    { tags: ["slow"] },
-    async () => {
-      const alone = await answer("run compaction-race --design shared-disk:as-written --seeds 4 --shard 1/4");
-      expect(alone.code).toBe(2);
-      expect(alone.out).toContain("undecided · expected: violates SD-2 within 50 seeds");
-      expect(alone.out).toContain(english["problem-one-shard-only"]);
-      const kept = await answer(
-        `run compaction-race --design shared-disk:as-written --seeds 4 --shard 1/4 --blob ${at("alone.blob")}`,
-      );
-      expect(kept.code).toBe(0);
-    },
-  );
+  test("leaves an expectation undecided in one shard, which fails the run unless a blob is written", async () => {
+    const alone = await answer("run compaction-race --design shared-disk:as-written --seeds 4 --shard 1/4");
+    expect(alone.code).toBe(2);
+    expect(alone.out).toContain("undecided · expected: violates SD-2 within 50 seeds");
+    expect(alone.out).toContain(english["problem-one-shard-only"]);
+    const kept = await answer(
+      `run compaction-race --design shared-disk:as-written --seeds 4 --shard 1/4 --blob ${at("alone.blob")}`,
+    );
+    expect(kept.code).toBe(0);
+  });
 
-  test("of one scenario is merged under the same title, with the seeds of all shards", { tags: ["slow"] }, async () => {
+  test("of one scenario is merged under the same title, with the seeds of all shards", async () => {
     const modes = "run compaction-race --design single --design wal-stream:async --seeds 2 --workers 1";
     for (const index of [1, 2]) await answer(`${modes} --shard ${index}/2 --blob ${at(`half-${index}.blob`)}`);
     const { out } = await answer(`merge ${at("half-1.blob")} ${at("half-2.blob")}`);
@@ -109,7 +102,7 @@ describe("a suite", () => {
     expect(out).toContain("no harm in 2 runs");
   });
 
-  test("is not merged if a shard is missing, duplicate, damaged or from another run", { tags: ["slow"] }, async () => {
+  test("is not merged if a shard is missing, duplicate, damaged or from another run", async () => {
     const merge = async (...names: string[]) => {
       const { code, out, err } = await answer(`merge ${names.map(at).join(" ")} --reporter json=${at("never.json")}`);
       expect([code, out]).toEqual([254, ""]);
@@ -173,7 +166,7 @@ describe("reports", () => {
   test("of a saved run whose time is up say how to continue it", { tags: ["slow"] }, async () => {
     const file = at("timed.run");
     const { err } = await answer(`run compaction-race --design single --time 1s --workers 1 --resume ${file}`);
-    expect(withoutProgress(err)).toBe(`the same command continues it from ${file}\n`);
+    expect(err).toBe(`the same command continues it from ${file}\n`);
   });
 
   test("as JSON are the only output", { tags: ["slow"] }, async () => {
@@ -207,7 +200,8 @@ describe("a run ends", () => {
 
   test("at Ctrl-C, with all reports written and exit code 130", { tags: ["slow"] }, async () => {
     const words = `run --suite ci --seeds 100000 --reporter list --reporter json=${at("interrupted.json")}`;
-    const { code, out } = await faultline(words, "build");
+    const { code, out, err } = await faultline(words, "build");
+    expect(err).toContain("This can take minutes");
     expect(code).toBe(130);
     expect(out).toMatch(/interrupted after \d+ of \d{7,} seeds/);
     expect(out).not.toContain("too few seeds");
@@ -278,11 +272,11 @@ describe("a scenario file", () => {
     ["named.mjs", "export const scenario = {}", "it has no default export (it exports scenario)"],
     ["number.mjs", "export default 7", "the default export must be an object"],
     ["mistyped.mjs", "export default { sumary: 'x' }", "there is no field 'sumary': did you mean 'summary'?"],
-    ["number-of.mjs", scenario("expectations: 3"), "expectations must be a list of topologies"],
-    ["topology.mjs", scenario("expectations: new Map([['raft', { kind: 'holds' }]])"), 'no topology "raft"'],
+    ["number-of.mjs", scenario("expectations: 3"), "expectations must be a list of designs"],
+    ["topology.mjs", scenario("expectations: new Map([['raft', { kind: 'holds' }]])"), 'no design "raft"'],
     ["kind.mjs", scenario("expectations: new Map([['single', { kind: 'works' }]])"), "kind 'holds' or 'violates'"],
     ["vague.mjs", scenario("expectations: { single: { kind: 'violates' } }"), "expectations.single.finding is missing"],
-    ["empty.mjs", scenario("expectations: new Map()"), "at least one topology"],
+    ["empty.mjs", scenario("expectations: new Map()"), "at least one design"],
     ["planless.mjs", scenario("plan: 3"), "plan must be an object, or a function"],
     ["failing.mjs", scenario("plan() { throw new Error('no luck') }"), "plan() failed: no luck, at "],
     [
@@ -310,7 +304,7 @@ describe("a scenario file", () => {
     expect(code).toBe(254);
     expect(err).toContain("wrong.mjs: 7 things are wrong");
     expect(err).toContain("- name must consist of letters, digits");
-    expect(err).toContain(`no topology "raft:read-indx"; did you mean 'raft:read-index'?`);
+    expect(err).toContain(`no design "raft:read-indx"; did you mean 'raft:read-index'?`);
     expect(err).toMatch(/- plan: disks\.local must be one of "nvme", .*, not "tape"/);
     expect(err).toContain("- plan: there is no field netwrk; did you mean 'network'?");
     expect(err).toContain('- plan: network.latency must be a number, not "5ms"');

@@ -270,7 +270,7 @@ test("a saved run goes on with more seeds, and names the option that differs if 
   expect(refusal({ suite: "ci" })).toBe("it belongs to another run: --suite was test, and is now ci");
   expect(refusal({ shard: { index: 1, of: 2 } })).toContain("--shard was –, and is now 1/2");
   expect(refusal({ options: { ...OPTIONS, scenarioHash: "1" } })).toContain("the scenario's file has changed");
-  expect(refusal({ modes: [] })).toContain("other scenarios or topologies");
+  expect(refusal({ modes: [] })).toContain("other scenarios or designs");
 });
 
 test("the predicted number of seeds is the number drawn, in every shard", () => {

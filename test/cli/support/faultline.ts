@@ -3,8 +3,24 @@ import { join } from "node:path";
 import { judgeFile } from "../../../cli/check/judge-file.ts";
 import { runCommand } from "../../../cli/run-command.ts";
 import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { english } from "../../../report/messages/english.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../../cli/faultline.js");
+
+/** Commands print these lines only after some time, so a test that saw them would depend on the machine's speed. */
+const PROGRESS = (
+  [
+    "console-progress",
+    "console-progress-some",
+    "console-progress-unjudged",
+    "crash-progress",
+    "crash-progress-of",
+    "shrink-progress",
+    "twin-progress",
+  ] as const
+).map((id) => new RegExp(`^ *${english[id].replaceAll(/\{.*?\}/g, "\\d.*")}.*\\n`, "gm"));
+
+const withoutProgress = (text: string): string => PROGRESS.reduce((rest, line) => rest.replace(line, ""), text);
 
 interface Outcome {
   readonly code: number | null;
@@ -27,17 +43,19 @@ export function faultline(words: string, interruptAfter?: string, input?: string
     let out = "";
     let err = "";
     let interrupting = false;
-    child.stdout.on("data", (data: Buffer) => {
-      out += data.toString();
-      if (interruptAfter !== undefined && !interrupting && out.includes(interruptAfter)) {
+    const interruptIfDue = (): void => {
+      if (interruptAfter !== undefined && !interrupting && (out + err).includes(interruptAfter)) {
         interrupting = true;
         setTimeout(() => child.kill("SIGINT"), 500);
       }
-    });
-    child.stderr.on("data", (data: Buffer) => (err += data.toString()));
+    };
+    // Where a pipe divides the bytes depends on timing, so they are decoded as a stream.
+    child.stdout.setEncoding("utf8").on("data", (text: string) => (out += text));
+    child.stderr.setEncoding("utf8").on("data", (text: string) => (err += text));
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", interruptIfDue);
     child.on("error", reject);
     child.on("close", (code) => {
-      resolve({ code, out, err });
+      resolve({ code, out, err: withoutProgress(err) });
     });
   });
 }
@@ -61,7 +79,7 @@ export async function answer(words: string, colours = false): Promise<Outcome> {
     interrupted: new AbortController().signal,
     judge: judgeFile,
   });
-  return { code, out: out.text, err: err.text };
+  return { code, out: out.text, err: withoutProgress(err.text) };
 }
 
 /** Removes the escape sequences of colours. */
