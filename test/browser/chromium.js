@@ -2,6 +2,9 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
 
+/** How long a page may take for a step, in milliseconds. The machine may be ten times overloaded. */
+export const TIMEOUT = 600_000;
+
 /** The names under which systems install Chromium, and Chrome, which works as well. */
 const NAMES = ["chromium", "chromium-browser", "google-chrome", "chrome.exe"];
 

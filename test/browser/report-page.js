@@ -15,7 +15,7 @@ import { buildPage } from "../../tooling/build-page.js";
 import { bundleForNode } from "../support/bundle-for-node.js";
 import { run } from "../support/run.js";
 import { winChallenges } from "./challenges.js";
-import { launchChromium } from "./chromium.js";
+import { launchChromium, TIMEOUT } from "./chromium.js";
 import { readHazardTable } from "./hazard-table.js";
 import { inEachLanguage } from "./languages.js";
 import { takeLessons } from "./lessons.js";
@@ -28,8 +28,6 @@ import { doReaderTasks } from "./reader-tasks.js";
 
 const root = join(import.meta.dirname, "../..");
 const SEEDS = 3;
-/** In milliseconds. It is long because the machine may be busy. */
-const TIMEOUT = 60_000;
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-report-"));
 

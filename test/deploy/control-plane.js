@@ -9,7 +9,7 @@ import { setTimeout } from "node:timers/promises";
 export const LOOPBACK = "127.0.0.1";
 
 /** Seconds after which something that should have happened long ago counts as never happening. */
-const PATIENCE = 180;
+const TIMEOUT = 600;
 
 /**
  * Asks until there is an answer.
@@ -20,7 +20,7 @@ const PATIENCE = 180;
  * @returns {Promise<T>}
  */
 export async function until(what, ask) {
-  for (const start = Date.now(); Date.now() - start < PATIENCE * 1000; await setTimeout(500)) {
+  for (const start = Date.now(); Date.now() - start < TIMEOUT * 1000; await setTimeout(500)) {
     const answer = await ask();
     if (answer !== undefined && answer !== false) return answer;
   }

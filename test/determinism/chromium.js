@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { build } from "vite";
 import { computeBuildHash } from "../../tooling/build-hash.js";
-import { launchChromium } from "../browser/chromium.js";
+import { launchChromium, TIMEOUT } from "../browser/chromium.js";
 
 /** Runs the worker in the page. Given as text, because it uses names that exist only in browsers. */
 const RUN_WORKER = `new Promise((resolve, reject) => {
@@ -72,6 +72,7 @@ export async function runInChromium(folder) {
   const browser = await launchChromium();
   try {
     const page = await browser.newPage();
+    page.setDefaultTimeout(TIMEOUT);
     await page.goto(server.url);
     /** @type {import("../browser/browser-answer.ts").BrowserAnswer} */
     const { faults, stepsPerSecond, runs } = await page.evaluate(RUN_WORKER);

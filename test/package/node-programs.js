@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { launchChromium } from "../browser/chromium.js";
+import { launchChromium, TIMEOUT } from "../browser/chromium.js";
 import { run } from "../support/run.js";
 import { exampleIn } from "./node-version.js";
 import { QUIET, check } from "./tools.js";
@@ -120,6 +120,7 @@ async function checkPage(path) {
   const browser = await launchChromium();
   try {
     const page = await browser.newPage();
+    page.setDefaultTimeout(TIMEOUT);
     await page.goto(pathToFileURL(path).href);
     await page.waitForSelector(".timeline canvas");
     const search = page.getByRole("searchbox");

@@ -61,11 +61,9 @@ export async function checkNodeVersion(node, version, home, archive) {
   const own = await faultline("./my-scenario.mjs", "--seeds", "20");
   checkHere("faultline run ./my-scenario.mjs", own.status === 0 && own.stdout.includes("✔"), own.stdout);
 
-  if (Number.parseInt(version, 10) >= 24) {
-    writeFileSync(join(home, "my-scenario.ts"), typedExample());
-    const typed = await faultline("./my-scenario.ts", "--seeds", "20");
-    checkHere("faultline run ./my-scenario.ts", typed.status === 0, typed.stdout);
-  }
+  writeFileSync(join(home, "my-scenario.ts"), typedExample());
+  const typed = await faultline("./my-scenario.ts", "--seeds", "20");
+  checkHere("faultline run ./my-scenario.ts", typed.status === 0, typed.stdout);
 
   cpSync(join(home, "node_modules/faultline/examples/slatedb"), home, { recursive: true });
   const holds = await faultline("hazard-partition", "--design", "./repaired.ts", "--seeds", "5");
@@ -74,7 +72,7 @@ export async function checkNodeVersion(node, version, home, archive) {
   checkHere("its flaw is found", broken.status === 1, broken.stdout);
 
   const other = await faultline("./my-scenario.mjs", "--design", "single", "--seeds", "5");
-  checkHere("the same on another topology", other.status === 0 && other.stdout.includes("· single ·"), other.stdout);
+  checkHere("the same on another design", other.status === 0 && other.stdout.includes("· single ·"), other.stdout);
 
   // Once is enough, because types do not depend on the version of Node.
   if (node === process.execPath) await checkTypes(home);
@@ -83,10 +81,9 @@ export async function checkNodeVersion(node, version, home, archive) {
 /**
  * Checks that the example has types if it is written in TypeScript.
  *
- * @param {string} home a folder in which the package is installed
+ * @param {string} home a folder with the package and the example
  */
 async function checkTypes(home) {
-  writeFileSync(join(home, "my-scenario.ts"), typedExample());
   const compilerOptions = { noEmit: true, strict: true, module: "nodenext", target: "es2022", types: [] };
   writeFileSync(join(home, "tsconfig.json"), JSON.stringify({ compilerOptions, files: ["my-scenario.ts"] }));
   const compiler = createRequire(import.meta.url).resolve("typescript/lib/tsc.js");

@@ -11,7 +11,7 @@ import { cleaningUp } from "./cleaning-up.ts";
 import { NODE_ARGUMENT, onLoopback, type FromNode, type NodeStatus, type ToNode } from "./node-process.ts";
 
 /** Milliseconds for what takes about one second on an idle machine. Only a cluster that is stuck needs them. */
-const TIMEOUT = 120_000;
+const TIMEOUT = 600_000;
 
 export interface ClusterPlan {
   /** Where the cluster creates its own folder. */

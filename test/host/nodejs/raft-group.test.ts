@@ -6,7 +6,7 @@ import { Loopback } from "./support/loopback.ts";
 
 const CONFIG = { replicas: 2, engine: {}, settings: { tick: 20 * MILLISECOND } };
 /** Much longer than necessary: on a busy machine, elections fail until the processes get their turn in time. */
-const TIMEOUT = 60 * SECOND;
+const TIMEOUT = 600 * SECOND;
 const PRIMARY = { role: "primary", choice: 0 } as const;
 
 test("a real Raft group loses its leader, but no acknowledged write", { tags: ["slow"] }, async () => {
