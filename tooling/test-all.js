@@ -1,4 +1,4 @@
-/** `npm test`: the static checks and the unit tests. Its arguments go to Vitest; `--mode thorough` adds the slow tests. */
+/** `npm test`: the static checks and the unit tests. Its arguments go to Vitest; `--mode thorough` adds the slow ones of both. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -10,7 +10,9 @@ const root = join(import.meta.dirname, "..");
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
 /** Scripts of package.json. Those that find most mistakes come first. */
-const CHECKS = ["typecheck", "lint", "format:check", "boundaries", "knip"];
+const CHECKS = ["typecheck", "lint", "format:check"];
+/** These read every module again, and judge only the structure of the code. */
+const SLOW_CHECKS = ["boundaries", "knip"];
 
 /** Lint and the type checker are programs in Go. They end before the memory is used up that their garbage collector would free. */
 const GO_SETTINGS = { GOGC: "off", GOMEMLIMIT: "3GiB" };
@@ -56,6 +58,7 @@ const output = ["--reporter=./tooling/short-reporter.js", "--silent=passed-only"
 const words = [vitest, "run", ...output, ...(isThorough ? [] : ["--tagsFilter=!slow"]), ...given];
 const tested = ended(spawn(process.execPath, words, { cwd: root, stdio: "inherit" }));
 const outcomes = [];
-for (const name of CHECKS) outcomes.push(await check(name));
+for (const name of isThorough ? [...CHECKS, ...SLOW_CHECKS] : CHECKS) outcomes.push(await check(name));
 process.exitCode = (await tested) && outcomes.every(({ passed }) => passed) ? 0 : 1;
 process.stdout.write(`\n${outcomes.map(({ report }) => report).join("")}`);
+if (!isThorough) process.stdout.write(`Left to npm run test:thorough and .ci/run: ${SLOW_CHECKS.join(", ")}\n`);

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { requestCostOf } from "../../evaluation/costs.ts";
 import { exposureOf, frequencyOf, machinesOf, multipleOf } from "../../evaluation/deployment.ts";
@@ -46,26 +47,22 @@ describe("a system", () => {
     expect(slow["readP50"]).toBeLessThan(MILLISECOND);
   });
 
-  test("keeps distant clients away from replicas too", { tags: ["slow"] }, async () => {
+  test("keeps distant clients away from replicas too", async () => {
     const roundTrip = { ...SMALL.roundTrip, "client-primary": 5 * MILLISECOND };
     const load = { ...SMALL.load, keys: 20, reads: 0.2 };
     const { readP50 } = await measure("replicaLoad", "wal-stream:async", { ...SMALL, roundTrip, load });
     expect(readP50).toBeGreaterThan(4 * MILLISECOND);
   });
 
-  test(
-    "is measured in steady state: flushes, a compaction, and reads that miss the cache",
-    { tags: ["slow"] },
-    async () => {
-      const trace = new RetainedTrace();
-      const { readP50, writeP50 } = await measure("load", "single", DEFAULT_SYSTEM, { trace });
-      const count = (kind: string): number => trace.records.filter(({ data }) => data.kind === kind).length;
-      expect(count("flush-finished")).toBeGreaterThanOrEqual(4);
-      expect(count("compaction-finished")).toBeGreaterThanOrEqual(1);
-      // The disk takes longer to read a block than to sync one.
-      expect(readP50).toBeGreaterThan(writeP50 as number);
-    },
-  );
+  test("is measured in steady state: flushes, a compaction, and reads that miss the cache", async () => {
+    const trace = new RetainedTrace();
+    const { readP50, writeP50 } = await measure("load", "single", DEFAULT_SYSTEM, { trace });
+    const count = (kind: string): number => trace.records.filter(({ data }) => data.kind === kind).length;
+    expect(count("flush-finished")).toBeGreaterThanOrEqual(4);
+    expect(count("compaction-finished")).toBeGreaterThanOrEqual(1);
+    // The disk takes longer to read a block than to sync one.
+    expect(readP50).toBeGreaterThan(writeP50 as number);
+  });
 
   test("with slow reads does not slow down the writes of replicas, which a single node makes blindly too", async () => {
     const read = { p50: 20 * MILLISECOND, p99: 30 * MILLISECOND };
@@ -80,7 +77,7 @@ describe("a system", () => {
     expect(rate).toBeGreaterThan(0.75 * limit);
   });
 
-  test("pays for a costlier request once, and not with each message", { tags: ["slow"] }, async () => {
+  test("pays for a costlier request once, and not with each message", async () => {
     const costs = { ...SMALL.costs, request: 150 * MICROSECOND };
     const shareOf = async (system: System): Promise<number> =>
       Number((await measure("rate", "wal-stream:semi", system))["rate"]) /
@@ -89,7 +86,7 @@ describe("a system", () => {
     expect(await shareOf({ ...SMALL, costs })).toBeGreaterThan(0.9);
   });
 
-  test("lets a write wait only for a replica in the same zone, if there is one", { tags: ["slow"] }, async () => {
+  test("lets a write wait only for a replica in the same zone, if there is one", async () => {
     const roundTrip = { ...SMALL.roundTrip, "node-node": 5 * MILLISECOND };
     const inZones = (zones: number): System => ({ ...SMALL, roundTrip, machines: { ...SMALL.machines, zones } });
     expect((await measure("rest", "wal-stream:semi", inZones(2)))["writeP50"]).toBeLessThan(MILLISECOND);
@@ -106,7 +103,7 @@ describe("a system", () => {
     expect(operationsAt(0.999)).toBeLessThan(10_000);
   });
 
-  test("with hardly any writes has found Raft's leader before the first that counts", { tags: ["slow"] }, async () => {
+  test("with hardly any writes has found Raft's leader before the first that counts", async () => {
     const system = { ...SMALL, load: { ...SMALL.load, reads: 0.995, rate: 20_000 } };
     const trial = { system, topology: named("raft:lease"), size: "quick", seed: 1 } as const;
     const options = { drain: new NodeDrain(), databases, answersOnly: true };
@@ -118,7 +115,7 @@ describe("a system", () => {
     });
   });
 
-  test("with more machines than its shards need lets reads find a replica at once", { tags: ["slow"] }, async () => {
+  test("with more machines than its shards need lets reads find a replica at once", async () => {
     const machines = { ...SMALL.machines, count: 9, shards: 3 };
     const load = { ...SMALL.load, keys: 20, reads: 0.2 };
     const { readP99 } = await measure("replicaLoad", "sharded:read-index", { ...SMALL, machines, load });
@@ -161,19 +158,14 @@ describe("a failure", () => {
     expect(lostTime).toBeGreaterThan(10 * MILLISECOND);
   });
 
-  test(
-    "of Raft's leader is an outage even if the lag before it took up much of the election (seed 3)",
-    { tags: ["slow"] },
-    async () => {
-      expect((await measure("machine", "raft:lease", DEFAULT_SYSTEM, { seed: 3 }))["down"]).toBeGreaterThan(
-        300 * MILLISECOND,
-      );
-    },
-  );
+  test("of Raft's leader is an outage even if the lag before it took up much of the election (seed 3)", async () => {
+    expect((await measure("machine", "raft:lease", DEFAULT_SYSTEM, { seed: 3 }))["down"]).toBeGreaterThan(
+      300 * MILLISECOND,
+    );
+  });
 
   test.each(["raft:read-index", "wal-stream:semi:supervised"])(
     "of the primary lasts as long as the system's timeout makes it, in %s",
-    { tags: ["slow"] },
     async (design) => {
       const timeouts = { ...SMALL.timeouts, detection: 10 * SECOND };
       expect((await measure("machine", design))["down"]).toBeLessThan(6 * SECOND);
@@ -182,31 +174,27 @@ describe("a failure", () => {
     },
   );
 
-  test("costs asynchronous replication more with a longer lag", { tags: ["slow"] }, async () => {
+  test("costs asynchronous replication more with a longer lag", async () => {
     const replication = { ...SMALL.replication, lag: 500 * MILLISECOND };
     const { lostTime } = await measure("machine", "wal-stream:async", { ...SMALL, replication });
     expect(lostTime).toBeGreaterThan(2 * SMALL.replication.lag);
   });
 
-  test(
-    "between regions is survived with the default lease, unlike with one of a second (seed 1)",
-    { tags: ["slow"] },
-    async () => {
-      const { assumed } = await measure("machine", "wal-stream:semi:supervised", STANDARD_SYSTEMS["three-regions"]);
-      expect(assumed).toBe(0);
-    },
-  );
+  test("between regions is survived with the default lease, unlike with one of a second (seed 1)", async () => {
+    const { assumed } = await measure("machine", "wal-stream:semi:supervised", STANDARD_SYSTEMS["three-regions"]);
+    expect(assumed).toBe(0);
+  });
 
   test("of a full disk counts although the first writes still fit into the last page", async () => {
     expect(await measure("diskFull", "single")).toMatchObject({ down: SMALL.repair.diskFull, assumed: 1 });
   });
 
-  test("of a zone stops Raft only if all its machines are there", { tags: ["slow"] }, async () => {
+  test("of a zone stops Raft only if all its machines are there", async () => {
     expect(await measure("zone", "raft:read-index")).toMatchObject({ down: SMALL.repair.zone, lost: 0 });
     expect((await measure("zone", "raft:read-index", ZONES))["down"]).toBeLessThan(3 * SECOND);
   });
 
-  test("between distant machines is not taken for an outage without end", { tags: ["slow"] }, async () => {
+  test("between distant machines is not taken for an outage without end", async () => {
     const roundTrip = { ...SMALL.roundTrip, "node-node": 150 * MILLISECOND };
     const { down, assumed } = await measure("machine", "raft:read-index", { ...ZONES, roundTrip });
     expect(assumed).toBe(0);

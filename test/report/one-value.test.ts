@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * No quantity has two values. This reads the figures back from what people see, in the terminal, the page and the findings,
  * and so does not depend on where each of them takes its figures from.

@@ -25,6 +25,7 @@ describe("bans in simulated code", () => {
     tree = mkdtempSync(join(tmpdir(), "faultline-bans-"));
     copyFileSync(join(root, ".oxlintrc.json"), join(tree, ".oxlintrc.json"));
     symlinkSync(join(root, "tooling"), join(tree, "tooling"));
+    symlinkSync(join(root, "node_modules"), join(tree, "node_modules"));
     for (const [path, source] of sources) {
       mkdirSync(dirname(join(tree, path)), { recursive: true });
       writeFileSync(join(tree, path), source);

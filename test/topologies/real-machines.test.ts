@@ -1,3 +1,4 @@
+// @module-tag slow
 import { rmSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Duration, SECOND } from "../../host/time.ts";
@@ -42,7 +43,6 @@ test.each([raftReadIndex, walStreamSemi])("$id runs on real disks and connection
 
 test.each([raftReadIndex, walStreamSemi])(
   "$id founds no second cluster on a new disk while the other nodes are still starting",
-  { tags: ["slow"] },
   async (topology) => {
     const names = topology.place(CONFIG).nodes.map(({ name }) => name);
     const loopback = new Loopback(names);

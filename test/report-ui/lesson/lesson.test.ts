@@ -54,7 +54,7 @@ const RELEASED: Readonly<Record<string, string>> = {
   "shard-move": "calm copied asked switched settled",
 };
 
-describe.each(lessons)("the lesson $id", (lesson) => {
+describe.each(lessons)("the lesson $id", { tags: ["slow"] }, (lesson) => {
   let found: FoundRuns;
   let steps: Slide[];
   beforeAll(async () => {

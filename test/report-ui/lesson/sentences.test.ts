@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import type { FoundRuns } from "../../../report-ui/lesson/hunt.ts";
 import { parseLessons, type Lesson } from "../../../report-ui/lesson/lesson.ts";
@@ -554,7 +555,7 @@ describe.each(parseLessons(readLessons()))("the lesson $id", (lesson) => {
     expect(shown).toEqual(said);
   });
 
-  test("still does when the reader asks for other seeds", { tags: ["slow"] }, async () => {
+  test("still does when the reader asks for other seeds", async () => {
     let found = await find(lesson);
     for (let presses = 0; presses < 2; presses++) {
       found = await find(lesson, found.seed + 1);

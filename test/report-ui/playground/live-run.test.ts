@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
@@ -76,31 +77,27 @@ test("quick acts all count and show at once; undo and an act in the past drop th
   expect(live.acts.value).toEqual([{ kind: "read", key: "x", at: SECOND + 1 }]);
 });
 
-test(
-  "a long run is repeated in parts that report progress, and only once to its end for two acts taken back",
-  { tags: ["slow"] },
-  async () => {
-    const { live, counts, settled, play } = start(newSession("single"));
-    live.act({ kind: "busy" });
-    const before = await play(
-      [WRITE, { kind: "off", host: "primary" }, { kind: "on", host: "primary" }, WRITE, WRITE],
-      6 * SECOND,
-    );
-    const [progress, kept] = [[] as (number | undefined)[], live.acts.value.slice(0, 4)];
-    live.rerun.subscribe((rerun) => progress.push(rerun && rerun.reached / SECOND));
-    live.undo();
-    live.undo();
-    const { run } = await settled();
-    expect([live.acts.value, counts.runs, live.rerun.value]).toEqual([kept, 3, undefined]);
-    expect(progress).toEqual([undefined, 0, 0, 5, 10, 15, undefined]);
-    const earlier = ({ records }: Take["run"]) => records.filter(({ time }) => time < before.faultsFrom + 18 * SECOND);
-    expect(earlier(run)).toEqual(earlier(before.run));
-    // The client in the background goes on where the plan of that run ended.
-    const { film } = await play([WRITE], 3 * SECOND);
-    expect(film.index.operations.at(-1)?.key).toMatch(/^[ab]\d+$/);
-    expect(counts.runs).toBe(3);
-  },
-);
+test("a long run is repeated in parts that report progress, and only once to its end for two acts taken back", async () => {
+  const { live, counts, settled, play } = start(newSession("single"));
+  live.act({ kind: "busy" });
+  const before = await play(
+    [WRITE, { kind: "off", host: "primary" }, { kind: "on", host: "primary" }, WRITE, WRITE],
+    6 * SECOND,
+  );
+  const [progress, kept] = [[] as (number | undefined)[], live.acts.value.slice(0, 4)];
+  live.rerun.subscribe((rerun) => progress.push(rerun && rerun.reached / SECOND));
+  live.undo();
+  live.undo();
+  const { run } = await settled();
+  expect([live.acts.value, counts.runs, live.rerun.value]).toEqual([kept, 3, undefined]);
+  expect(progress).toEqual([undefined, 0, 0, 5, 10, 15, undefined]);
+  const earlier = ({ records }: Take["run"]) => records.filter(({ time }) => time < before.faultsFrom + 18 * SECOND);
+  expect(earlier(run)).toEqual(earlier(before.run));
+  // The client in the background goes on where the plan of that run ended.
+  const { film } = await play([WRITE], 3 * SECOND);
+  expect(film.index.operations.at(-1)?.key).toMatch(/^[ab]\d+$/);
+  expect(counts.runs).toBe(3);
+});
 
 test("a reader who steps through a write can cut the power before it is acknowledged", async () => {
   const { live, counts, settled, play } = start(newSession("single"));
@@ -136,7 +133,6 @@ test("after a failover, a reader sees that asynchronous replication has lost an 
 
 test.each(Object.values(MODES).map(([design]) => design))(
   "on %s, each node answers the read that asks it, also the first one after its restart",
-  { tags: ["slow"] },
   async (design) => {
     const session = newSession(design);
     const { nodes } = serversOf(session);
@@ -160,7 +156,7 @@ test.for([
   "wal-stream:semi:supervised",
   "raft:read-index",
   "sharded:read-index",
-])("on %s, the first read after a failover is answered", { tags: ["slow"] }, async (design) => {
+])("on %s, the first read after a failover is answered", async (design) => {
   const session = newSession(design);
   const [host = "", next = ""] = serversOf(session).nodes;
   const failover: Deed[] = hasAction(session, "promote") ? [{ kind: "operate", host: next, action: "promote" }] : [];
@@ -174,7 +170,6 @@ test.for([
 
 test.for(Object.values(MODES).flat())(
   "on %s, a flush makes a table, and a compaction moves it down",
-  { tags: ["slow"] },
   async (design) => {
     const { live, play } = start(newSession(design));
     const [host = ""] = serversOf(live.session.value).nodes;
@@ -220,17 +215,12 @@ test("a message on its way is shown and can be dropped, and its connection sends
   expect(results.requests[1]?.answer?.outcome).toBe("ok");
 });
 
-test(
-  "a candidate among five shows one vote, then two, and with the third it is the leader",
-  { tags: ["slow"] },
-  async () => {
-    const { live, settled, play } = start(newSession("raft:read-index", 5));
-    const { host = "" } =
-      (await settled()).film.at(live.moment.value).nodes.find(({ role }) => role === "leader") ?? {};
-    const { film } = await play([{ kind: "off", host }], 2 * SECOND);
-    const stores = film.beats.flatMap((beat) => film.at(beat).nodes.flatMap((node) => node.stores));
-    expect(new Set(stores.flatMap(({ role, ballots }) => (role === "candidate" ? ballots?.cast : [])))).toEqual(
-      new Set([1, 2]),
-    );
-  },
-);
+test("a candidate among five shows one vote, then two, and with the third it is the leader", async () => {
+  const { live, settled, play } = start(newSession("raft:read-index", 5));
+  const { host = "" } = (await settled()).film.at(live.moment.value).nodes.find(({ role }) => role === "leader") ?? {};
+  const { film } = await play([{ kind: "off", host }], 2 * SECOND);
+  const stores = film.beats.flatMap((beat) => film.at(beat).nodes.flatMap((node) => node.stores));
+  expect(new Set(stores.flatMap(({ role, ballots }) => (role === "candidate" ? ballots?.cast : [])))).toEqual(
+    new Set([1, 2]),
+  );
+});

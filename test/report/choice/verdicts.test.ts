@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { chooseDesign } from "../../../evaluation/choice/choose.ts";
 import { KnownFigures } from "../../../evaluation/choice/known-figures.ts";

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { Film } from "../../../report/picture/film.ts";
 import type { Scene, StoreScene } from "../../../report/picture/scene.ts";
@@ -34,7 +35,7 @@ describe.each(RUNS)("the film of %s on %s, seed %i", (scenario, topology, seed) 
     }
   });
 
-  test("is recorded without changing the run", { tags: ["slow"] }, async () => {
+  test("is recorded without changing the run", async () => {
     const plain = await outcomeOf(scenario, topology, seed, "verdict");
     const watched = await outcomeOf(scenario, topology, seed, "recording");
     expect([watched.fingerprint, watched.verdict]).toEqual([plain.fingerprint, plain.verdict]);
@@ -67,7 +68,7 @@ test("a link is drawn as cut exactly while a partition drops what is sent over i
   ).toEqual([2, 3]);
 });
 
-test("a node without power has nothing in memory, and keeps its log", { tags: ["slow"] }, async () => {
+test("a node without power has nothing in memory, and keeps its log", async () => {
   const recording = await recorded("failover", "wal-stream:async", 1);
   const film = new Film(recording);
   const { host = "", index = 0 } = recording.records.find(({ data }) => data.kind === "host-lost-power") ?? {};
@@ -79,27 +80,23 @@ test("a node without power has nothing in memory, and keeps its log", { tags: ["
   expect(film.at(index).nodes.find((node) => node.host === host)?.power).toBe("off");
 });
 
-test(
-  "entries that only the old primary has are stranded once another has taken over, and only then",
-  { tags: ["slow"] },
-  async () => {
-    const recording = await recorded("returning-primary", "wal-stream:async", 1);
-    const film = new Film(recording);
-    const takeover = recording.records.findLast(({ data }) => data.kind === "became-primary");
-    const gone = (moment: number): number[] =>
-      film
-        .at(moment)
-        .nodes.flatMap(({ stores }) => stores[0]?.log ?? [])
-        .filter(({ state }) => state === "stranded")
-        .map(({ index }) => index);
-    const { index = 0, data } = takeover ?? {};
-    expect(gone(film.index.startOfStep(index) - 1)).toEqual([]);
-    expect(gone(index).length).toBeGreaterThan(0);
-    expect(Math.min(...gone(index))).toBeGreaterThan(Number(data?.["after"]));
-  },
-);
+test("entries that only the old primary has are stranded once another has taken over, and only then", async () => {
+  const recording = await recorded("returning-primary", "wal-stream:async", 1);
+  const film = new Film(recording);
+  const takeover = recording.records.findLast(({ data }) => data.kind === "became-primary");
+  const gone = (moment: number): number[] =>
+    film
+      .at(moment)
+      .nodes.flatMap(({ stores }) => stores[0]?.log ?? [])
+      .filter(({ state }) => state === "stranded")
+      .map(({ index }) => index);
+  const { index = 0, data } = takeover ?? {};
+  expect(gone(film.index.startOfStep(index) - 1)).toEqual([]);
+  expect(gone(index).length).toBeGreaterThan(0);
+  expect(Math.min(...gone(index))).toBeGreaterThan(Number(data?.["after"]));
+});
 
-test("the cells of Raft's log are committed as far as the node says", { tags: ["slow"] }, async () => {
+test("the cells of Raft's log are committed as far as the node says", async () => {
   const recording = await recorded("register", "raft:read-index", 1);
   const film = new Film(recording);
   const states = recording.states.filter(
@@ -115,18 +112,14 @@ test("the cells of Raft's log are committed as far as the node says", { tags: ["
   }
 });
 
-test(
-  "a table that a replica fails to read is gone from the shared disk and still in the replica's version",
-  { tags: ["slow"] },
-  async () => {
-    const recording = await recorded("compaction-race", "shared-disk:as-written", 3);
-    const { host, index = 0, data } = recording.records.find((record) => record.data.kind === "table-missing") ?? {};
-    const scene = new Film(recording).at(index);
-    const file = scene.disks[0]?.files.find(({ path }) => path.endsWith(String(data?.["file"])));
-    expect(file).toMatchObject({ state: "gone", readers: expect.arrayContaining([host]) as unknown });
-    expect(storesOf(scene, host)[0]?.tables.find(({ path }) => path === file?.path)?.state).toBe("missing");
-  },
-);
+test("a table that a replica fails to read is gone from the shared disk and still in the replica's version", async () => {
+  const recording = await recorded("compaction-race", "shared-disk:as-written", 3);
+  const { host, index = 0, data } = recording.records.find((record) => record.data.kind === "table-missing") ?? {};
+  const scene = new Film(recording).at(index);
+  const file = scene.disks[0]?.files.find(({ path }) => path.endsWith(String(data?.["file"])));
+  expect(file).toMatchObject({ state: "gone", readers: expect.arrayContaining([host]) as unknown });
+  expect(storesOf(scene, host)[0]?.tables.find(({ path }) => path === file?.path)?.state).toBe("missing");
+});
 
 test("a write is in the page cache before it is durable, and a table is being written before it is in use", async () => {
   const film = new Film(await recorded("compaction-race", "single", 1));
@@ -141,7 +134,7 @@ test("a write is in the page cache before it is durable, and a table is being wr
   expect(life).toEqual(["writing", "live", "merging", "obsolete", "deleted"]);
 });
 
-test("an upgrade that begins a new log where the old one ended loses no entry", { tags: ["slow"] }, async () => {
+test("an upgrade that begins a new log where the old one ended loses no entry", async () => {
   const recording = await recorded("upgrade-to-raft", "upgrade:semi", 1);
   const film = new Film(recording);
   const changes = recording.records.filter(({ data }) => data.kind === "protocol-changed");
@@ -151,7 +144,7 @@ test("an upgrade that begins a new log where the old one ended loses no entry", 
   expect(cells.filter(({ state }) => state === "lost" || state === "stranded")).toEqual([]);
 });
 
-test("no entry that Raft has committed is ever drawn as stranded", { tags: ["slow"] }, async () => {
+test("no entry that Raft has committed is ever drawn as stranded", async () => {
   const film = new Film(await recorded("returning-leader", "raft:read-index", 1));
   const committed = new Set<string>();
   let gone = 0;
@@ -165,16 +158,12 @@ test("no entry that Raft has committed is ever drawn as stranded", { tags: ["slo
   expect(gone).toBeGreaterThan(0);
 });
 
-test(
-  "a value is old from the acknowledgement of a later write on, whatever is written afterwards",
-  { tags: ["slow"] },
-  async () => {
-    const recording = await recordedPlan(drawPlan(failover, "wal-stream:full:as-written", 3));
-    const { keys = [], steps = [] } = recording.story ?? {};
-    const read = recording.records[steps.find(({ wrong }) => wrong)?.record ?? 0];
-    const film = new Film(recording, { keys });
-    const valueAt = (moment = 0): unknown => storesOf(film.at(moment), String(read?.data["node"]))[0]?.values[0];
-    expect(valueAt(steps[0]?.record)).toMatchObject({ value: null, outdated: false });
-    expect(valueAt(read?.index)).toMatchObject({ value: null, outdated: true });
-  },
-);
+test("a value is old from the acknowledgement of a later write on, whatever is written afterwards", async () => {
+  const recording = await recordedPlan(drawPlan(failover, "wal-stream:full:as-written", 3));
+  const { keys = [], steps = [] } = recording.story ?? {};
+  const read = recording.records[steps.find(({ wrong }) => wrong)?.record ?? 0];
+  const film = new Film(recording, { keys });
+  const valueAt = (moment = 0): unknown => storesOf(film.at(moment), String(read?.data["node"]))[0]?.values[0];
+  expect(valueAt(steps[0]?.record)).toMatchObject({ value: null, outdated: false });
+  expect(valueAt(read?.index)).toMatchObject({ value: null, outdated: true });
+});

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { render } from "../../../report/messages/render.ts";
@@ -56,7 +57,7 @@ const EXAMPLES: readonly (readonly [string, Harm, Plan, string])[] = [
 ];
 
 describe("a remedy cures", () => {
-  test.each(EXAMPLES)("%s: the same plan has no %s", { tags: ["slow"] }, async (advice, harm, plan, topology) => {
+  test.each(EXAMPLES)("%s: the same plan has no %s", async (advice, harm, plan, topology) => {
     const { story } = await told(plan, harm);
     expect(story.remedy).toMatchObject({ message: { id: `story-remedy-${advice}` }, topology, cures: true });
     const { data } = await runPlan({ ...plan, topology }, { drain: new NodeDrain(), unmeasured: true });

@@ -1,3 +1,4 @@
+// @module-tag slow
 import type { Story } from "../../../report/story/story.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 import { expect, test } from "vitest";
@@ -52,19 +53,15 @@ test("shows the document's timeline, in which the replica opens the table (SD-26
   ]);
 });
 
-test(
-  "explains a vanished table by the same steps with the deletion before the read (SD-2)",
-  { tags: ["slow"] },
-  async () => {
-    const shown = await shownBy("printed-timeline", AS_WRITTEN, "table-vanished");
-    expectTold(shown, "explain-table-vanished");
-    expect(shown.kinds.join(" ")).toContain(
-      "compaction-started version-installed file-unlinked stale-attributes decided get-failed",
-    );
-  },
-);
+test("explains a vanished table by the same steps with the deletion before the read (SD-2)", async () => {
+  const shown = await shownBy("printed-timeline", AS_WRITTEN, "table-vanished");
+  expectTold(shown, "explain-table-vanished");
+  expect(shown.kinds.join(" ")).toContain(
+    "compaction-started version-installed file-unlinked stale-attributes decided get-failed",
+  );
+});
 
-test("a table can be opened until it is deleted", { tags: ["slow"] }, async () => {
+test("a table can be opened until it is deleted", async () => {
   for (let seed = 1; seed <= 6; seed++) {
     const trace = new RetainedTrace();
     const plan = drawPlan(scenarios.get("printed-timeline") as Scenario, AS_WRITTEN, seed);
@@ -79,7 +76,7 @@ test("a table can be opened until it is deleted", { tags: ["slow"] }, async () =
   }
 });
 
-test("a replica waits for the rest of an incomplete edit, and then reads it (SD-4)", { tags: ["slow"] }, async () => {
+test("a replica waits for the rest of an incomplete edit, and then reads it (SD-4)", async () => {
   const shown = await shownBy("torn-manifest", AS_WRITTEN);
   expectTold(shown, "explain-torn-edit");
   expect(linesOf(shown)).toEqual([
@@ -95,7 +92,7 @@ test.each([
   ["invisible-memtable", `${AS_WRITTEN}+wal-tailing`, "SD-7", /^explain-unproven-log$/],
   ["reader-cache", `${AS_WRITTEN}+unsynced-tailing`, "SD-9", /^explain-cached-log$/],
   ["writer-cache", `${AS_WRITTEN}+unsynced-tailing+unsynced-writes`, "SD-9", /^explain-unwritten-log$/],
-])("%s on %s explains why the write was invisible", { tags: ["slow"] }, async (name, topology, claim, id) => {
+])("%s on %s explains why the write was invisible", async (name, topology, claim, id) => {
   const shown = await shownBy(name, topology, "unflushed-read");
   expect(shown.why.id).toMatch(id);
   expect(shown.claim).toBe(claim);
@@ -116,12 +113,8 @@ test("names the node that destroyed another writer's data (SD-11)", async () => 
   expect(shown.why.id).toMatch(/^explain-foreign-(deletion|manifest)$/);
 });
 
-test(
-  "deleting an open table causes ESTALE on a network mount, but not on a local disk (SD-25)",
-  { tags: ["slow"] },
-  async () => {
-    const shown = await shownBy("open-table", AS_WRITTEN, "table-stale");
-    expectTold(shown, "explain-table-stale");
-    await expect(shownBy("open-table", `${AS_WRITTEN}+posix-disk`, "table-stale", 1)).rejects.toThrow("shows nothing");
-  },
-);
+test("deleting an open table causes ESTALE on a network mount, but not on a local disk (SD-25)", async () => {
+  const shown = await shownBy("open-table", AS_WRITTEN, "table-stale");
+  expectTold(shown, "explain-table-stale");
+  await expect(shownBy("open-table", `${AS_WRITTEN}+posix-disk`, "table-stale", 1)).rejects.toThrow("shows nothing");
+});

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { shardBugs } from "../../../scenarios/bugs/shard-bugs.ts";
@@ -284,7 +285,7 @@ describe("a group's replicas", () => {
   });
 
   // Without a leader, the coordinator cannot see that the old one has left.
-  test("stay complete if a move is given up after the old one has left", { tags: ["slow"] }, async () => {
+  test("stay complete if a move is given up after the old one has left", async () => {
     await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 4).run(async (story) => {
       const moved = story.change({ change: "relocate", group: 1, from: "node-2", to: "node-5" });
       await story.until(() =>
@@ -300,7 +301,7 @@ describe("a group's replicas", () => {
     });
   });
 
-  test("are closed if a move is given up before the group has added them", { tags: ["slow"] }, async () => {
+  test("are closed if a move is given up before the group has added them", async () => {
     await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 4).run(async (story) => {
       const { cluster } = story;
       // Group 1 has its replicas on nodes 2 to 4. Without two of them, it cannot add another one.
@@ -326,32 +327,28 @@ describe("a group's replicas", () => {
     ["the new replica to open", 0],
     // It handles their answers before the timer that would tell it that it no longer leads.
     ["the nodes to say who leads the group", 0.3],
-  ])(
-    "stay as they are if a coordinator returns after its move was given up: it waited for %s",
-    { tags: ["slow"] },
-    async (_, delay) => {
-      await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 4).run(async (story) => {
-        const coordinators = story.mapStore.membersOf(0);
-        // Neither node has a replica of group 1.
-        const [coordinator, target] = [story.machine("node-1"), story.machine("node-5")];
-        while (story.leaderOf(0) !== "node-1") await coordinators.handOver("node-1");
-        const moved = story.change({ change: "relocate", group: 1, from: "node-2", to: "node-5" });
-        await story.until(() => story.events("shard-map-changed").length > 0);
-        while (story.events("replica-began").length === 0) await story.sleep(0.05);
-        await story.sleep(delay);
-        coordinator.pause();
-        await story.sleep(5);
-        target.pause();
-        await moved;
-        expect(story.events("shard-map-changed").map(({ data }) => data["phase"])).toContain("withdrawing");
-        target.resume();
-        await story.sleep(10);
-        coordinator.resume();
-        await story.sleep(1_000);
-        expect(await story.mapStore.membersOf(1).hosts()).toEqual(["node-2", "node-3", "node-4"]);
-      });
-    },
-  );
+  ])("stay as they are if a coordinator returns after its move was given up: it waited for %s", async (_, delay) => {
+    await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 4).run(async (story) => {
+      const coordinators = story.mapStore.membersOf(0);
+      // Neither node has a replica of group 1.
+      const [coordinator, target] = [story.machine("node-1"), story.machine("node-5")];
+      while (story.leaderOf(0) !== "node-1") await coordinators.handOver("node-1");
+      const moved = story.change({ change: "relocate", group: 1, from: "node-2", to: "node-5" });
+      await story.until(() => story.events("shard-map-changed").length > 0);
+      while (story.events("replica-began").length === 0) await story.sleep(0.05);
+      await story.sleep(delay);
+      coordinator.pause();
+      await story.sleep(5);
+      target.pause();
+      await moved;
+      expect(story.events("shard-map-changed").map(({ data }) => data["phase"])).toContain("withdrawing");
+      target.resume();
+      await story.sleep(10);
+      coordinator.resume();
+      await story.sleep(1_000);
+      expect(await story.mapStore.membersOf(1).hosts()).toEqual(["node-2", "node-3", "node-4"]);
+    });
+  });
 
   test("leave no data behind, even if their old node loses power just after they have gone", async () => {
     await new ShardStory(shardedReadIndex, { placement: "ranges", shards: 1 }, "1", 3).run(async (story) => {

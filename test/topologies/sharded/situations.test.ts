@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
@@ -82,7 +83,7 @@ test("a coordinator that returns after it was replaced during a move changes not
   });
 });
 
-test("nodes join and leave at once, and every group keeps its copies and its data", { tags: ["slow"] }, async () => {
+test("nodes join and leave at once, and every group keeps its copies and its data", async () => {
   const settings = { ...TWO_RANGES, founders: 3 };
   await new ShardStory(shardedReadIndex, settings, "1", 4).run(async (story) => {
     for (const key of ["a", "z"]) await story.do({ op: "write", key, value: key });

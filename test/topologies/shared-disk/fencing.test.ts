@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
@@ -128,7 +129,6 @@ describe("a primary is cut off from the disk for longer than the lease of NFS 4"
 
   test.each(["careful", "careful+lock"])(
     "%s does not wait for it, because each epoch has its own files",
-    { tags: ["slow"] },
     async (id) => {
       expect(await promotedAround(id, { leaseTime: 10 * SECOND })).toEqual({
         outcomes: ["fulfilled", "already-primary"],

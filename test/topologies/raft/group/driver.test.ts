@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { Codec } from "../../../../host/codec.ts";
 import { MILLISECOND, SECOND } from "../../../../host/time.ts";
@@ -408,7 +409,7 @@ test("a follower that needs compacted entries gets a snapshot while writes conti
   `);
 });
 
-test("a follower continues from its snapshot, however much clients write meanwhile", { tags: ["slow"] }, async () => {
+test("a follower continues from its snapshot, however much clients write meanwhile", async () => {
   await new RaftStory(raftReadIndex, { settings: SHORT_LOG }).run(async (story) => {
     const leader = await story.leader();
     const [away = ""] = await story.followers();
@@ -434,7 +435,7 @@ test("a follower continues from its snapshot, however much clients write meanwhi
   });
 });
 
-test("a follower continues from its snapshot, even if it takes long to install", { tags: ["slow"] }, async () => {
+test("a follower continues from its snapshot, even if it takes long to install", async () => {
   let wait = (): Promise<void> => Promise.resolve();
   class Slow extends Storage {
     override async install(...received: Parameters<Storage["install"]>): Promise<void> {
@@ -463,48 +464,44 @@ test("a follower continues from its snapshot, even if it takes long to install",
 });
 
 // Seed 20261225040 of ranked-raft-chaos.
-test(
-  "a follower continues from its snapshot, even if the leader never learns that it has arrived",
-  { tags: ["slow"] },
-  async () => {
-    let arrived = (): Promise<void> => Promise.resolve();
-    class Slow extends Storage {
-      override async install(...received: Parameters<Storage["install"]>): Promise<void> {
-        await arrived();
-        return super.install(...received);
-      }
+test("a follower continues from its snapshot, even if the leader never learns that it has arrived", async () => {
+  let arrived = (): Promise<void> => Promise.resolve();
+  class Slow extends Storage {
+    override async install(...received: Parameters<Storage["install"]>): Promise<void> {
+      await arrived();
+      return super.install(...received);
     }
-    const parts = { ...defaultRaftParts, Storage: Slow };
-    const design = raft({ id: "slow", summary: "takes long to install", settings: {}, promises: [], parts });
-    await new RaftStory(design, { settings: SHORT_LOG }).run(async (story) => {
-      const leader = await story.leader();
-      const [away = ""] = await story.followers();
-      const { network } = story.simulation;
-      const slow = deliverAfter(20 * MILLISECOND);
-      network.addRule(({ from }) => (from === away ? slow : PASS));
-      arrived = async () => {
-        arrived = () => Promise.resolve();
-        // The answer is still on its way.
-        network.resetConnections(leader, away);
-        await story.host.clock.sleep(3 * SECOND);
-      };
-      const write = (round: number): Promise<unknown> =>
-        story.request(leader, { op: "write", key: `k${round % 7}`, value: "v".repeat(200) }, {});
-      story.machine(away).kill();
-      for (let round = 0; round < 60; round++) await write(round);
-      story.machine(away).restart();
-      for (let round = 0; round < 100; round++) {
-        await write(round);
-        await story.sleep(50);
-      }
-      expect(story.events("full-sync-sent")).toEqual([]);
-      expect(story.events("full-sync-began")).toHaveLength(1);
-      expect(story.events("full-sync-installed")).toHaveLength(1);
-    });
-  },
-);
+  }
+  const parts = { ...defaultRaftParts, Storage: Slow };
+  const design = raft({ id: "slow", summary: "takes long to install", settings: {}, promises: [], parts });
+  await new RaftStory(design, { settings: SHORT_LOG }).run(async (story) => {
+    const leader = await story.leader();
+    const [away = ""] = await story.followers();
+    const { network } = story.simulation;
+    const slow = deliverAfter(20 * MILLISECOND);
+    network.addRule(({ from }) => (from === away ? slow : PASS));
+    arrived = async () => {
+      arrived = () => Promise.resolve();
+      // The answer is still on its way.
+      network.resetConnections(leader, away);
+      await story.host.clock.sleep(3 * SECOND);
+    };
+    const write = (round: number): Promise<unknown> =>
+      story.request(leader, { op: "write", key: `k${round % 7}`, value: "v".repeat(200) }, {});
+    story.machine(away).kill();
+    for (let round = 0; round < 60; round++) await write(round);
+    story.machine(away).restart();
+    for (let round = 0; round < 100; round++) {
+      await write(round);
+      await story.sleep(50);
+    }
+    expect(story.events("full-sync-sent")).toEqual([]);
+    expect(story.events("full-sync-began")).toHaveLength(1);
+    expect(story.events("full-sync-installed")).toHaveLength(1);
+  });
+});
 
-test("a snapshot may take long, as long as its receiver answers", { tags: ["slow"] }, async () => {
+test("a snapshot may take long, as long as its receiver answers", async () => {
   await new RaftStory(raftReadIndex, { settings: { ...SHORT_LOG, chunkBytes: 32_768 } }).run(async (story) => {
     const [away = ""] = await story.followers();
     story.machine(away).kill();
@@ -653,7 +650,7 @@ test.each(["2", "6"])(
   },
 );
 
-test("a read has exactly the position of its data, even while the log is compacted", { tags: ["slow"] }, async () => {
+test("a read has exactly the position of its data, even while the log is compacted", async () => {
   await new RaftStory(raftLease, { settings: SHORT_LOG }).run(async (story) => {
     const leader = await story.leader();
     /** All entries of the log change the same key, so a value shows from which entry the data is. */

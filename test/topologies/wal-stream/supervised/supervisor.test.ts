@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { defaultSupervisorParts, type SupervisorParts } from "../../../../topologies/wal-stream/supervised/parts.ts";
 import { supervised, walStreamSupervised } from "../../../../topologies/wal-stream/supervised/supervised.ts";
