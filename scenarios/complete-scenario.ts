@@ -53,7 +53,7 @@ export type PlanDraft = Partial<Omit<DrawnPlan, "cluster" | "disks" | "mount" | 
   readonly faults?: readonly FaultDraft[];
 };
 
-/** A fault of which only the kind is needed. */
+/** A fault; most need only their kind. */
 export type FaultDraft = Partial<Omit<PlannedFault, "on" | "fault">> & {
   /** A kind, or a kind with some of its settings. */
   readonly fault: FaultKind | ({ readonly kind: FaultKind } & Readonly<Record<string, unknown>>);

@@ -1,4 +1,3 @@
-// @module-tag slow
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
@@ -182,7 +181,7 @@ describe("after random acts, each frame shows the true state of the run, also if
     await fc.assert(isTrueOn(design, 10), { ...SETTINGS, numRuns: 1 });
   });
 
-  test.each(Object.values(MODES).flat())("at length on %s", async (design) => {
+  test.each(Object.values(MODES).flat())("at length on %s", { tags: ["slow"] }, async (design) => {
     await fc.assert(isTrueOn(design, 30), { ...SETTINGS, numRuns: plansToTry(1, 1) });
   });
 });
