@@ -33,6 +33,8 @@ export default defineConfig({
       "--max-inlined-bytecode-size-cumulative=300",
       "--min-semi-space-size=64",
       "--max-semi-space-size=64",
+      // Node 20 would spend a fifth of the time on optimising functions, many of which soon end. Later versions lack the option.
+      ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=400000"] : []),
       // The option --always-sparkplug would undo what this gains.
       `--import=${new URL("test/support/keep-tick.js", import.meta.url).href}`,
     ],

@@ -36,6 +36,8 @@ function tuneV8() {
   // The compiler copies less code into each function (default 920 bytes). Most commands end before the faster functions make up for the
   // time that it takes.
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=300");
+  // Node 20 has only a slow optimising compiler, which pays off only for functions that have run longer (default 67,584 bytes).
+  if (major === 20) setFlagsFromString("--interrupt-budget=400000");
 }
 
 async function refreshBundle() {
