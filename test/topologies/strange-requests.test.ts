@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterEach, expect, test, vi } from "vitest";
 import { Codec, CodecError } from "../../host/codec.ts";
 import { isNetworkError } from "../../host/network-error.ts";

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { checkLinearizable } from "../../../checkers/linearizability/check-linearizable.ts";
@@ -61,7 +62,7 @@ describe("limits", () => {
     for (const model of LINEARIZABILITY_MODELS) expect(checkLinearizable([], model).verdict).toBe("valid");
   });
 
-  test("visits the same configurations every time", { tags: ["slow"] }, () => {
+  test("visits the same configurations every time", () => {
     for (const bad of [false, true]) {
       for (const model of ["register", "cas-register", "kv", "queue", "stack", "set", "counter"] as const) {
         const shape = { model, keys: 3, operations: 60, processes: 5, values: 4, unknown: 0.05, bad };
@@ -92,7 +93,7 @@ describe("large histories", () => {
     expect([result.verdict, result.partitions]).toEqual(["valid", 3_000]);
   });
 
-  test("checks 100,000 operations on one key", { tags: ["slow"] }, () => {
+  test("checks 100,000 operations on one key", () => {
     const writes = Array.from({ length: 50_000 }, (_, at) => [
       ...done(0, "write", at % 10),
       ...done(1, "read", at % 10),

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import type { Operation } from "../../../checkers/history.ts";
 import type { ConsistencyModel } from "../../../checkers/transactions/consistency-model.ts";
@@ -40,7 +41,7 @@ describe("list-append compared with brute force", () => {
     });
   }
 
-  test("decides for 2,000 histories whether they satisfy snapshot isolation", { tags: ["slow"] }, () => {
+  test("decides for 2,000 histories whether they satisfy snapshot isolation", () => {
     const tally = { valid: 0, invalid: 0, unknown: 0 };
     for (let seed = 1; seed <= 2_000; seed++) {
       const history = randomHistory(lists, seed);

@@ -199,7 +199,7 @@ describe("a run ends", () => {
   });
 
   test("at Ctrl-C, with all reports written and exit code 130", { tags: ["slow"] }, async () => {
-    const words = `run --suite ci --seeds 100000 --reporter list --reporter json=${at("interrupted.json")}`;
+    const words = `run --suite ci --seeds 100000 --workers 2 --reporter list --reporter json=${at("interrupted.json")}`;
     const { code, out, err } = await faultline(words, "build");
     expect(err).toContain("This can take minutes");
     expect(code).toBe(130);

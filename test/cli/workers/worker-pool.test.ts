@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -41,25 +42,21 @@ function program(name: string, onMessage: string): URL {
   return pathToFileURL(path);
 }
 
-test(
-  "an endless loop in a node's code is stopped, and the error names the host, the task and the last events",
-  { tags: ["slow"] },
-  async () => {
-    const worker = pathToFileURL(await bundleForNode(join(import.meta.dirname, "../looping-worker.ts"), folder));
-    const results: SeedResult[] = [];
-    holdWatchdog();
-    const loops = new BroadcastChannel("endless loop");
-    onTestFinished(() => loops.close());
-    loops.onmessage = () => void vi.advanceTimersByTime(1_000);
-    const pool = new WorkerPool({ workers: 1, program: worker, timeout: 400 });
-    await pool.run(jobs(1), (result) => results.push(result));
-    expect(results).toHaveLength(1);
-    for (const { failure } of results) {
-      expect(failure?.message).toMatch(/^endless loop in the code of n2 \(spinner\), in event \d+$/);
-      expect(failure?.place.lastEvents.length).toBeGreaterThan(0);
-    }
-  },
-);
+test("an endless loop in a node's code is stopped, and the error names the host, the task and the last events", async () => {
+  const worker = pathToFileURL(await bundleForNode(join(import.meta.dirname, "../looping-worker.ts"), folder));
+  const results: SeedResult[] = [];
+  holdWatchdog();
+  const loops = new BroadcastChannel("endless loop");
+  onTestFinished(() => loops.close());
+  loops.onmessage = () => void vi.advanceTimersByTime(1_000);
+  const pool = new WorkerPool({ workers: 1, program: worker, timeout: 400 });
+  await pool.run(jobs(1), (result) => results.push(result));
+  expect(results).toHaveLength(1);
+  for (const { failure } of results) {
+    expect(failure?.message).toMatch(/^endless loop in the code of n2 \(spinner\), in event \d+$/);
+    expect(failure?.place.lastEvents.length).toBeGreaterThan(0);
+  }
+});
 
 describe("a run that hangs is repeated", () => {
   /** A worker that hangs after some events. `attempt` counts the threads that ran the seed, from 1. */
@@ -89,13 +86,13 @@ describe("a run that hangs is repeated", () => {
     expect(result).toEqual({ seed: 1, verdict: "holds", attempt: 2 });
   });
 
-  test("and is nondeterministic if it hangs in another event the second time", { tags: ["slow"] }, async () => {
+  test("and is nondeterministic if it hangs in another event the second time", async () => {
     const result = await resultOf(hanging("straying", "attempt === 1 ? 7 : 9"));
     expect(result?.verdict).toBe("failed");
     expect(result?.failure?.message).toBe("hung after 7 events, and after 9 the second time: nondeterministic");
   });
 
-  test("and if it hangs before its first event, drawing the plan is to blame", { tags: ["slow"] }, async () => {
+  test("and if it hangs before its first event, drawing the plan is to blame", async () => {
     const result = await resultOf(hanging("drawing", "0"));
     expect(result?.failure?.message).toBe("endless loop while the plan is drawn or its database is prepared");
   });
@@ -118,7 +115,7 @@ describe("a run that hangs is repeated", () => {
     expect(await outcome).toEqual({ kind: "stopped" });
   });
 
-  test("and no node is blamed if it does not reach that event the third time", { tags: ["slow"] }, async () => {
+  test("and no node is blamed if it does not reach that event the third time", async () => {
     const result = await resultOf(hanging("fleeting", "attempt <= 2 ? 7 : undefined"));
     expect(result?.failure?.message).toMatch(/hung twice after 7 events, and never came so far the third time/);
   });
@@ -155,7 +152,7 @@ test("a worker that started early is the first to work, and gets the trace that 
   expect(other).toBe(thread);
 });
 
-test("if a worker dies or reports an error, only its current seed fails", { tags: ["slow"] }, async () => {
+test("if a worker dies or reports an error, only its current seed fails", async () => {
   const done = `parentPort.postMessage({ type: "result", result: { seed: job.seed } });`;
   const dying = program("dying", `if (job.seed === 2) process.exit(3); ${done}`);
   const failing = program(

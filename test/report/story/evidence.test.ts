@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import type { Message } from "../../../host/text/message.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
@@ -85,14 +86,14 @@ describe("no story says", () => {
     expect(textOf(story, "zh-CN")).not.toMatch(/收到|到达/);
   });
 
-  test("that an invariant broke in the step after which it failed", { tags: ["slow"] }, async () => {
+  test("that an invariant broke in the step after which it failed", async () => {
     const { story, text } = await told(planOf("failover", plantedDesignBugs.get("PB-6").topology.id, 1));
     expect(text).not.toContain("broke in this step");
     expect(story.explained && /^story-why-(state|event|restart)$/.test(story.why.id)).toBe(false);
     expect(textOf(story, "zh-CN")).not.toContain("问题出在");
   });
 
-  test("that a read skipped a table which was missing before it began", { tags: ["slow"] }, async () => {
+  test("that a read skipped a table which was missing before it began", async () => {
     const { story, trace, holds, change } = await checked(
       planOf("compaction-race", plantedDesignBugs.get("SS-3").topology.id, 3),
     );
@@ -104,7 +105,7 @@ describe("no story says", () => {
     expect(holds()).toBe(false);
   });
 
-  test("that waiting for replicas helps if the wrong one was promoted", { tags: ["slow"] }, async () => {
+  test("that waiting for replicas helps if the wrong one was promoted", async () => {
     const { story, text } = await told(planOf("failover", "wal-stream:semi:as-written", 71));
     expect(text).toContain("promote the one with the longest log");
     expect(textOf(story, "zh-CN")).toContain("提升日志最长的");
@@ -113,7 +114,7 @@ describe("no story says", () => {
   test.each([
     ["hard-failover", "raft:read-index+RF-17", "(ReadIndex)", "（ReadIndex）"],
     ["calm-move-shard", "sharded:read-index+hash-over-ranges", "give routes epochs", "路由带版本"],
-  ])("only that %s on %s needs its base", { tags: ["slow"] }, async (scenario, topology, english, chinese) => {
+  ])("only that %s on %s needs its base", async (scenario, topology, english, chinese) => {
     const { story, text } = await told(planOf(scenario, topology, 1));
     expect(text).toContain(english);
     expect(textOf(story, "zh-CN")).toContain(chinese);

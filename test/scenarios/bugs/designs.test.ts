@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { excludedDesignBugs, plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
@@ -109,13 +110,9 @@ describe("published bugs of Raft", () => {
 });
 
 describe("published bugs of sharded clusters", () => {
-  it.each(quick(shardBugs))("$id is caught: $title", { tags: ["slow"] }, (bug) => expectCaught(bug));
+  it.each(quick(shardBugs))("$id is caught: $title", (bug) => expectCaught(bug));
 
-  it.each(withOwnHunt(shardBugs))(
-    "the sound design raises no alarm where $id is hunted",
-    { tags: ["slow"] },
-    expectNoAlarm,
-  );
+  it.each(withOwnHunt(shardBugs))("the sound design raises no alarm where $id is hunted", expectNoAlarm);
 });
 
 it("a hunt ends a run at its first broken invariant, which the whole run finds at the same time", async () => {

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import { deliverAfter, PASS } from "../../../sim/network/rule.ts";
@@ -86,25 +87,21 @@ describe.each([shardedReadIndex, shardedLease].map((mode) => [mode.id, mode] as 
     });
   });
 
-  test(
-    "nothing is left of a change whose client vanished, even if nobody needs its keys",
-    { tags: ["slow"] },
-    async () => {
-      await new ShardStory(mode).run(async (story) => {
-        await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
-        const change = await lockZ(story);
-        const decide = { do: "change", operation: TRANSFER, epochs: [1], foreign: [["z", "10"]] } as const;
-        expect(await story.ask(1, { ...decide, origin: { ...change, received: 1 } })).toMatchObject({ ok: true });
-        const cleaned = () => story.events("change-cleaned").map(({ data }) => `${data["what"]} of ${data["group"]}`);
-        // One decision is that of the deposit, whose client has not come back since.
-        await story.until(() => cleaned().length >= 3);
-        expect(cleaned().sort()).toEqual(["decision of 1", "decision of 1", "lock of 3"]);
-        // The group itself has the new value now: no client has to fetch it from the decision.
-        const read = { read: { op: "read-accounts", keys: ["z"] }, epochs: [1] } as const;
-        expect(await story.ask(3, read)).toMatchObject({ ok: true, value: { z: 13 } });
-      });
-    },
-  );
+  test("nothing is left of a change whose client vanished, even if nobody needs its keys", async () => {
+    await new ShardStory(mode).run(async (story) => {
+      await story.do({ op: "deposit", keys: ["a", "z"], amount: 10 });
+      const change = await lockZ(story);
+      const decide = { do: "change", operation: TRANSFER, epochs: [1], foreign: [["z", "10"]] } as const;
+      expect(await story.ask(1, { ...decide, origin: { ...change, received: 1 } })).toMatchObject({ ok: true });
+      const cleaned = () => story.events("change-cleaned").map(({ data }) => `${data["what"]} of ${data["group"]}`);
+      // One decision is that of the deposit, whose client has not come back since.
+      await story.until(() => cleaned().length >= 3);
+      expect(cleaned().sort()).toEqual(["decision of 1", "decision of 1", "lock of 3"]);
+      // The group itself has the new value now: no client has to fetch it from the decision.
+      const read = { read: { op: "read-accounts", keys: ["z"] }, epochs: [1] } as const;
+      expect(await story.ask(3, read)).toMatchObject({ ok: true, value: { z: 13 } });
+    });
+  });
 
   test("a change sent twice is carried out once, and a change for an old epoch never", async () => {
     await new ShardStory(mode).run(async (story) => {

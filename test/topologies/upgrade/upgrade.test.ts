@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import type { NodeState } from "../../../topologies/topology.ts";

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { SECOND } from "../../../../host/time.ts";
 import { shardedWalStream } from "../../../../topologies/sharded/wal-stream/sharded-wal-stream.ts";
@@ -68,24 +69,20 @@ test("a group refuses the keys of others, so a client with other settings cannot
   });
 });
 
-test(
-  "if a machine is lost, other shards go on, and the coordinator gives its shard another primary with all writes",
-  { tags: ["slow"] },
-  async () => {
-    await new StreamStory().run(async (story) => {
-      // The coordinator needs all nodes once, when it is founded.
-      await story.sleep(5_000);
-      for (const key of ["a", "k", "x"]) expect(await story.do({ op: "write", key, value: key })).toBe("ok");
-      const lost = story.primaryOf(1);
-      story.machine(lost).kill();
-      for (const key of ["k", "x"]) expect(await story.do({ op: "write", key, value: "2" })).toBe("ok");
-      expect(await story.do({ op: "write", key: "a", value: "2" })).toMatch(/^failed/);
-      while (["", lost].includes(story.primaryOf(1))) await story.sleep(500);
-      await story.sleep(500);
-      expect(await story.do({ op: "read", key: "a" })).toBe('ok "a"');
-    });
-  },
-);
+test("if a machine is lost, other shards go on, and the coordinator gives its shard another primary with all writes", async () => {
+  await new StreamStory().run(async (story) => {
+    // The coordinator needs all nodes once, when it is founded.
+    await story.sleep(5_000);
+    for (const key of ["a", "k", "x"]) expect(await story.do({ op: "write", key, value: key })).toBe("ok");
+    const lost = story.primaryOf(1);
+    story.machine(lost).kill();
+    for (const key of ["k", "x"]) expect(await story.do({ op: "write", key, value: "2" })).toBe("ok");
+    expect(await story.do({ op: "write", key: "a", value: "2" })).toMatch(/^failed/);
+    while (["", lost].includes(story.primaryOf(1))) await story.sleep(500);
+    await story.sleep(500);
+    expect(await story.do({ op: "read", key: "a" })).toBe('ok "a"');
+  });
+});
 
 test("an operator can replace a primary, but neither shards nor members can be changed", async () => {
   await new StreamStory().run(async (story) => {
