@@ -40,12 +40,20 @@ export async function writeFully(
   }
 }
 
-/** Reads a small file. */
+const FIRST_BUFFER_BYTES = 1 << 16;
+
+/** Reads at most `limit` bytes of a file. The buffer grows as needed, because a limit may be far above the usual size. */
 export async function readSmallFile(fs: FileSystem, path: string, limit: number): Promise<Uint8Array> {
   const handle = await fs.open(path, OpenFlag.READ);
   try {
-    const buffer = new Uint8Array(limit);
-    return buffer.slice(0, await readFully(handle, buffer, 0, limit, 0));
+    let buffer = new Uint8Array(Math.min(limit, FIRST_BUFFER_BYTES));
+    for (let size = 0; ;) {
+      size += await readFully(handle, buffer, size, buffer.length - size, size);
+      if (size < buffer.length || size === limit) return buffer.slice(0, size);
+      const larger = new Uint8Array(Math.min(limit, 2 * size));
+      larger.set(buffer);
+      buffer = larger;
+    }
   } finally {
     await handle.close();
   }

@@ -59,6 +59,15 @@ test("a log, values and objects survive a power loss, and overlapping changes ke
   expect(await resultOf(program, { kind: "power-loss" })).toEqual([[first, last], "1", null, [1, 2, 0], 3]);
 });
 
+test("values that are larger than the first buffer for reading them survive a restart", async () => {
+  const snapshot = "0123456789".repeat(15_000);
+  const program = async (host: Host) => {
+    const values = await openValues(host, { snapshot: "" });
+    return host.incarnation > 1 ? values.get("snapshot") : values.set({ snapshot });
+  };
+  expect(await resultOf(program, { kind: "kill" })).toBe(snapshot);
+});
+
 test("undefined is refused as a value, because it would not survive a restart", async () => {
   const program = async (host: Host) =>
     (await openValues<{ vote: unknown }>(host, { vote: 1 })).set({ vote: undefined });
