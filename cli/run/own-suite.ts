@@ -5,7 +5,7 @@ import type { Scenario } from "../../runs/scenario.ts";
 import type { Shard, Suite } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { Sweep } from "../../scenarios/sweep/sweep.ts";
-import { canRun, isBeyondModel } from "../../library/files/check-fit.ts";
+import { canRun, isBeyondModel } from "../../runs/scenario-fit.ts";
 import { chooseAll, type Choice } from "../files/choose.ts";
 import { findTopology } from "../../library/files/find-topology.ts";
 import { scenarioReference } from "../../library/files/load-scenario.ts";

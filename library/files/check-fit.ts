@@ -1,37 +1,17 @@
 /** Refuses plans that cannot do on a design what they say, before a run shows nothing and seems to hold. */
 
 import { allSettings } from "../../evaluation/choice/design-settings.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { shapeProblems } from "../../runs/plan-schema.ts";
 import type { Scenario } from "../../runs/scenario.ts";
+import { firstPlans } from "../../runs/scenario-fit.ts";
 import { missingOperations } from "../../runs/supported-operations.ts";
-import { total } from "../../runs/tested.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
-import { toleratedAs } from "../../topologies/fault-model.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { misspeltFields } from "./misspelt-fields.ts";
 import { planProblemText } from "./plan-problem.ts";
-
-/** A mistake may hide in a branch that few seeds take. These limits keep the search for it below a tenth of a second. */
-const MAX_SEEDS = 100;
-const MAX_STEPS = 10_000;
-
-/** Draws the plans of the first seeds. A seed for which the scenario throws is left to its run, which reports that. */
-function* firstPlans(scenario: Scenario, topology: string): Generator<Plan> {
-  for (let seed = 1, steps = 0; seed <= MAX_SEEDS && steps < MAX_STEPS; seed++) {
-    let plan: Plan;
-    try {
-      plan = drawPlan(scenario, topology, seed);
-    } catch {
-      continue;
-    }
-    yield plan;
-    steps += total(plan.clients, (client) => client.steps.length);
-  }
-}
 
 /**
  * Checks the first plans of a user's scenario.
@@ -87,36 +67,6 @@ function isOurs({ id }: Topology): boolean {
 
 function actionsOf({ actions }: Topology): string[] {
   return actions.map(({ name }) => name);
-}
-
-/** Whether a scenario asks nothing of a design that it lacks altogether: an operation for each workload, or an operator's step. */
-export function canRun(scenario: Scenario, design: Topology): boolean {
-  const plans = [...firstPlans(scenario, design.id)];
-  const isPossible = ({ fault }: Plan["faults"][number]): boolean =>
-    fault.kind !== "operator" || actionsOf(design).includes(fault.action);
-  // A load measures, and needs a way to fill the database that a design may lack without saying so.
-  if (plans.some(({ load }) => load !== undefined)) return false;
-  const faults = plans.flatMap((plan) => plan.faults);
-  return (
-    plans.some((plan) => missingOperations(plan, design).length === 0) &&
-    (faults.length === 0 || faults.some(isPossible))
-  );
-}
-
-/**
- * Whether every plan of a scenario goes beyond a design's fault model: it insists on a fault that excuses the run, or all
- * its faults would be withheld. Plans without faults test nothing that the scenario is about, and do not count.
- */
-export function isBeyondModel(scenario: Scenario, { id, faultModel }: Topology): boolean {
-  const isBeyond = ({ fault: { kind } }: Plan["faults"][number]): boolean =>
-    kind !== "operator" && !faultModel.within.has(toleratedAs(kind));
-  let hasFaults = false;
-  for (const { faults, unbounded } of firstPlans(scenario, id)) {
-    if (faults.length === 0) continue;
-    if (!(unbounded === true ? faults.some(isBeyond) : faults.every(isBeyond))) return false;
-    hasFaults = true;
-  }
-  return hasFaults;
 }
 
 /** @throws UsageError if the design declares its operations, and nothing of the scenario's first plans can run with those */

@@ -1,0 +1,59 @@
+/** Decides from the first plans of a scenario whether it can test a design. */
+
+import { toleratedAs } from "../topologies/fault-model.ts";
+import type { Topology } from "../topologies/topology.ts";
+import { drawPlan } from "./draw-plan.ts";
+import type { Plan } from "./plan.ts";
+import type { Scenario } from "./scenario.ts";
+import { missingOperations } from "./supported-operations.ts";
+import { total } from "./tested.ts";
+
+/** A mistake may hide in a branch that few seeds take. These limits keep the search for it below a tenth of a second. */
+const MAX_SEEDS = 100;
+const MAX_STEPS = 10_000;
+
+/** Draws the plans of the first seeds. A seed for which the scenario throws is left to its run, which reports that. */
+export function* firstPlans(scenario: Scenario, topology: string): Generator<Plan> {
+  for (let seed = 1, steps = 0; seed <= MAX_SEEDS && steps < MAX_STEPS; seed++) {
+    let plan: Plan;
+    try {
+      plan = drawPlan(scenario, topology, seed);
+    } catch {
+      continue;
+    }
+    yield plan;
+    steps += total(plan.clients, (client) => client.steps.length);
+  }
+}
+
+/** Whether a scenario asks nothing of a design that it lacks altogether: an operation for each workload, or an operator's step. */
+export function canRun(scenario: Scenario, design: Topology): boolean {
+  const isPossible = ({ fault }: Plan["faults"][number]): boolean =>
+    fault.kind !== "operator" || design.actions.some(({ name }) => name === fault.action);
+  let [hasOperations, hasFaults, canStrike] = [false, false, false];
+  for (const plan of firstPlans(scenario, design.id)) {
+    // A load measures, and needs a way to fill the database that a design may lack without saying so.
+    if (plan.load !== undefined) return false;
+    hasOperations ||= missingOperations(plan, design).length === 0;
+    hasFaults ||= plan.faults.length > 0;
+    canStrike ||= plan.faults.some(isPossible);
+    if (hasOperations && canStrike) return true;
+  }
+  return hasOperations && !hasFaults;
+}
+
+/**
+ * Whether every plan of a scenario goes beyond a design's fault model: it insists on a fault that excuses the run, or all
+ * its faults would be withheld. Plans without faults test nothing that the scenario is about, and do not count.
+ */
+export function isBeyondModel(scenario: Scenario, { id, faultModel }: Topology): boolean {
+  const isBeyond = ({ fault: { kind } }: Plan["faults"][number]): boolean =>
+    kind !== "operator" && !faultModel.within.has(toleratedAs(kind));
+  let hasFaults = false;
+  for (const { faults, unbounded } of firstPlans(scenario, id)) {
+    if (faults.length === 0) continue;
+    if (!(unbounded === true ? faults.some(isBeyond) : faults.every(isBeyond))) return false;
+    hasFaults = true;
+  }
+  return hasFaults;
+}

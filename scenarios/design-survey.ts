@@ -1,0 +1,133 @@
+/** Finds out by one or two runs what a search must know about a design, so that the design need not declare it. */
+
+import type { Step } from "../runs/faults/trigger.ts";
+import { PLAN_SCHEMA } from "../runs/plan.ts";
+import { runPlanOn } from "../runs/run.ts";
+import { supportedWorkloads } from "../runs/supported-operations.ts";
+import { progressBound } from "../runs/world.ts";
+import { RetainedTrace } from "../sim/trace.ts";
+import type { Topology } from "../topologies/topology.ts";
+import { machines, MILLISECOND, SECOND } from "./kit.ts";
+import type { ClientPlan, Duration, Fault, FaultSubject, Plan, WorkloadKind } from "./kit.ts";
+import { PRIMARY, strike } from "./schedules/schedule.ts";
+import type { SurveyOptions } from "./sweep/survey.ts";
+import { keyedOperations } from "./workloads/keyed-operations.ts";
+
+/** What the runs showed. It is plain data, and the same on every machine. */
+export interface DesignSurvey {
+  /** The time from the failure of a node until another has taken over its work; undefined if none ever did. */
+  readonly takeover: Duration | undefined;
+  /** Whether the role of the primary moved to another node. If not, that role says little about a node's work. */
+  readonly movesPrimary: boolean;
+  readonly opensEngine: boolean;
+  /** The steps that nodes take while nothing fails. */
+  readonly usual: readonly Step[];
+  /** The steps that nodes took only after a failure. */
+  readonly rare: readonly Step[];
+}
+
+/** The time to take over depends on these, so plans that are paced by a survey must have them too. */
+export const SURVEYED = {
+  settings: { leaseTerm: 3 * SECOND, leaseInterval: SECOND, leasePatience: SECOND },
+  onCall: { reaction: 200 * MILLISECOND },
+} as const;
+
+const CALM: Duration = SECOND;
+const OUTAGE: Duration = 4 * SECOND;
+const WRITES_PER_OUTAGE = 16;
+
+/** Lets the primary fail. If no other node gets that role, it tries a longer outage, or lets each node fail. */
+export async function surveyDesign(design: Topology, options: SurveyOptions): Promise<DesignSurvey> {
+  const failsOver = design.failover === true || design.onCall !== undefined || design.takeover !== undefined;
+  const everyNode = [0, 1, 2].map((choice): FaultSubject => ({ role: "node", choice }));
+  if (!failsOver) return observe(design, everyNode, OUTAGE, options);
+  const brief = await observe(design, [PRIMARY, PRIMARY], OUTAGE, options);
+  return brief.movesPrimary ? brief : observe(design, [PRIMARY, PRIMARY], progressBound(design), options);
+}
+
+async function observe(
+  design: Topology,
+  victims: readonly FaultSubject[],
+  outage: Duration,
+  options: SurveyOptions,
+): Promise<DesignSurvey> {
+  const plan = surveyPlan(design, victims, outage);
+  const nodes = design.place(plan.cluster).nodes.map(({ name }) => name);
+  const [usual, all] = [new Map<string, Step>(), new Map<string, Step>()];
+  const primaries = new Set<string>();
+  const promotions: number[] = [];
+  const trace = new RetainedTrace();
+  const { faults, operations } = await runPlanOn(design, plan, {
+    ...options,
+    trace,
+    unmeasured: true,
+    onStep(inspect, now, ran) {
+      if (ran === undefined || !nodes.includes(ran)) return;
+      const role = inspect().get(ran)?.role;
+      if (role !== "primary" && role !== "leader") primaries.delete(ran);
+      else if (!primaries.has(ran)) {
+        primaries.add(ran);
+        promotions.push(now);
+      }
+    },
+    onStepTaken(taken, host, at) {
+      if (!nodes.includes(host)) return;
+      const step = kindOf(taken);
+      const key = JSON.stringify(step);
+      all.set(key, step);
+      // Earlier steps may still belong to the first election.
+      if (at > CALM / 3 && at < CALM) usual.set(key, step);
+    },
+  });
+  const longestWaitFor = (times: readonly number[]): Duration | undefined => {
+    const waits = faults.flatMap(({ strike: struck }) => {
+      if (struck === undefined) return [];
+      const first = times.find((time) => time > struck.from && time < struck.to);
+      return first === undefined ? [] : [first - struck.from];
+    });
+    return waits.length === 0 ? undefined : Math.max(...waits);
+  };
+  const written = operations.filter(({ readOnly, outcome }) => !readOnly && outcome === "ok");
+  const promotion = longestWaitFor(promotions);
+  return {
+    takeover: promotion ?? longestWaitFor(written.map(({ completed }) => completed)),
+    movesPrimary: promotion !== undefined,
+    opensEngine: trace.records.some(({ data }) => data.kind === "recovery-finished"),
+    usual: [...usual.values()],
+    rare: [...all].flatMap(([key, step]) => (usual.has(key) ? [] : [step])),
+  };
+}
+
+/** Leaves out the file and the fields of a step, which differ from run to run. */
+function kindOf(step: Step): Step {
+  if ("event" in step) return { event: step.event };
+  return "call" in step ? { call: step.call, edge: step.edge } : step;
+}
+
+function surveyPlan(design: Topology, victims: readonly FaultSubject[], outage: Duration): Plan {
+  const end = CALM + victims.length * (outage + CALM);
+  // A node that was cut off takes other steps than one that restarts, so the survey has both.
+  const candidates: Fault[] = [{ kind: "partition", shape: "isolate" }, { kind: "power-loss" }, { kind: "kill" }];
+  const tolerated = candidates.filter(({ kind }) => design.faultModel.within.has(kind));
+  return {
+    ...{ schema: PLAN_SCHEMA, scenario: "survey", topology: design.id, seed: 0 },
+    cluster: { replicas: 2, engine: {}, settings: SURVEYED.settings },
+    ...machines("nvme"),
+    clients: [surveyClient(supportedWorkloads(design)[0] ?? "register", end, Math.ceil(outage / WRITES_PER_OUTAGE))],
+    faults: victims.map((on, place) =>
+      strike(CALM + place * (outage + CALM), outage, on, tolerated[place % tolerated.length] ?? { kind: "pause" }),
+    ),
+    onCall: SURVEYED.onCall,
+    limit: end + 60 * SECOND,
+  };
+}
+
+function surveyClient(workload: WorkloadKind, end: Duration, period: Duration): ClientPlan {
+  const { change, read } = keyedOperations(workload);
+  const steps = Array.from({ length: Math.ceil(end / period) }, (_, step) => ({
+    wait: 0,
+    at: CALM / 2.5 + step * period,
+    operation: step % 4 === 1 ? read("k") : change("k"),
+  }));
+  return { name: "survey", workload, patience: period, steps };
+}
