@@ -1,72 +1,20 @@
-/** Runs the jobs of `.ci/run`, side by side. Arguments choose jobs by name. */
+/**
+ * Runs the jobs of `.ci/run`, side by side: the first tier, both tiers with `--full`, or the jobs that are named.
+ * With `--list`, it only prints their names as JSON, from which GitHub's workflow makes its matrix.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { fastestNode } from "../test/support/other-nodes.js";
+import { FIRST_TIER, SECOND_TIER } from "./gate-jobs.js";
+
+/** @typedef {import("./gate-jobs.js").Job} Job */
 
 const root = join(import.meta.dirname, "..");
 
-/** The unit tests of code that uses Node's own modules. They run under the oldest supported version. */
-const PLATFORM_TESTS = ["test/host/", "test/library/", "test/cli/", "test/tooling/"];
-
-/** Where `faultline start` writes the report that several checks read. */
-const START = "out/renew/start";
-
 /** Holds the output of each job. */
 const LOGS = "out/gate";
-
-/** One careful mode of each design. Suite nightly sweeps all of them. */
-const SWEPT = ["shared-disk:careful", "wal-stream:semi", "raft:read-index", "sharded:read-index"];
-
-/**
- * @typedef {object} Job
- * @property {string} name
- * @property {readonly string[]} commands lines for bash, which run in this order until one fails
- * @property {boolean} [checksPlatform] whether it needs the version of Node that started the gate; the others use the fastest
- * @property {boolean} [waits] whether it often waits for a browser or for servers, and so would leave processors of its own idle
- */
-
-/** The longest come first, so that the processors finish together. @type {readonly Job[]} */
-const JOBS = [
-  {
-    name: "tests",
-    commands: [`npm test -- --mode thorough ${PLATFORM_TESTS.map((folder) => `--exclude '${folder}**'`).join(" ")}`],
-  },
-  { name: "package", commands: ["node test/package/run.js"], checksPlatform: true },
-  { name: "determinism", commands: ["npm run test:determinism"], checksPlatform: true },
-  {
-    name: "page",
-    commands: ["npm run renew -- --check start pictures", `npm run test:browser -- ${START}`],
-    waits: true,
-  },
-  {
-    name: "platform-tests",
-    commands: [
-      `vitest run --mode thorough --reporter ./tooling/short-reporter.js ${PLATFORM_TESTS.join(" ")}`,
-      "npm run test:node-versions",
-    ],
-    checksPlatform: true,
-  },
-  { name: "suite-ci", commands: ["faultline run --suite ci"] },
-  { name: "sweep", commands: [`faultline run --suite sweep ${SWEPT.map((mode) => `--design ${mode}`).join(" ")}`] },
-  { name: "figures", commands: ["npm run renew -- --check figures"] },
-  { name: "claims", commands: ["npm run renew -- --check claims"] },
-  {
-    name: "many-seeds",
-    // Suite ci has the seeds before these.
-    commands: [
-      "faultline run compaction-race stale-manifest --seed-base 5 --seeds 56 --reporter dot",
-      "faultline run register --design single --design raft:read-index --design raft:lease --design raft:leader --seed-base 7 --seeds 194 --reporter dot",
-    ],
-  },
-  { name: "real-systems", commands: ["npm run test:real-systems"], waits: true },
-  { name: "crash", commands: ["faultline crash"] },
-  { name: "deploy", commands: ["npm run test:deploy"], waits: true },
-  { name: "cluster", commands: ["npm run test:cluster"], checksPlatform: true, waits: true },
-];
-
-const fastest = dirname(fastestNode());
 
 /** Returns the numbers of the processors that Linux lets this process use. It lists them as "0-3,8". */
 function listProcessors() {
@@ -82,9 +30,10 @@ function listProcessors() {
  *
  * @param {Job} job
  * @param {readonly number[]} processors
+ * @param {string} fastest the folder with the fastest version of Node
  * @returns {Promise<{ readonly passed: boolean, readonly summary: string }>}
  */
-async function runJob({ name, commands, checksPlatform = false }, processors) {
+async function runJob({ name, commands, checksPlatform = false }, processors, fastest) {
   const folders = [join(root, "node_modules/.bin"), ...(checksPlatform ? [] : [fastest]), process.env["PATH"]];
   const script = `exec 2>&1; time { ${commands.join(" && ")}; }`;
   const child = spawn("taskset", ["--cpu-list", processors.join(), "bash", "-c", script], {
@@ -104,36 +53,73 @@ async function runJob({ name, commands, checksPlatform = false }, processors) {
   return { passed: status === 0, summary };
 }
 
-const names = process.argv.slice(2);
-const unknown = names.find((name) => JOBS.every((job) => job.name !== name));
+/**
+ * Runs jobs side by side, and returns a line about each.
+ *
+ * @param {readonly Job[]} chosen
+ */
+async function runJobs(chosen) {
+  const fastest = dirname(fastestNode());
+  const computing = chosen.filter(({ waits }) => waits !== true);
+  const all = listProcessors();
+  // Commands start a thread for each processor that they may use, and V8 compiles the simulator anew in each thread.
+  // Two jobs that both used all processors would do that work twice as often as two that have half of them each.
+  const shares = Math.min(2, all.length, computing.length);
+  const queue = computing.values();
+  const lanes = [
+    ...Array.from({ length: shares }, (_, share) => ({
+      jobs: queue,
+      processors: all.filter((_, at) => at % shares === share),
+    })),
+    { jobs: chosen.filter(({ waits }) => waits === true), processors: all },
+  ];
+  /** @type {string[]} */
+  const summaries = [];
+  await Promise.all(
+    lanes.map(async ({ jobs, processors }) => {
+      for (const job of jobs) {
+        const { passed, summary } = await runJob(job, processors, fastest);
+        summaries.push(summary);
+        if (!passed) process.exitCode = 1;
+      }
+    }),
+  );
+  return summaries;
+}
+
+const words = process.argv.slice(2);
+const names = words.filter((word) => word !== "--full" && word !== "--list");
+const known = [...FIRST_TIER, ...SECOND_TIER];
+const unknown = names.find((name) => known.every((job) => job.name !== name));
 if (unknown !== undefined) {
-  process.stderr.write(`there is no job ${unknown}; there are ${JOBS.map(({ name }) => name).join(", ")}\n`);
+  console.error(`there is no job ${unknown}; give --full, or some of ${known.map(({ name }) => name).join(", ")}`);
+  process.exit(2);
+}
+if (names.length > 0 && words.includes("--full")) {
+  console.error("--full runs all jobs; give either --full or the names of jobs");
   process.exit(2);
 }
 
-const chosen = JOBS.filter(({ name }) => names.length === 0 || names.includes(name));
-const computing = chosen.filter(({ waits }) => waits !== true);
-const all = listProcessors();
-// Commands start a thread for each processor that they may use, and V8 compiles the simulator anew in each thread.
-// Two jobs that both used all processors would do that work twice as often as two that have half of them each.
-const shares = Math.min(2, all.length, computing.length);
-const queue = computing.values();
-const lanes = [
-  ...Array.from({ length: shares }, (_, share) => ({
-    jobs: queue,
-    processors: all.filter((_, at) => at % shares === share),
-  })),
-  { jobs: chosen.filter(({ waits }) => waits === true), processors: all },
-];
-/** @type {string[]} */
-const summaries = [];
-await Promise.all(
-  lanes.map(async ({ jobs, processors }) => {
-    for (const job of jobs) {
-      const { passed, summary } = await runJob(job, processors);
-      summaries.push(summary);
-      if (!passed) process.exitCode = 1;
-    }
-  }),
-);
-process.stdout.write(`\n${summaries.join("\n")}\nThe output of each job is in ${LOGS}/.\n`);
+/** @type {Map<string, readonly Job[]>} */
+const stages = new Map();
+if (names.length === 0) stages.set("The first tier", FIRST_TIER);
+else
+  stages.set(
+    "The named jobs",
+    known.filter(({ name }) => names.includes(name)),
+  );
+if (words.includes("--full")) stages.set("The second tier", SECOND_TIER);
+
+if (words.includes("--list")) {
+  console.log(JSON.stringify([...stages.values()].flat().map(({ name }) => name)));
+} else {
+  const lines = [];
+  for (const [title, jobs] of stages) {
+    const start = performance.now();
+    lines.push(...(await runJobs(jobs)), `${title} took ${((performance.now() - start) / 1000).toFixed(0)} s.`);
+  }
+  if (words.length === 0) {
+    lines.push("Left to .ci/run --full:", ...SECOND_TIER.map(({ name, covers }) => `  ${name}: ${covers}`));
+  }
+  console.log(`\n${lines.join("\n")}\nThe output of each job is in ${LOGS}/.`);
+}

@@ -1,4 +1,7 @@
-/** `npm test`: the static checks and the unit tests. Its arguments go to Vitest; `--mode thorough` adds the slow ones of both. */
+/**
+ * `npm test`: the static checks and the unit tests. Its arguments go to Vitest. `--mode slow` adds the slow checks and
+ * tests, and `--mode thorough` also runs the tests at their full size.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -53,12 +56,13 @@ async function check(name) {
 // The checks run beside the tests, because tests that wait for a timer or a program leave processors idle.
 const vitest = join(root, "node_modules/vitest/vitest.mjs");
 const given = process.argv.slice(2);
-const isThorough = parseArgs({ options: { mode: { type: "string" } }, strict: false }).values.mode === "thorough";
+const { mode } = parseArgs({ options: { mode: { type: "string" } }, strict: false }).values;
+const includesSlow = mode === "slow" || mode === "thorough";
 const output = ["--reporter=./tooling/short-reporter.js", "--silent=passed-only"];
-const words = [vitest, "run", ...output, ...(isThorough ? [] : ["--tagsFilter=!slow"]), ...given];
+const words = [vitest, "run", ...output, ...(includesSlow ? [] : ["--tagsFilter=!slow"]), ...given];
 const tested = ended(spawn(process.execPath, words, { cwd: root, stdio: "inherit" }));
 const outcomes = [];
-for (const name of isThorough ? [...CHECKS, ...SLOW_CHECKS] : CHECKS) outcomes.push(await check(name));
+for (const name of includesSlow ? [...CHECKS, ...SLOW_CHECKS] : CHECKS) outcomes.push(await check(name));
 process.exitCode = (await tested) && outcomes.every(({ passed }) => passed) ? 0 : 1;
 process.stdout.write(`\n${outcomes.map(({ report }) => report).join("")}`);
-if (!isThorough) process.stdout.write(`Left to npm run test:thorough and .ci/run: ${SLOW_CHECKS.join(", ")}\n`);
+if (!includesSlow) process.stdout.write(`Left to npm run test:thorough and .ci/run: ${SLOW_CHECKS.join(", ")}\n`);

@@ -10,6 +10,11 @@ permissions:
   contents: read
 
 jobs:
+  gate:
+    uses: ./.github/workflows/gate.yml
+    with:
+      full: true
+
   shard:
     runs-on: ubuntu-latest
     strategy:

@@ -1,6 +1,6 @@
 /**
  * Runs a seed of every scenario on the main thread of this version of Node, on a worker thread of each other version, and in
- * Chromium. All must give the same verdicts and fingerprints.
+ * Chromium. All must give the same verdicts and fingerprints. With `--quick`, the only other version is the newest.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -38,6 +38,7 @@ function compare(expected, actual) {
   if (!isEqual) process.exitCode = 1;
 }
 
+const nodes = process.argv.includes("--quick") ? otherNodes().slice(-1) : otherNodes();
 const folder = mkdtempSync(join(tmpdir(), "faultline-determinism-"));
 try {
   // This bundles the worker again if a source has changed.
@@ -46,7 +47,7 @@ try {
   const program = await bundleForNode(join(import.meta.dirname, "main.ts"), folder);
   const [expected, ...others] = await Promise.all([
     runInNode(process.execPath, [program]),
-    ...otherNodes().map((node) => runInNode(node, [program, worker])),
+    ...nodes.map((node) => runInNode(node, [program, worker])),
     runInChromium(folder),
   ]);
   for (const other of others) compare(expected, other);

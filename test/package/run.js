@@ -5,7 +5,8 @@
  * supported version of fast-check.
  *
  * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "managers", "init", "crash-test",
- * "node-programs", "rust-core", "fast-check", "weight", or a page of the manual such as "docs/running.md".
+ * "node-programs", "rust-core", "fast-check", "weight", or a page of the manual such as "docs/running.md". "first-tier" and
+ * "second-tier" stand for the parts that each tier of the gate runs.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
@@ -43,14 +44,21 @@ try {
     ["managers", (home) => checkOtherManagers(home, archive)],
     ["weight", (home) => checkWeight(home, archive)],
   ]);
+  const secondTier = ["node-programs", "git", "fast-check", "managers"];
   for (const node of nodes) {
     const version = (await run([node, "--print", "process.versions.node"], folder)).stdout.trim();
     parts.set(version, (home) => checkNodeVersion(node, version, home, archive));
+    if (node !== process.execPath) secondTier.push(version);
   }
   for (const page of GUIDES) parts.set(page, (home) => followPage(page, home, archive));
   parts.set("global", (home) => checkGlobalInstall(home, archive));
 
-  const wanted = process.argv.length > 2 ? process.argv.slice(2) : [...parts.keys()];
+  const tiers = new Map([
+    ["first-tier", [...parts.keys()].filter((part) => !secondTier.includes(part))],
+    ["second-tier", secondTier],
+  ]);
+  const given = process.argv.slice(2).flatMap((word) => tiers.get(word) ?? word);
+  const wanted = given.length > 0 ? given : [...parts.keys()];
   const unknown = wanted.find((part) => !parts.has(part));
   if (unknown !== undefined) throw new Error(`unknown part '${unknown}'; known: ${[...parts.keys()].join(", ")}`);
 

@@ -6,7 +6,7 @@ import { SIMULATED_FOLDERS } from "../source-folders.js";
 import { movedFigures, outdatedClaims } from "./claim-differences.js";
 import { faultline, loadProduct, readState, readText, RenewError, ROOT, updateState } from "./step.js";
 
-/** The claims that the gate runs with all their seeds: some of each design, among those that take only seconds. */
+/** The claims that the full gate runs with all their seeds: some of each design, among those that take only seconds. */
 const SAMPLE = ["SD-6", "SD-10", "SD-11", "SD-26", "RA-7", "RA-10", "WS-9", "WS-10", "SH-7", "SH-10"];
 const SAMPLE_REPORT = "out/renew/claims-sample.json";
 
@@ -44,8 +44,9 @@ export const claims = {
     return changed;
   },
 
-  async check() {
+  async check({ quick = false } = {}) {
     const outdated = outdatedClaims(readState().claims, (await runFirstSeeds()).digests);
+    if (quick) return outdated;
     const { status } = faultline(["claims", ...SAMPLE, "--run", "--reporter", `json=${SAMPLE_REPORT}`]);
     if (status !== 0) return [...outdated, `faultline claims ${SAMPLE.join(" ")} --run ended with exit code ${status}`];
     return [...outdated, ...movedFigures(readRecords(), JSON.parse(readText(SAMPLE_REPORT)).claims)];

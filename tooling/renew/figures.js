@@ -102,9 +102,9 @@ export const figures = {
     return renewed;
   },
 
-  async check() {
+  async check({ quick = false } = {}) {
     const { readMeasurements, unpack } = await loadProduct();
-    return SHIPPED.flatMap((each) => {
+    return (quick ? SHIPPED.slice(0, 1) : SHIPPED).flatMap((each) => {
       const { name, sample } = each;
       if (sample === undefined) return [];
       const file = join(WORK, `${name}-sample.json`);

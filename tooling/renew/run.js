@@ -1,6 +1,7 @@
 /**
  * `npm run renew [STEP...]` renews everything in the repository that is derived from the sources and is out of date.
  * With `--check`, as in the gate, it changes nothing, and fails if something derived no longer holds.
+ * `--check --quick` repeats a smaller sample of the figures and claims.
  */
 import { parseArgs } from "node:util";
 import { claims } from "./claims.js";
@@ -32,21 +33,25 @@ async function renew(name, step) {
 /**
  * @param {string} name
  * @param {import("./step.js").Step} step
+ * @param {boolean} quick
  */
-async function check(name, step) {
-  const problems = await step.check();
+async function check(name, step, quick) {
+  const problems = await step.check({ quick });
   console.log(problems.length === 0 ? `✔ ${name}` : [`✘ ${name}`, ...problems, "Run: npm run renew"].join("\n  "));
   if (problems.length > 0) process.exitCode = 1;
 }
 
 try {
-  const { values, positionals } = parseArgs({ options: { check: { type: "boolean" } }, allowPositionals: true });
+  const { values, positionals } = parseArgs({
+    options: { check: { type: "boolean" }, quick: { type: "boolean" } },
+    allowPositionals: true,
+  });
   const unknown = positionals.find((name) => !STEPS.has(name));
   if (unknown !== undefined)
     throw new RenewError(`there is no step ${unknown}; there are ${[...STEPS.keys()].join(", ")}`);
   for (const [name, step] of STEPS) {
     if (positionals.length === 0 || positionals.includes(name))
-      await (values.check === true ? check : renew)(name, step);
+      await (values.check === true ? check(name, step, values.quick === true) : renew(name, step));
   }
 } catch (error) {
   const isUsage = error instanceof TypeError && "code" in error && String(error.code).startsWith("ERR_PARSE_ARGS");

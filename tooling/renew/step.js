@@ -22,7 +22,8 @@ import { bundleForNode } from "../../test/support/bundle-for-node.js";
  * @property {readonly string[]} files the files and folders that it reads or writes; while none changes, it is skipped
  * @property {readonly string[]} [ignored] folders among them that it does not depend on
  * @property {() => Promise<readonly string[]>} renew renews what is out of date, and returns its names
- * @property {() => Promise<readonly string[]>} check returns a line for each thing that no longer holds
+ * @property {(options?: { readonly quick?: boolean }) => Promise<readonly string[]>} check returns a line for each thing
+ *   that no longer holds; with `quick`, it may check a smaller sample
  */
 
 /**

@@ -1,0 +1,55 @@
+# Runs each job of .ci/run on a machine of its own.
+name: gate
+
+on:
+  workflow_call:
+    inputs:
+      full:
+        description: Whether the second tier runs too
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+jobs:
+  list:
+    runs-on: ubuntu-latest
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - id: list
+        run: |
+          jobs=$(node tooling/gate.js --list ${{ inputs.full && '--full' || '' }})
+          echo "jobs=$jobs" >> "$GITHUB_OUTPUT"
+
+  check:
+    name: ${{ matrix.job }}
+    needs: list
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        job: ${{ fromJSON(needs.list.outputs.jobs) }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # A test installs the package from this clone by a git URL.
+          fetch-depth: 0
+          persist-credentials: false
+      # The oldest supported version. The checks install the newer ones with micromamba, and compare them with it.
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+          cache: npm
+      - uses: mamba-org/setup-micromamba@v3
+      - run: .ci/run "$JOB"
+        env:
+          JOB: ${{ matrix.job }}

@@ -1,0 +1,95 @@
+/** The jobs of the gate, in its two tiers. In each tier the longest come first, so that the processors finish together. */
+
+/**
+ * @typedef {object} Job
+ * @property {string} name
+ * @property {readonly string[]} commands lines for bash, which run in this order until one fails
+ * @property {boolean} [checksPlatform] whether it needs the version of Node that started the gate; the others use the fastest
+ * @property {boolean} [waits] whether it often waits for a browser or for servers, and so would leave processors of its own idle
+ */
+
+/** The unit tests of code that uses Node's own modules. They run under the oldest supported version. */
+const PLATFORM_TESTS = ["test/host/", "test/library/", "test/cli/", "test/tooling/"];
+
+/** Where `faultline start` writes the report that several checks read. */
+const START = "out/renew/start";
+
+/** One careful mode of each design. Suite nightly sweeps all of them. */
+const SWEPT = ["shared-disk:careful", "wal-stream:semi", "raft:read-index", "sharded:read-index"];
+const SWEEP = `faultline run --suite sweep ${SWEPT.map((mode) => `--design ${mode}`).join(" ")}`;
+const SWEEP_PARTS = 12;
+/** The commit chooses the part, so that successive commits cover the whole sweep, and each always gets the same result. */
+const SWEEP_PART = `$((16#0$(git rev-parse --short=7 HEAD) % ${SWEEP_PARTS} + 1))/${SWEEP_PARTS}`;
+
+const SHORT_OUTPUT = "--reporter ./tooling/short-reporter.js";
+
+/** What `.ci/run` runs: every kind of check, within 30 minutes on two cores. @type {readonly Job[]} */
+export const FIRST_TIER = [
+  {
+    name: "tests",
+    commands: [`npm test -- --mode slow ${PLATFORM_TESTS.map((folder) => `--exclude '${folder}**'`).join(" ")}`],
+  },
+  {
+    name: "platform-tests",
+    commands: [`vitest run --mode thorough ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")}`, "npm run test:node-versions"],
+    checksPlatform: true,
+  },
+  { name: "package", commands: ["node test/package/run.js first-tier"], checksPlatform: true },
+  { name: "suite-ci", commands: ["faultline run --suite ci"] },
+  { name: "determinism", commands: ["npm run test:determinism -- --quick"], checksPlatform: true },
+  { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
+  { name: "figures", commands: ["npm run renew -- --check --quick figures"] },
+  // Without a blob, a part that found nothing would exit as undecided, because the other parts are missing.
+  { name: "sweep", commands: [`${SWEEP} --shard ${SWEEP_PART} --blob out/sweep.blob`] },
+  { name: "crash", commands: ["faultline crash"] },
+  {
+    name: "page",
+    commands: ["npm run renew -- --check start pictures", `npm run test:browser -- ${START}`],
+    waits: true,
+  },
+  { name: "real-systems", commands: ["npm run test:real-systems"], waits: true },
+  { name: "deploy", commands: ["npm run test:deploy"], waits: true },
+  { name: "cluster", commands: ["npm run test:cluster"], checksPlatform: true, waits: true },
+];
+
+/**
+ * What `.ci/run --full` runs after the first tier. A run that leaves one of these jobs out prints what it `covers`.
+ *
+ * @type {readonly (Job & { readonly covers: string })[]}
+ */
+export const SECOND_TIER = [
+  { name: "sweep-full", covers: `all ${SWEEP_PARTS} parts of the sweep`, commands: [SWEEP] },
+  {
+    name: "tests-full",
+    covers: "property tests of clusters at full size, and the stories of planted sharding bugs",
+    // Only the tests that import this file do more in thorough mode.
+    commands: [`vitest related test/support/thorough.ts --run --passWithNoTests=false --mode thorough ${SHORT_OUTPUT}`],
+  },
+  {
+    name: "determinism-full",
+    covers: "fingerprints on the versions of Node between the oldest and the newest",
+    commands: ["npm run test:determinism"],
+    checksPlatform: true,
+  },
+  {
+    name: "package-full",
+    covers: "the package from a git URL, with other package managers and versions, and the examples of Node programs",
+    commands: ["node test/package/run.js second-tier"],
+    checksPlatform: true,
+  },
+  {
+    name: "many-seeds",
+    covers: "more seeds of compaction-race, stale-manifest and register",
+    // Suite ci has the seeds before these.
+    commands: [
+      "faultline run compaction-race stale-manifest --seed-base 5 --seeds 56 --reporter dot",
+      "faultline run register --design single --design raft:read-index --design raft:lease --design raft:leader --seed-base 7 --seeds 194 --reporter dot",
+    ],
+  },
+  { name: "claims-full", covers: "a sample of claims with all seeds", commands: ["npm run renew -- --check claims"] },
+  {
+    name: "figures-full",
+    covers: "the figures of other systems than one rack",
+    commands: ["npm run renew -- --check figures"],
+  },
+];
