@@ -21,6 +21,8 @@ export interface OwnEntry {
 }
 
 const settings = {
+  designs: v.optional(v.array(v.string())),
+  // An older name for `designs`.
   topologies: v.optional(v.array(v.string())),
   seeds: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
 };
@@ -38,7 +40,7 @@ const suiteSchema = v.strictObject({
   ),
   ...settings,
 });
-const FIELDS = ["scenarios", "scenario", "topologies", "seeds"];
+const FIELDS = ["scenarios", "scenario", "designs", "topologies", "seeds"];
 
 /**
  * Reads a user's suite: a JSON file, or a module with the same data as its default export.
@@ -69,13 +71,19 @@ export async function loadSuite(path: string): Promise<OwnEntry[]> {
       text("suite-example"),
     );
   }
-  const { scenarios, topologies = [], seeds } = parsed.output;
+  const { scenarios, seeds } = parsed.output;
   const near = (word: string): string => pathBeside(path, word);
   return scenarios.map((entry) => ({
     scenario: isScenarioFile(entry.scenario) ? near(entry.scenario) : entry.scenario,
-    topologies: (entry.topologies ?? topologies).map((word) => (isOwnDesign(word) ? near(word) : word)),
+    topologies: (designsOf(entry) ?? designsOf(parsed.output) ?? []).map((word) =>
+      isOwnDesign(word) ? near(word) : word,
+    ),
     seeds: entry.seeds ?? seeds,
   }));
+}
+
+function designsOf({ designs, topologies }: Omit<v.InferOutput<typeof entrySchema>, "scenario">): string[] | undefined {
+  return designs === undefined ? topologies : [...new Set([...designs, ...(topologies ?? [])])];
 }
 
 async function contentOf(path: string): Promise<unknown> {

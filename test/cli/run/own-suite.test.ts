@@ -41,12 +41,11 @@ test(
   async () => {
     const suite = { seeds: 2, scenarios: ["../kills.mjs", { scenario: "hot-key", topologies: ["single"], seeds: 3 }] };
     const expected = { code: 0, entries: ["kills single 2", "hot-key single 3"] };
+    const renamed = JSON.stringify(suite).replace("topologies", "designs");
     expect(await entriesOf(`--suite ${file("other/suite.json", `\ufeff${JSON.stringify(suite)}\r\n`)}`)).toMatchObject(
       expected,
     );
-    expect(
-      await entriesOf(`--suite ${file("other/suite.mjs", `export default ${JSON.stringify(suite)};`)}`),
-    ).toMatchObject(expected);
+    expect(await entriesOf(`--suite ${file("other/suite.mjs", `export default ${renamed};`)}`)).toMatchObject(expected);
   },
 );
 
