@@ -18,7 +18,7 @@ export async function describeDivergence(draw: () => Plan): Promise<Translatable
   await runPlan(plans[1], { drain: new NodeDrain(), databases, steps: right });
   const divergence = firstDivergence(left, right);
   if (divergence === undefined) {
-    return msg`two more runs on one thread were the same: look for what differs between threads`;
+    return msg`two more runs were the same: look for a variable of a module that keeps its value from one run to the next`;
   }
   return msg`two runs part at event ${divergence.event}: ${describe(divergence.left)} | ${describe(divergence.right)}`;
 }
