@@ -119,21 +119,17 @@ export class EntryRecord {
   finish(whole: boolean): SuiteReportEntry {
     const { scenario, topology, case: file, expectation, firstSeed, planned } = this.subject;
     const { counts } = this.tally;
-    const { seeds, verdicts, findings, faults } = counts;
+    const { findings, faults } = counts;
     const { metrics } = this.metrics;
     const data = this.data.summary;
     const marks = this.marks.counts;
-    const judged = judgeCounts(
-      // A saved case shows that one failure is gone, and to refuse its few operations may be the cure. Whether the design
-      // was tested is decided by the seeds of its mode, which run with it.
-      file === null ? counts : { seeds, verdicts, findings, faults },
-      {
-        expectation,
-        firstSeed,
-        whole,
-        shown: (metric) => metrics.find(({ name }) => name === metric)?.shown ?? 0,
-      },
-    );
+    const judged = judgeCounts(counts, {
+      expectation,
+      firstSeed,
+      whole,
+      isCase: file !== null,
+      shown: (metric) => metrics.find(({ name }) => name === metric)?.shown ?? 0,
+    });
     return {
       scenario,
       topology,

@@ -49,6 +49,8 @@ export interface Terms {
   readonly firstSeed: number;
   /** Whether the counts include all seeds, not only those of one shard. */
   readonly whole: boolean;
+  /** Whether the counts are those of one saved case. Default false. */
+  readonly isCase?: boolean;
   /** The number of runs in which a metric is above 0. Needed if the expectation names situations. */
   readonly shown?: (metric: string) => number;
 }
@@ -72,7 +74,7 @@ export function judgeCounts(counts: Counts, terms: Terms): ExpectationJudgement 
   const search = judgeSearch(counts, terms);
   if (search !== undefined) (search.kind === "not-found" ? missed : open).push(search);
   missed.push(...missing(counts, terms));
-  if (terms.expectation.kind === "holds") open.push(...judgeEvidence(counts, terms.whole));
+  if (terms.expectation.kind === "holds") open.push(...judgeEvidence(counts, terms));
   if (counts.seeds === 0 && open.length === 0) {
     open.push(terms.whole ? { kind: "too-few-seeds", seeds: 0, needed: 1 } : { kind: "one-shard-only" });
   }
@@ -110,11 +112,11 @@ function missing({ seeds }: Counts, { expectation, whole, shown = () => 0 }: Ter
 }
 
 /** Returns the reasons why runs without a violation do not yet show that a mode holds. */
-function judgeEvidence(counts: Counts, whole: boolean): ExpectationProblem[] {
+function judgeEvidence(counts: Counts, { whole, isCase = false }: Terms): ExpectationProblem[] {
   const { seeds, verdicts } = counts;
   const problems: ExpectationProblem[] = [];
   if (verdicts.unknown > 0) problems.push({ kind: "unknown-verdicts", runs: verdicts.unknown });
-  const shared: ExpectationProblem[] = untested(counts);
+  const shared: ExpectationProblem[] = isCase ? gapsOf(counts).filter(isGapOfCase) : untested(counts);
   // A small sample is judged leniently, but some run must hold.
   const isAllExcused = seeds > 0 && verdicts.excused === seeds;
   if (isAllExcused || shareInterval(verdicts.excused, seeds, ALMOST_CERTAIN).low > EXCUSED_SHARE) {
@@ -123,6 +125,14 @@ function judgeEvidence(counts: Counts, whole: boolean): ExpectationProblem[] {
   if (whole) problems.push(...shared);
   else if (shared.length > 0) problems.push({ kind: "one-shard-only" });
   return problems;
+}
+
+/**
+ * A saved case shows that one failure is gone, and refusing its few operations may be the fix. But operations that were
+ * never sent show nothing.
+ */
+function isGapOfCase(gap: Gap): boolean {
+  return gap.kind === "nothing-succeeded" ? gap.skipped > 0 : gap.kind !== "nothing-judged";
 }
 
 /** Returns the gaps in what was tested, and how many seeds may close them if faults did not strike by chance. */

@@ -28,6 +28,7 @@ const FORMS = [
       ...REPORTER_OPTIONS,
     },
   },
+  { usage: "CASE.json...", help: "help-run-case" },
   { usage: "TRACE", help: "help-trace", options: TRACE_OPTIONS },
 ] as const;
 

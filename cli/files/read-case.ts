@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { isOwnDesign } from "../../report/designs/family.ts";
 import { CASE_SCHEMA, expectationOf, parseCase, type Case } from "../../runs/case.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { PlanError } from "../../runs/cluster.ts";
@@ -42,15 +43,12 @@ export interface FileSubject extends Subject {
  * @throws UsageError that says what is wrong with a file
  */
 export async function readSubject(path: string, other?: string): Promise<FileSubject> {
-  // An installed package has no case files; its cases are part of the bundle.
-  const kept = existsSync(path) ? undefined : keptCases().get(path);
-  const content = kept ?? readJson(path);
+  const read = parseSubject(path);
+  const topology = other ?? topologyFound(read.plan.topology, path);
+  const subject = { ...read, plan: { ...read.plan, topology } };
+  if (other === undefined && isOwnDesign(topology) && !existsSync(topology))
+    throw fileError("case", path, text("case-design-missing", { topology }));
   try {
-    const read = isPlan(content)
-      ? planSubject(text("subject-plan", { path }), parsePlan(content))
-      : caseSubject(path, parseCase(content));
-    const topology = other ?? topologyFound(read.plan.topology, path);
-    const subject = { ...read, plan: { ...read.plan, topology } };
     await loadTopology(topology);
     findTopology(topology);
     const design = topologyOf(subject.plan);
@@ -59,15 +57,33 @@ export async function readSubject(path: string, other?: string): Promise<FileSub
     checkActions(path, subject.plan, [design], [...topologies.values()]);
     return subject;
   } catch (error) {
-    if (error instanceof PlanError) throw fileError("case", path, error.said);
-    if (!(error instanceof PlanShapeError)) throw error;
-    throw fileError(
-      "case",
-      path,
-      text("case-invalid", {}, { reason: planProblemText(error) }),
-      text("case-schema-hint", { schema: CASE_SCHEMA }),
-    );
+    throw asFileError(path, error);
   }
+}
+
+/** Returns the design that a case or plan names, without loading that design. @throws UsageError */
+export function readDesignOfCase(path: string): string {
+  return topologyFound(parseSubject(path).plan.topology, path);
+}
+
+function parseSubject(path: string): FileSubject {
+  // An installed package has no case files; its cases are part of the bundle.
+  const kept = existsSync(path) ? undefined : keptCases().get(path);
+  const content = kept ?? readJson(path);
+  try {
+    return isPlan(content)
+      ? planSubject(text("subject-plan", { path }), parsePlan(content))
+      : caseSubject(path, parseCase(content));
+  } catch (error) {
+    throw asFileError(path, error);
+  }
+}
+
+function asFileError(path: string, error: unknown): unknown {
+  if (error instanceof PlanError) return fileError("case", path, error.said);
+  if (!(error instanceof PlanShapeError)) return error;
+  const reason = text("case-invalid", {}, { reason: planProblemText(error) });
+  return fileError("case", path, reason, text("case-schema-hint", { schema: CASE_SCHEMA }));
 }
 
 /** Turns a case into a run that can be replayed. */

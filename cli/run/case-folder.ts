@@ -1,43 +1,81 @@
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import type { SuiteReport, UnexpectedRun } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { SuiteCase } from "../../runs/suite.ts";
+import { isForeseen, type Expectation } from "../../runs/scenario.ts";
+import { keptCases } from "../../scenarios/kept-cases.ts";
 import { caseFileName, writeCase } from "../../library/files/case-file.ts";
 import { isSameTopology } from "../../library/files/find-topology.ts";
-import { readSubject } from "../files/read-case.ts";
-import { text, type Sentence } from "../../library/terminal/usage-error.ts";
+import { readTextFile } from "../../library/files/read-text-file.ts";
+import { looksLikePlan } from "../../library/files/scenario-word.ts";
+import { readDesignOfCase, readSubject, type FileSubject } from "../files/read-case.ts";
+import { text, UsageError, type Sentence } from "../../library/terminal/usage-error.ts";
 import type { RequestedMode } from "./suite-runner.ts";
 
 type Modes = readonly RequestedMode[];
+type Note = (said: Sentence) => void;
+
+const JSON_FILE = /\.json$/i;
+
+/** Returns whether a word of `faultline run` names a case or a plan, rather than a scenario or a recorded trace. */
+export function isSavedCase(word: string): boolean {
+  if (!JSON_FILE.test(word)) return false;
+  return existsSync(word) ? looksLikePlan(readTextFile("trace", word)) : keptCases().has(word);
+}
 
 /**
- * Reads the failing plans that earlier runs saved in a folder, as far as they belong to these modes. They are expected to hold
- * now. A folder that does not exist yet has none.
+ * Lists the files of the cases in a folder. A folder that does not exist yet has none.
  *
- * @param note is told of a missing folder, and of the cases that will not run
- * @throws UsageError for a file that is not a case
+ * @throws UsageError if the folder cannot be read
  */
-export async function readCases(folder: string, modes: Modes, note: (said: Sentence) => void): Promise<SuiteCase[]> {
-  if (!existsSync(folder)) {
+export function listCases(folder: string, note: Note): string[] {
+  try {
+    const names = readdirSync(folder).filter((name) => JSON_FILE.test(name));
+    return names.sort().map((name) => join(folder, name));
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    if (code !== "ENOENT") throw new UsageError(text("run-cases-unreadable", { folder, code }));
     note(text("run-no-cases", { folder }));
     return [];
   }
-  const names = readdirSync(folder).filter((name) => name.endsWith(".json"));
+}
+
+/**
+ * Reads saved cases. A case contains its whole plan, so it runs whichever scenarios run beside it.
+ *
+ * @param chosen the designs whose cases run; none for all
+ * @param note is told of each case of another design
+ * @throws UsageError for a file that is not a case, and for a case of a chosen design that cannot run
+ */
+export async function readCases(
+  files: readonly string[],
+  chosen: readonly string[],
+  modes: Modes,
+  note: Note,
+): Promise<SuiteCase[]> {
+  const designs = [...chosen, ...modes.map(({ topology }) => topology)];
   const cases: SuiteCase[] = [];
-  const skipped = [];
-  for (const name of names.sort()) {
-    const source = join(folder, name);
-    const { plan } = await readSubject(source);
-    const mode = modeOf(modes, plan);
-    if (mode === undefined) skipped.push(`${plan.scenario} · ${plan.topology}`);
-    else cases.push({ source, plan: { ...plan, topology: mode.topology }, expectation: { kind: "holds" } });
-  }
-  if (skipped.length > 0) {
-    const entries = [...new Set(skipped)].join(", ");
-    note(text("run-cases-skipped", { folder, skipped: skipped.length, all: names.length, entries }));
+  for (const source of new Map(files.map((file) => [resolve(file), file])).values()) {
+    const named = readDesignOfCase(source);
+    const design = designs.find((each) => isSameTopology(each, named));
+    if (design === undefined && chosen.length > 0) {
+      note(text("run-case-skipped", { file: source, topology: named }));
+      continue;
+    }
+    const { plan, shows } = await readSubject(source, design);
+    cases.push({ source, plan, expectation: expectationOfCase(shows, modeOf(modes, plan)) });
   }
   return cases;
+}
+
+/** A case must hold, unless its scenario runs beside it and foresees the finding that the case shows. */
+function expectationOfCase(shows: FileSubject["shows"], mode: RequestedMode | undefined): Expectation {
+  const expected = mode?.expectation;
+  if (expected?.kind !== "violates" || shows === undefined || !isForeseen(expected, shows.finding))
+    return { kind: "holds" };
+  const { finding, claim } = shows;
+  return { kind: "violates", finding, claim, withinSeeds: 1, also: [expected.finding, ...expected.also] };
 }
 
 /**
@@ -53,7 +91,8 @@ export function saveFailures(folder: string, report: SuiteReport, modes: Modes):
       modes.filter(({ topology }) => topology === entry.topology),
       entry,
     );
-    if (mode === undefined || entry.case !== null) continue;
+    // The plans of a mode that is expected to fail would never come to hold.
+    if (mode?.expectation.kind !== "holds" || entry.case !== null) continue;
     for (const run of firstOfEach(entry.unexpected)) {
       const plan = drawPlan(mode.scenario, mode.topology, run.seed);
       const path = join(folder, caseFileName(plan));
@@ -66,12 +105,9 @@ export function saveFailures(folder: string, report: SuiteReport, modes: Modes):
   return saved;
 }
 
-/** Returns the mode to which a plan belongs, if it should hold: a mode that is expected to fail has nothing to return to. */
+/** Returns the mode to which a plan belongs. */
 function modeOf(modes: Modes, of: { readonly scenario: string; readonly topology: string }): RequestedMode | undefined {
-  return modes.find(
-    ({ scenario, topology, expectation }) =>
-      expectation.kind === "holds" && scenario.name === of.scenario && isSameTopology(topology, of.topology),
-  );
+  return modes.find(({ scenario, topology }) => scenario.name === of.scenario && isSameTopology(topology, of.topology));
 }
 
 /** Returns the runs with the smallest seeds that together show every kind of finding. */

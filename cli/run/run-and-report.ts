@@ -44,6 +44,10 @@ export async function runAsAsked(
   const { blob, cases, resume } = parsed.values;
   const { err } = context;
   for (const note of notes) printWrapped(err, wordsOf(note, err.language), "  ", err.yellow);
+  if (parsed.values.suite === undefined && request.modes.length + request.cases.length === 0) {
+    printWrapped(err, err.say("run-cases-none"), "  ", err.yellow);
+    return ExitCode.UNKNOWN;
+  }
   const reporters = new ReporterSet(parsed.lists.reporter, context.out);
   const file = resume === undefined ? undefined : new RunFile(resume);
   if (blob !== undefined) checkOutput(blob);
@@ -160,19 +164,14 @@ function titleOf(request: SuiteRequest, before: number, out: Terminal): RunTitle
         : counted("seed", total, out.language);
   const part = shard === undefined ? [] : [out.say("console-shard", { index: shard.index, of: shard.of })];
   const past = before === 0 ? [] : [out.say("console-resumed", { count: before })];
-  const common = [
-    seeds,
-    ...past,
-    ...part,
-    counted("worker", workers, out.language),
-    out.say("console-build", { build }),
-  ];
-  if (suite === undefined && only !== undefined) {
+  const common = [...past, ...part, counted("worker", workers, out.language), out.say("console-build", { build })];
+  if (only === undefined) return { name: counted("case", cases.length, out.language), details: common };
+  if (suite === undefined) {
     const designs = modes.length === 1 ? only.topology : counted("mode", modes.length, out.language);
-    return { name: only.scenario.name, details: [designs, ...traceDetails(only.scenario, out), ...common] };
+    return { name: only.scenario.name, details: [designs, ...traceDetails(only.scenario, out), seeds, ...common] };
   }
   return {
     name: out.say("console-suite", { suite: suite ?? "" }),
-    details: [casesAndModes(cases.length, modes.length, out), ...common],
+    details: [casesAndModes(cases.length, modes.length, out), seeds, ...common],
   };
 }

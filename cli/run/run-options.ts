@@ -10,10 +10,12 @@ import { isOwnDesign } from "../../report/designs/family.ts";
 import { isScenarioFile } from "../../library/files/scenario-word.ts";
 import { numberOfWorkers, oneOf, someScenarios, wholeNumber } from "../../library/terminal/arguments.ts";
 import type { RunArguments } from "../commands/run.ts";
-import { readCases } from "./case-folder.ts";
+import { isSavedCase, listCases, readCases } from "./case-folder.ts";
 import { chooseAll, MAX_SEED, type Choice } from "../files/choose.ts";
 import { parseSeconds } from "../terminal/duration.ts";
 import { scenarioHash } from "../../library/files/load-scenario.ts";
+import { findTopology } from "../../library/files/find-topology.ts";
+import { loadTopology } from "../../library/files/load-topology.ts";
 import { generalEntries, requestMode, requestOwnSuite } from "./own-suite.ts";
 import { parseShard } from "./shard.ts";
 import { sweepModes } from "./sweep-modes.ts";
@@ -41,11 +43,14 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
   const { bail, ...values } = parsed.values;
   const { suite, seed, shard, cases } = values;
   const chosen = parsed.lists.topology;
-  const [scenario] = parsed.words;
+  const files = parsed.words.filter(isSavedCase);
+  const words = parsed.words.filter((word) => !files.includes(word));
+  const [scenario] = words;
+  const hasOnlyCases = suite === undefined && scenario === undefined;
   if (suite !== undefined && scenario !== undefined) {
     throw new UsageError(text("error-exclusive", { one: scenario, other: "--suite" }));
   }
-  if (suite === undefined && scenario === undefined) {
+  if (hasOnlyCases && files.length === 0 && cases === undefined) {
     throw new UsageError(
       text("error-which-scenario", { command: "run" }),
       text("error-valid-scenarios", { names: someScenarios(scenarios.keys()) }),
@@ -62,22 +67,33 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
     const one = suite === undefined ? parsed.words.join(" ") : "--suite";
     throw new UsageError(text("error-exclusive", { one, other: `--${traceOption}` }));
   }
+  const drawOption = ["seed", "seeds", "seed-base"].find((name) => name in values) ?? traceOption;
+  if (hasOnlyCases && drawOption !== undefined) throw new UsageError(text("error-case-option", { option: drawOption }));
   const repeated = chosen.find((topology, at) => chosen.indexOf(topology) !== at);
   if (repeated !== undefined) throw new UsageError(text("error-same-topology", { topology: repeated }));
   const options = { ...seedOptions(values), bail: bail === true, topology: chosen.join(TOPOLOGY_SEPARATOR) || null };
   const part = shard === undefined ? undefined : parseShard(shard, process.env);
-  const listed = parsed.words.map((word) => ({ scenario: word, topologies: chosen }));
+  const listed = words.map((word) => ({ scenario: word, topologies: chosen }));
   const notes: Sentence[] = [];
   const note = (said: Sentence): void => void notes.push(said);
   const request =
     suite !== undefined
       ? await requestNamed(suite, options, part, chosen, note)
-      : listed.length > 1
-        ? await requestOwnSuite(parsed.words.join(" "), listed, options, part)
+      : listed.length !== 1
+        ? await requestOwnSuite(parsed.words.join(" ") || (cases ?? ""), listed, options, part)
         : await requestScenario(await chooseAll("run", scenario, chosen, values), options, part);
   const lanes = numberOfWorkers(values.workers);
-  const kept = cases === undefined ? [] : await readCases(cases, request.modes, note);
-  const all = { ...request, cases: [...kept, ...request.cases] };
+  if (cases !== undefined) files.push(...listCases(cases, note));
+  // No scenario has checked the names of the designs, and a misspelt one would skip its cases.
+  for (const topology of hasOnlyCases ? chosen : []) {
+    await loadTopology(topology);
+    findTopology(topology);
+  }
+  const kept = await readCases(files, chosen, request.modes, note);
+  const designs = kept.map(({ plan }) => plan.topology);
+  const known = request.sources ?? [];
+  const added = sourcesOf([], designs).filter(({ path }) => known.every((source) => source.path !== path));
+  const all = { ...request, cases: [...kept, ...request.cases], sources: [...known, ...added] };
   const workers = Math.max(1, Math.min(lanes, seedsToRun(all)));
   return { request: { ...all, workers }, notes };
 }

@@ -66,13 +66,39 @@ test("a field that resembles none gets a warning, and the command goes on", asyn
   expect(code).toBe(0);
 });
 
-test("saved cases that do not belong to the run are counted aloud", { tags: ["slow"] }, async () => {
-  const words = `${scenario("{}")} --design ${design()}`;
-  mkdirSync(at("kept"));
-  written((await answer(`replay hot-key --design single --seed 1 --plan`)).out, "kept/other.json");
-  const { code, err } = await answer(`run ${words} --seeds 1 --workers 1 --cases ${at("kept")}`);
-  expect(err.replaceAll(/\s+/g, " ")).toMatch(/skipped 1 of 1 saved cases .*hot-key · single/);
-  expect(code).toBe(0);
+describe("a saved case", { tags: ["slow"] }, () => {
+  const BROKEN = `invariants: [{ name: "never", watch: () => ({ check: () => ({ kind: "broken" }) }) }]`;
+  /** Saves a plan of a design in a new folder, and returns that folder. */
+  async function save(topology: string, plan = "{}"): Promise<string> {
+    const { out } = await answer(`replay ${scenario(`{ plan: ${plan} }`)} --design ${design()} --seed 1 --plan`);
+    mkdirSync(at(`kept-${files}`));
+    written(JSON.stringify({ ...JSON.parse(out), topology }), `kept-${files}/case.json`);
+    return at(`kept-${files}`);
+  }
+
+  test("runs alone, in its folder and beside any scenario, and passes on a correct design", async () => {
+    const kept = await save(design(BROKEN));
+    for (const words of [`${kept}/case.json`, `--cases ${kept}`, `${scenario("{}")} --seeds 1 --cases ${kept}`]) {
+      const { code, out } = await answer(`run ${words} --workers 1`);
+      expect([code, out]).toEqual([1, expect.stringContaining(`replay ${kept}/case.json`)]);
+    }
+    expect((await answer(`run --cases ${await save(design())}`)).code).toBe(0);
+  });
+
+  test("of another design is listed and skipped, which passes only if something else runs", async () => {
+    const words = `--design ${design()} --cases ${await save("./gone.mjs")} --workers 1`;
+    const { code, err } = await answer(`run ${scenario("{}")} --seeds 1 ${words}`);
+    expect([code, err]).toEqual([0, expect.stringMatching(/skipped\s.*case\.json.*gone\.mjs/s)]);
+    expect((await answer(`run ${words}`)).code).toBe(2);
+  });
+
+  test.each([
+    ["its design is missing", () => save("./gone.mjs"), 254],
+    ["its design lacks its operations", () => save(design(`operations: ["txn"]`)), 2],
+    ["its fault cannot strike", () => save(design(), `{ faults: [{ fault: "pause", on: "leader" }] }`), 2],
+  ])("is no pass if %s", async (_, kept, code) => {
+    expect((await answer(`run --cases ${await kept()}`)).code).toBe(code);
+  });
 });
 
 test("a run that --time has cut short says so beside its verdict, and in JUnit", { tags: ["slow"] }, async () => {
