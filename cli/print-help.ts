@@ -17,7 +17,7 @@ import { wrap, printWrapped, type Terminal } from "../library/terminal/terminal.
 const WIDEST_WORDS = 30;
 
 /** What most people need, in the order in which they need it. */
-const MAIN_COMMANDS = ["start", "init", "list", "run", "replay", "shrink", "check"];
+const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", "shrink", "check"];
 
 /** All other commands, which the help only names. */
 const GROUPS: readonly (readonly [MessageId, readonly string[]])[] = [

@@ -26,6 +26,11 @@ export interface DesignSurvey {
   readonly rare: readonly Step[];
 }
 
+interface DesignSurveyOptions extends SurveyOptions {
+  /** Is given each plan before it runs, and may throw to end the survey. */
+  readonly beforeRun?: (plan: Plan) => Promise<void>;
+}
+
 /** The time to take over depends on these, so plans that are paced by a survey must have them too. */
 export const SURVEYED = {
   settings: { leaseTerm: 3 * SECOND, leaseInterval: SECOND, leasePatience: SECOND },
@@ -37,7 +42,7 @@ const OUTAGE: Duration = 4 * SECOND;
 const WRITES_PER_OUTAGE = 16;
 
 /** Lets the primary fail. If no other node gets that role, it tries a longer outage, or lets each node fail. */
-export async function surveyDesign(design: Topology, options: SurveyOptions): Promise<DesignSurvey> {
+export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
   const failsOver = design.failover === true || design.onCall !== undefined || design.takeover !== undefined;
   const everyNode = [0, 1, 2].map((choice): FaultSubject => ({ role: "node", choice }));
   if (!failsOver) return observe(design, everyNode, OUTAGE, options);
@@ -49,9 +54,10 @@ async function observe(
   design: Topology,
   victims: readonly FaultSubject[],
   outage: Duration,
-  options: SurveyOptions,
+  { beforeRun, ...options }: DesignSurveyOptions,
 ): Promise<DesignSurvey> {
   const plan = surveyPlan(design, victims, outage);
+  await beforeRun?.(plan);
   const nodes = design.place(plan.cluster).nodes.map(({ name }) => name);
   const [usual, all] = [new Map<string, Step>(), new Map<string, Step>()];
   const primaries = new Set<string>();

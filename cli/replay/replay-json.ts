@@ -70,7 +70,7 @@ export function replayJson({ plan, report, story, timeline, against }: Replayed,
   );
 }
 
-function storyJson(story: Story, language: Language): object {
+export function storyJson(story: Story, language: Language): object {
   const {
     finding = null,
     claim = null,

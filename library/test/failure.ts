@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { render } from "../../report/messages/render.ts";
 import { fileReplay } from "../../report/replay-command.ts";
+import type { Story } from "../../report/story/story.ts";
 import { storyOfRun } from "../../report/story/story-of-run.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import type { Plan } from "../../runs/plan.ts";
@@ -27,11 +28,31 @@ export interface FailureOptions {
   readonly tries?: number;
 }
 
+export const DEFAULT_CASES: string = join("out", "cases");
+export const DEFAULT_TRIES = 300;
+/** Stands in a printed command for the file of a design that was given as an object. */
+export const UNKNOWN_FILE = "FILE-OF-YOUR-DESIGN";
+
 const runner = { drain: new NodeDrain(), databases: new PreparedDatabases() };
 
 /** Runs a plan as `faultline run` does when nobody reads the metrics. */
 export function runQuickly(design: Topology, plan: Plan, maxEvents?: number): Promise<RunReport> {
   return runPlanOn(design, plan, { ...runner, unmeasured: true, ...(maxEvents === undefined ? {} : { maxEvents }) });
+}
+
+/** Runs a plan with a trace, and looks for a finding of a kind. `tell` needs further runs. */
+export async function runTraced(
+  topology: Topology,
+  plan: Plan,
+  { kind }: Finding,
+): Promise<{ report: RunReport; finding: Finding | undefined; tell: () => Promise<Story | undefined> }> {
+  const trace = new RetainedTrace();
+  const crashes: NodeCrash[] = [];
+  const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
+  const report = await runPlanOn(topology, plan, { ...runner, unmeasured: true, trace, onEnd });
+  const finding = report.findings.find((each) => each.kind === kind);
+  const thrownAt = placeOfCrash(crashes, finding);
+  return { report, finding, tell: () => storyOfRun({ topology, plan, report, trace, thrownAt }, finding, runner) };
 }
 
 /**
@@ -49,12 +70,8 @@ export async function describeFailure(
   const [first] = report.findings;
   if (first === undefined) return describeBriefly(plan, report, options);
   const failing = report.shownBy ?? plan;
-  const small = await smallest(design, failing, report, first, options.tries ?? 300);
-  const trace = new RetainedTrace();
-  const crashes: NodeCrash[] = [];
-  const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
-  const traced = await runPlanOn(design, small, { ...runner, unmeasured: true, trace, onEnd });
-  const finding = traced.findings.find(({ kind }) => kind === first.kind);
+  const small = await smallest(design, failing, report, first, options.tries ?? DEFAULT_TRIES);
+  const { report: traced, finding, tell } = await runTraced(design, small, first);
   if (finding === undefined)
     return () =>
       `${head} broke a promise, but not when it was repeated: the design is not deterministic. faultline run finds where the runs part.`;
@@ -63,11 +80,7 @@ export async function describeFailure(
     small === failing ? "" : `, shrunk from ${planSize(failing)} operations and faults to ${planSize(small)}`;
   out.write(`${head}${sizes}\n`);
   printDataOfRun(out, traced.data);
-  const story = await storyOfRun(
-    { topology: design, plan: small, report: traced, trace, thrownAt: placeOfCrash(crashes, finding) },
-    finding,
-    runner,
-  );
+  const story = await tell();
   if (story !== undefined) printStory(out, story);
   const { fingerprint } = traced;
   return () => `${out.text}\n${replayHint(small, fingerprint, finding, options)}`;
@@ -99,12 +112,12 @@ async function smallest(
 
 function replayHint(plan: Plan, fingerprint: string, finding: Finding, options: FailureOptions): string {
   const word = wordFor(plan.topology);
-  const path = join(options.cases ?? join("out", "cases"), caseFileName(plan));
+  const path = join(options.cases ?? DEFAULT_CASES, caseFileName(plan));
   try {
     writeCase(path, finding, { fingerprint, plan: { ...plan, topology: word ?? plan.topology } });
   } catch (error) {
     if (error instanceof OutputError) return `The plan could not be saved: ${error.message}`;
     throw error;
   }
-  return `Replay it: ${fileReplay(path)}${word === undefined ? " --design FILE-OF-YOUR-DESIGN" : ""}`;
+  return `Replay it: ${fileReplay(path)}${word === undefined ? ` --design ${UNKNOWN_FILE}` : ""}`;
 }

@@ -4,6 +4,7 @@ import { checkKeys, type KnownKeys } from "../../host/check-keys.ts";
 import { requireAwait } from "../../host/nodejs/require-await.ts";
 import { dataResult, type DataResult } from "../../report/data-result.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
+import type { HuntResult } from "../../report/hunt/hunt-result.ts";
 import { render } from "../../report/messages/render.ts";
 import { ENOUGH_PLANNED, judgeCounts } from "../../runs/agreement.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
@@ -29,6 +30,7 @@ import {
   describeBriefly,
   describeFailure,
   designNamed,
+  huntOnThisThread,
   isScenarioModule,
   registered,
   runQuickly,
@@ -45,7 +47,7 @@ export type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outc
 export type { RecordedOperation } from "../../runs/operation-log.ts";
 export type { Verdict } from "../../runs/run.ts";
 export type { FailureOptions } from "./failure.ts";
-export type { Design, FindingKind, Plan, ScenarioFile };
+export type { Design, FindingKind, HuntResult, Plan, ScenarioFile };
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */
 export type ScenarioGiven = string | ScenarioFile;
@@ -66,6 +68,36 @@ export interface AssertOptions extends FailureOptions {
 /** A design has broken a promise, the runs have tested nothing, or a scenario or design is invalid. */
 export class FaultlineError extends Error {
   override readonly name = "FaultlineError";
+}
+
+export interface HuntOptions extends FailureOptions {
+  /** The number of runs. Default: 100. */
+  readonly runs?: number;
+  /** The seed of the first run. Default: 1. */
+  readonly seed?: number;
+}
+
+/**
+ * Searches for bugs in a design as `faultline hunt` does, and resolves if it finds none.
+ *
+ * @throws FaultlineError with the story of the shrunk run; also if a run is undecided, or if the runs tested nothing
+ */
+export function hunt(design: DesignGiven, options: HuntOptions = {}): Promise<HuntResult> {
+  return requireAwait("hunt", huntOrThrow(design, options).catch(withHints));
+}
+
+async function huntOrThrow(design: DesignGiven, options: HuntOptions): Promise<HuntResult> {
+  if (isDesign(options) || "design" in options || "topology" in options)
+    throw new TypeError("hunt takes the design as its first argument, and no scenario");
+  const synonyms = { seeds: "runs", numRuns: "runs", time: "runs", firstSeed: "seed" } as const;
+  checkKeys("hunt", options, { runs: 0, seed: 0, tries: 0, cases: 0 }, { synonyms });
+  const { runs = 100, seed = 1, tries = 0 } = options;
+  checkCount("runs", runs, 1);
+  checkCount("seed", seed, 0);
+  checkCount("tries", tries, 0);
+  const result = await huntOnThisThread(registered(design), { ...options, runs, seed });
+  if (typeof result === "string") throw new FaultlineError(result);
+  return result;
 }
 
 /**

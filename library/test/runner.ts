@@ -6,4 +6,5 @@ export { checkOperations, checkPlans } from "../files/check-fit.ts";
 export { isScenarioModule } from "../files/scenario-word.ts";
 export { UsageError, wordsOf } from "../terminal/usage-error.ts";
 export { describeBriefly, describeFailure, runQuickly } from "./failure.ts";
+export { huntOnThisThread } from "./hunt.ts";
 export { designNamed, registered, scenarioAtOnce, scenarioOf } from "./subjects.ts";

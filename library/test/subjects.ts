@@ -77,7 +77,7 @@ function importedAtCall(stack: string): string | undefined {
     .slice(caller.line - 1, caller.line - 1 + CALL_LINES)
     .join("\n");
   const [, option, variable] = /[{,]\s*(topology|design)\s*(?::\s*([\w$]+)\s*)?[,}]/.exec(call) ?? [];
-  const name = variable ?? option ?? /planArbitrary\([^,]*,\s*([\w$]+)\s*[,)]/.exec(call)?.[1];
+  const name = variable ?? option ?? /(?:planArbitrary\([^,]*,|\bhunt\()\s*([\w$]+)\s*[,)]/.exec(call)?.[1];
   const imports = [...source.matchAll(/^import\s+([\w$]+)\b[^"']*["'](\.[^"']*)["']/gm)];
   const [, , specifier] = imports.find(([, imported]) => imported === name) ?? [];
   const file = specifier === undefined ? undefined : resolve(dirname(caller.file), specifier);

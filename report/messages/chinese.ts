@@ -5,6 +5,7 @@ import claims from "./zh-CN/claims.json" with { type: "json" };
 import commands from "./zh-CN/commands.json" with { type: "json" };
 import comparison from "./zh-CN/comparison.json" with { type: "json" };
 import help from "./zh-CN/help.json" with { type: "json" };
+import hunt from "./zh-CN/hunt.json" with { type: "json" };
 import input from "./zh-CN/input.json" with { type: "json" };
 import lessons from "./zh-CN/lessons.json" with { type: "json" };
 import marks from "./zh-CN/marks.json" with { type: "json" };
@@ -29,6 +30,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...commands,
   ...comparison,
   ...help,
+  ...hunt,
   ...input,
   ...lessons,
   ...marks,

@@ -5,6 +5,7 @@ import claims from "./en/claims.json" with { type: "json" };
 import commands from "./en/commands.json" with { type: "json" };
 import comparison from "./en/comparison.json" with { type: "json" };
 import help from "./en/help.json" with { type: "json" };
+import hunt from "./en/hunt.json" with { type: "json" };
 import input from "./en/input.json" with { type: "json" };
 import lessons from "./en/lessons.json" with { type: "json" };
 import marks from "./en/marks.json" with { type: "json" };
@@ -30,6 +31,7 @@ const messages = {
   ...commands,
   ...comparison,
   ...help,
+  ...hunt,
   ...input,
   ...lessons,
   ...marks,

@@ -279,6 +279,13 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     ],
     ["a missing await", command(`crash ${storeFile("store-hasty.mjs", { wait: "" })}`), /exit code [12]/],
   ],
+  hunt: [
+    [AS_INTENDED, () => testing.hunt(design, { tries: 0, cases: at("hunted") }), LOSS],
+    ["the design as an option", () => testing.hunt("single", slip({ design })), /first argument/],
+    ["no runs", () => testing.hunt(design, { runs: 0 }), /at least 1/],
+    ["no promises", () => testing.hunt({ ...design, promises: [] }, { runs: 2 }), /Undecided/],
+    ["two designs", command(`hunt single --design ${broken}`), /exactly one design/],
+  ],
   assertHolds: [
     [AS_INTENDED, () => testing.assertHolds(kills(), { design, ...SMALL }), LOSS],
     ["a misspelt option", () => testing.assertHolds(kills(), slip({ topolgy: design })), /did you mean 'topology'/],

@@ -1,0 +1,156 @@
+import { randomInt } from "node:crypto";
+import { setMaxListeners } from "node:events";
+import { checkWritable, OutputError } from "../../library/files/output-file.ts";
+import { workerProgram } from "../../library/files/worker-program.ts";
+import { describeAttempt, printHunt } from "../../library/hunt/describe-hunt.ts";
+import { huntDesign, type HuntOutcome, type HuntRequest } from "../../library/hunt/hunt-design.ts";
+import { numberOfWorkers, wholeNumber } from "../../library/terminal/arguments.ts";
+import { DESIGN_ARGUMENT, REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../library/terminal/syntax.ts";
+import { printWrapped } from "../../library/terminal/terminal.ts";
+import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { counted } from "../../report/describe-problem.ts";
+import { loadDesigns } from "../compare/own-designs.ts";
+import { MAX_SEED } from "../files/choose.ts";
+import { huntJson, huntReport } from "../hunt/hunt-report.ts";
+import { ReporterSet } from "../reporters/reporter-set.ts";
+import { extrasFor } from "../run/report-extras.ts";
+import { conclude } from "../run/run-and-report.ts";
+import { MAX_SEEDS } from "../run/run-options.ts";
+import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import { parseSeconds } from "../terminal/duration.ts";
+import { exitCodeOf } from "../terminal/exit-code.ts";
+import { ProgressLine, roughly } from "../terminal/progress.ts";
+import { printHeading } from "../terminal/rows.ts";
+import type { SeedResult } from "../workers/worker-messages.ts";
+import { WorkerPool, type SeedThread } from "../workers/worker-pool.ts";
+
+const SEARCH_SECONDS = 120;
+const SHRINKING = { runs: 500, seconds: 20 };
+const CASES = "cases";
+
+const FORMS = [
+  {
+    usage: "DESIGN",
+    help: "help-hunt",
+    options: {
+      design: DESIGN_ARGUMENT,
+      time: { value: "10m", help: "help-hunt-time", params: { seconds: SEARCH_SECONDS } },
+      runs: { value: "N", help: "help-hunt-runs" },
+      seeds: { value: "N", hidden: true, aliasOf: ["runs"] },
+      seed: { value: "S", help: "help-hunt-seed" },
+      tries: { value: "N", help: "help-hunt-tries", params: SHRINKING },
+      cases: { value: "FOLDER", help: "help-hunt-cases", params: { folder: CASES } },
+      workers: WORKERS_OPTION,
+      json: { help: "help-json" },
+      reporter: { ...REPORTER_OPTIONS.reporter, help: "help-hunt-reporter" },
+    },
+  },
+] as const;
+
+type Settings = Omit<HuntRequest, "run">;
+
+export const hunt = defineCommand({
+  name: "hunt",
+  forms: FORMS,
+  maxWords: 1,
+  notes: [{ help: "help-hunt-stop" }, { help: "help-hunt-exit-codes" }],
+
+  async run(parsed, given) {
+    const { json = false } = parsed.values;
+    const context = json ? { ...given, out: given.err } : given;
+    const { out } = context;
+    const settings = await readSettings(parsed);
+    const { word, seed, workers, search } = settings;
+    const reporters = parsed.lists.reporter.length === 0 ? undefined : new ReporterSet(parsed.lists.reporter, out);
+    reporters?.begin({ name: "hunt", details: [word] });
+    const limits = [
+      ...(search.runs === Infinity ? [] : [counted("run", search.runs, out.language)]),
+      ...(search.seconds === Infinity ? [] : [out.say("hunt-up-to", { time: roughly(search.seconds) })]),
+    ];
+    printHeading(
+      out,
+      "hunt",
+      word,
+      ...limits,
+      out.say("replay-seed", { seed }),
+      counted("worker", workers, out.language),
+    );
+    const startedAt = new Date();
+    const outcome = await huntOnThreads(settings, context);
+    if (json) given.out.write(`${huntJson(outcome, given.namedLanguage ?? "en")}\n`);
+    else printHunt(out, outcome);
+    const report = huntReport(outcome, startedAt);
+    const errors = reporters?.end(report, await extrasFor(report, reporters, context)) ?? [];
+    if (outcome.found?.file instanceof OutputError) errors.push(outcome.found.file);
+    return conclude(errors, exitCodeOf(report), context);
+  },
+});
+
+/** @throws UsageError, or OutputError if the folder of cases cannot be written */
+async function readSettings({ values, lists, words }: Arguments<typeof FORMS>): Promise<Settings> {
+  const { time, runs, seed, tries, cases } = values;
+  const [design, second] = await loadDesigns([...words, ...lists.design]);
+  if (design === undefined || second !== undefined) throw new UsageError(text("hunt-which"), text("hunt-which-hint"));
+  const seconds = time !== undefined ? parseSeconds("time", time) : runs === undefined ? SEARCH_SECONDS : Infinity;
+  const settings: Settings = {
+    design,
+    word: design.id,
+    seed: seed === undefined ? randomInt(MAX_SEEDS) : wholeNumber("seed", seed, 0, MAX_SEED - MAX_SEEDS),
+    search: { runs: runs === undefined ? Infinity : wholeNumber("runs", runs, 1, MAX_SEEDS), seconds },
+    shrinking: {
+      runs: tries === undefined ? SHRINKING.runs : wholeNumber("tries", tries, 0, MAX_SEEDS),
+      seconds: tries === undefined && seconds < Infinity ? SHRINKING.seconds : Infinity,
+    },
+    cases: cases ?? CASES,
+    workers: numberOfWorkers(values.workers),
+  };
+  // The check creates the folder, which nobody has asked for if it is the default one.
+  if (cases !== undefined) checkWritable(cases);
+  return settings;
+}
+
+/** Hunts on watched threads, so that a design that hangs is reported, and shows the progress. */
+async function huntOnThreads(settings: Settings, { err, interrupted }: CommandContext): Promise<HuntOutcome> {
+  const ended = new AbortController();
+  const stopped = AbortSignal.any([interrupted, ended.signal]);
+  // Each run that is under way listens to the signal, and Node warns of more than ten listeners.
+  setMaxListeners(0, stopped);
+  const idle: SeedThread[] = [];
+  const progress = new ProgressLine(err);
+  const begun = performance.now();
+  try {
+    return await huntDesign({
+      ...settings,
+      interrupted,
+      async run(plan, maxEvents) {
+        const { scenario, topology, seed } = plan;
+        const job = {
+          scenario,
+          topology,
+          seed,
+          plan,
+          unmeasured: true,
+          ...(maxEvents === undefined ? {} : { maxEvents }),
+        };
+        let result: SeedResult | undefined;
+        const pool = new WorkerPool({ workers: 1, program: workerProgram, interrupted: stopped, idle });
+        await pool.run([job], (seen) => void (result = seen));
+        return result;
+      },
+      onCounted(attempt, { stalled, decisive }) {
+        const time = roughly((performance.now() - begun) / 1000);
+        progress.show(() => err.say("hunt-progress", { runs: counted("run", attempt.number, err.language), time }));
+        if (attempt.run.verdict !== "violated" || (attempt !== stalled && attempt !== decisive)) return;
+        progress.clear();
+        const found = describeAttempt(err, attempt);
+        printWrapped(err, `  ${err.say(attempt === stalled ? "hunt-goes-on" : "hunt-shrinking", { found })}`, "  ");
+      },
+      onTry: (tries, size) =>
+        progress.show(() => err.say("shrink-progress", { tries: counted("try", tries, err.language), size })),
+    });
+  } finally {
+    progress.clear();
+    ended.abort();
+    await Promise.all(idle.map((thread) => thread.end()));
+  }
+}
