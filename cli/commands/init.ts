@@ -1,4 +1,13 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { OutputError } from "../../library/files/output-file.ts";
 import { foldersUp, PNPM } from "../project/package-managers.ts";
@@ -23,6 +32,8 @@ interface NewFile {
   readonly path: string;
   readonly content: string;
   readonly purpose: MessageId;
+  /** Whether the content is added to a file that exists. That cannot be taken back, so such a file comes last. */
+  readonly appends?: boolean;
 }
 
 export const init = defineCommand({
@@ -43,7 +54,7 @@ export const init = defineCommand({
     const project = projectOf(folder);
     const design = typescript === true ? "design.ts" : "design.mjs";
     const files = filesFor(project, oneOf("template", template, DESIGNS), design);
-    const taken = files.map(({ path }) => path).filter(exists);
+    const taken = files.flatMap(({ path, appends = false }) => (!appends && exists(path) ? path : []));
     if (taken.length > 0)
       throw new UsageError(text("init-exists", { paths: taken.join(", ") }), text("init-elsewhere"));
     writeAll(files);
@@ -72,7 +83,20 @@ function filesFor(project: Project, source: string, design: string): NewFile[] {
     copy("scenario.mjs", "init-scenario"),
     copy("design.test.mjs", "init-test"),
     { path: workflowPath(project), content: fillWorkflow(template("workflow.yml"), project), purpose: "init-workflow" },
+    ...ignoreReports(join(project.folder, ".gitignore")),
   ];
+}
+
+/** Returns what a .gitignore lacks to keep reports out of the repository. */
+function ignoreReports(path: string): NewFile[] {
+  const purpose = "init-gitignore";
+  if (!exists(path)) return [{ path, content: "node_modules/\n/out/\n", purpose }];
+  // Git reads no .gitignore that is a link.
+  if (!lstatSync(path).isFile()) return [];
+  const present = readFileSync(path, "utf8");
+  if (present.split("\n").some((line) => /^!?\/?out\/?\*?$/.test(line.trim()))) return [];
+  const newline = present.includes("\r\n") ? "\r\n" : "\n";
+  return [{ path, content: `${/[^\n]$/.test(present) ? newline : ""}/out/${newline}`, purpose, appends: true }];
 }
 
 /** Removes the types of a template, and the spaces and empty lines that they leave. */
@@ -96,14 +120,15 @@ function workflowPath({ top, home, folder }: Project): string {
 }
 
 function fillWorkflow(template: string, { top, home, root, manager }: Project): string {
-  const from = (place: string): string =>
-    `working-directory: ${JSON.stringify(relative(top, place).replaceAll(sep, "/") || ".")}`;
+  const pathOf = (place: string): string => relative(top, place).replaceAll(sep, "/") || ".";
+  const from = (place: string): string => `working-directory: ${JSON.stringify(pathOf(place))}`;
   const install = [manager.setup ?? [], [manager.name, ...manager.install].join(" ")].flat().join(" && ");
   const submodules = existsSync(join(top, ".gitmodules")) ? "\n        with:\n          submodules: recursive" : "";
   return template
     .replace(/actions\/checkout@.*/, (line) => line + submodules)
     .replaceAll("npx", manager.exec)
     .replaceAll('working-directory: "."', () => from(home))
+    .replaceAll(/(?<=^ +)\.(?=\/)/gm, () => pathOf(home))
     .replace("npm ci", () => (root === top ? install : `${install}\n        ${from(root)}`));
 }
 
@@ -119,8 +144,12 @@ function exists(path: string): boolean {
 /** Writes all files or none. @throws OutputError */
 function writeAll(files: readonly NewFile[]): void {
   const made: string[] = [];
-  for (const { path, content } of files) {
+  for (const { path, content, appends = false } of files) {
     try {
+      if (appends) {
+        appendFileSync(path, content);
+        continue;
+      }
       const firstNewFolder = mkdirSync(dirname(path), { recursive: true });
       if (firstNewFolder !== undefined) made.push(firstNewFolder);
       // "wx" fails if the file has appeared in the meantime. Only then is it not ours to remove.
@@ -135,7 +164,7 @@ function writeAll(files: readonly NewFile[]): void {
 }
 
 function printNextSteps(out: Terminal, { folder, home, manager }: Project, design: string): void {
-  const test = `${manager.exec} vitest run design.test.mjs`;
+  const hunt = `${manager.exec} faultline hunt ./${design}`;
   const above = foldersUp(home);
   const isInstalled = (name: string): boolean => above.some((each) => existsSync(join(each, "node_modules", name)));
   // pnpm refuses to add a package there unless it is told to.
@@ -146,12 +175,11 @@ function printNextSteps(out: Terminal, { folder, home, manager }: Project, desig
     for (const command of commands) out.write(`  ${out.cyan(command)}\n`);
   };
   if (!isInstalled("faultline")) step("init-not-installed");
+  step("init-next-hunt", ...(relative(".", folder) === "" ? [] : [`cd ${shellWord(folder)}`]), `${hunt} --time 10s`);
+  step("init-next-break", hunt);
   step(
     "init-next-test",
-    ...(relative(".", folder) === "" ? [] : [`cd ${shellWord(folder)}`]),
     ...(isInstalled("vitest") ? [] : [`${manager.add}${isWorkspaceRoot ? " --workspace-root" : ""} vitest`]),
-    test,
+    `${manager.exec} vitest run design.test.mjs`,
   );
-  step("init-next-break", test);
-  step("init-next-more", `${manager.exec} faultline run --suite ci --design ./${design}`);
 }

@@ -26,7 +26,8 @@ export async function checkFirstSteps(home, archive) {
   const workflow = readFileSync(join(home, ".github/workflows/faultline.yml"), "utf8");
   const commands = workflow.match(/npx faultline .*/g) ?? [];
   check("first steps: the workflow has two commands", commands.length === 2, workflow);
-  for (const command of commands) await expectStatus(command, 0);
+  const repeatable = commands.map((command) => command.replace(" hunt ", " hunt --seed 1 --runs 20 "));
+  for (const command of repeatable) await expectStatus(command, 0);
 
   const path = join(home, "design.mjs");
   writeFileSync(path, readFileSync(path, "utf8").replace(/sync: true(?=.*BREAK ME)/, "sync: false"));

@@ -13,10 +13,20 @@ jobs:
           node-version: 24
       - run: npm ci
       # A violation becomes an annotation with its story and the command that replays it.
-      - name: Your scenario, with more seeds than the test
-        run: npx faultline run ./scenario.mjs --design ./design.mjs --seeds 500 --reporter list --reporter github
+      - name: Run the saved cases and your scenario
+        run: npx faultline run ./scenario.mjs --design ./design.mjs --cases cases --seeds 500 --reporter list --reporter github --reporter html=out/report.html
         working-directory: "."
-      - name: Faultline's general scenarios
+      - name: Hunt for two minutes with new seeds
         if: ${{ !cancelled() }}
-        run: npx faultline run --suite ci --design ./design.mjs --reporter list --reporter github
+        run: npx faultline hunt ./design.mjs --reporter github --reporter html=out/hunt.html
         working-directory: "."
+      # Copy a new case from this artifact into the folder cases, and commit it with your repair.
+      - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
+        with:
+          name: report
+          path: |
+            ./out/report.html
+            ./out/hunt.html
+            ./cases
+          overwrite: true

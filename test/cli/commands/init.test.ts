@@ -15,14 +15,29 @@ afterAll(() => rmSync(home, { recursive: true }));
 const newFolder = (): string => mkdtempSync(join(home, "project-"));
 const read = (...parts: string[]): string => readFileSync(join(...parts), "utf8");
 
-test("writes four files into a new folder, and says what to do next", async () => {
+test("writes five files into a new folder, and says what to do next", async () => {
   const folder = join(newFolder(), "new");
   const { code, out } = await answer(`init ${folder}`);
   expect(code).toBe(0);
-  expect(readdirSync(folder).sort()).toEqual([".github", "design.mjs", "design.test.mjs", "scenario.mjs"]);
+  expect(readdirSync(folder).sort()).toEqual([
+    ".github",
+    ".gitignore",
+    "design.mjs",
+    "design.test.mjs",
+    "scenario.mjs",
+  ]);
   expect(read(folder, WORKFLOW)).toContain("--design ./design.mjs");
   expect(out).toContain(`cd ${folder}\n`);
-  expect(out).toContain("npx vitest run design.test.mjs");
+  expect(out).toContain("npx faultline hunt ./design.mjs");
+});
+
+test.each([
+  ["dist\r\nlogs", "dist\r\nlogs\r\n/out/\r\n"],
+  ["out\n", "out\n"],
+])("the .gitignore %j becomes %j", async (before, after) => {
+  const folder = newFolder();
+  writeFileSync(join(folder, ".gitignore"), before);
+  expect([(await answer(`init ${folder}`)).code, read(folder, ".gitignore")]).toEqual([0, after]);
 });
 
 test.each(["chain", "failover"])("the template %s has no types, and one line to break", async (name) => {
@@ -77,6 +92,7 @@ test("for a subfolder of a project, it puts the workflow where GitHub looks", as
   const { status } = spawnSync(process.execPath, [join(ROOT, "cli/faultline.js"), "init", "test/my design"], { cwd });
   expect(status).toBe(0);
   expect(readdirSync(join(cwd, "test/my design"))).not.toContain(".github");
+  expect(read(cwd, WORKFLOW)).toContain("  test/my design/cases\n");
   expect(read(cwd, WORKFLOW).match(/working-directory: .*/g)).toEqual(
     Array(2).fill('working-directory: "test/my design"'),
   );
@@ -90,7 +106,7 @@ test("each project of a monorepo gets a workflow at the top, which installs wher
   for (const file of ["package.json", "a/package-lock.json", "apps/b/package.json"]) write(file, "{}");
   for (const folder of ["a", "apps/b/test"]) await answer(`init ${join(linkTo(top), folder)}`);
   expect(stepsOf(top, WORKFLOW)[2]).toEqual({ run: "npm ci", "working-directory": "a" });
-  expect(stepsOf(top, ".github/workflows/faultline-apps-b-test.yml").slice(2)).toMatchObject(
+  expect(stepsOf(top, ".github/workflows/faultline-apps-b-test.yml").slice(2, -1)).toMatchObject(
     ["apps/b", "apps/b/test", "apps/b/test"].map((folder) => ({ "working-directory": folder })),
   );
 });
