@@ -17,7 +17,7 @@ import { wrap, printWrapped, type Terminal } from "../library/terminal/terminal.
 const WIDEST_WORDS = 30;
 
 /** What most people need, in the order in which they need it. */
-const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", "shrink", "check"];
+const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", "shrink", "check"] as const;
 
 /** All other commands, which the help only names. */
 const GROUPS: readonly (readonly [MessageId, readonly string[]])[] = [
@@ -52,7 +52,7 @@ export async function printHelp(out: Terminal, name: string | undefined, command
 }
 
 export function summaryOf(out: Terminal, { name }: Pick<Command, "name">): string {
-  return out.render({ id: `command-${name}`, params: {} });
+  return out.say(`command-${name}`);
 }
 
 /** Returns what the help says about a form, an option or a note. */

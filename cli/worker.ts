@@ -1,5 +1,6 @@
 import { relative } from "node:path";
 import { setEnvironmentData } from "node:worker_threads";
+import { checkedMessage } from "../report/messages/english.ts";
 import { runPlan } from "../scenarios/run-plan.ts";
 import { warnings, type Warning } from "../host/warnings.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
@@ -104,7 +105,7 @@ function describeCrash({ findings }: RunReport, crashes: readonly NodeCrash[]): 
   const finding = findings.find(({ kind }) => kind === "node-crashed");
   const place = placeOfCrash(crashes, finding);
   if (finding === undefined || place === undefined) return finding?.message;
-  return { id: "story-why-threw-at", params: { ...finding.message.params, place: relative(".", place) } };
+  return checkedMessage("story-why-threw-at", { ...finding.message.params, place: relative(".", place) });
 }
 
 function eachKindOnce(findings: readonly Finding[]): SeedResult["findings"] {

@@ -1,4 +1,5 @@
 import { render } from "preact";
+import { checkedMessage } from "../report/messages/english.ts";
 import { render as renderMessage } from "../report/messages/render.ts";
 import type { PackedRun } from "../report/recording/saved-run.ts";
 import { readSuiteReport, ReportFormatError } from "../report/suite-report.ts";
@@ -61,6 +62,6 @@ show().catch((error: unknown) => {
   const language = preferences.language.value;
   const reason = error instanceof ReportFormatError ? renderMessage(error.said, language) : error.message;
   const text = document.createElement("p");
-  text.textContent = renderMessage({ id: "no-report-readable", params: { reason } }, language);
+  text.textContent = renderMessage(checkedMessage("no-report-readable", { reason }), language);
   document.getElementById("page")?.replaceChildren(text);
 });

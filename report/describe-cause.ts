@@ -1,6 +1,7 @@
 import type { Message } from "../host/text/message.ts";
 import { shareOf, type Cause, type TriedMoment } from "../runs/cause.ts";
 import { formatMoment } from "./format.ts";
+import { checkedMessage } from "./messages/english.ts";
 
 /** Above this share of failing reruns, the failure counts as inevitable. */
 const SURE = 0.9;
@@ -12,13 +13,13 @@ const LIKELY = 0.5;
 export function describeCause({ curve: [first], turn }: Cause): Message {
   if (turn === undefined) {
     const share = first === undefined ? 0 : shareOf(first);
-    if (share > SURE) return { id: "cause-plan", params: {} };
-    if (first === undefined || share < LIKELY) return { id: "cause-gradual", params: {} };
-    return { id: "cause-likely", params: { share: percentOf(first) } };
+    if (share > SURE) return checkedMessage("cause-plan");
+    if (first === undefined || share < LIKELY) return checkedMessage("cause-gradual");
+    return checkedMessage("cause-likely", { share: percentOf(first) });
   }
   const [before, after] = turn;
   const params = { before: percentOf(before), after: percentOf(after), at: formatMoment(after.at) };
-  return { id: shareOf(after) > SURE ? "cause-turn" : "cause-rise", params };
+  return checkedMessage(shareOf(after) > SURE ? "cause-turn" : "cause-rise", params);
 }
 
 /** Returns the share of futures that fail, such as "95 %". */

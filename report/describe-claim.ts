@@ -10,8 +10,8 @@ import { hasFlipped } from "./judge-suite.ts";
 import { quoting } from "./document/quoted-figures.ts";
 import { besideSetting } from "./document/shipped-figures.ts";
 import { roundFigure, roundValue } from "./format-figure.ts";
-import { isMessageId } from "./messages/english.ts";
-import { render, say, type Language } from "./messages/render.ts";
+import { checkedMessage, isMessageId } from "./messages/english.ts";
+import { render, say, wordFor, type Language } from "./messages/render.ts";
 
 /** The mark before an observation, by what it says about its claim. */
 export const OUTCOME_MARKS = { supports: "✔", contradicts: "✘", open: "?" } as const;
@@ -21,7 +21,7 @@ export const ASIDE_MARK = "·";
 
 /** Returns a claim's statement in the reader's language. */
 export function claimStatement({ id }: Pick<Claim, "id">, language: Language): string {
-  return say(language, `claim-${id}`);
+  return wordFor("claim", id, language);
 }
 
 /** Names what a measure counts: "failed reads, total". */
@@ -32,14 +32,14 @@ export function measureTitle(measure: Measure, language: Language): string {
     case "finding":
       return say(language, "take-finding", { what: say(language, `title-${measure.finding}`) });
     case "ratio":
-      return say(language, `metric-${measure.ratio}`);
+      return wordFor("metric", measure.ratio, language);
     case "metric": {
       const { metric, take } = measure;
       const slash = metric.indexOf("/") + 1;
       const what =
         slash === 0
-          ? say(language, `metric-${metric}`)
-          : say(language, `metric-${metric.slice(0, slash)}`, { label: metric.slice(slash) });
+          ? wordFor("metric", metric, language)
+          : wordFor("metric", metric.slice(0, slash), language, { label: metric.slice(slash) });
       return say(language, `take-${take}`, { what });
     }
   }
@@ -90,7 +90,9 @@ export function describeObservation(observation: JudgedObservation, language: La
     ...(source === undefined ? [] : [say(language, "figure-source", { ...source })]),
     ...(isOpen ? [openText(observation, language)] : []),
     ...costNotes(observation, language),
-    ...(hasFlipped(observation) ? [say(language, `recorded-${expected ?? ""}`)] : []),
+    ...(expected !== undefined && expected !== "open" && hasFlipped(observation)
+      ? [say(language, `recorded-${expected}`)]
+      : []),
   ];
   return [text, ...notes].join(" · ");
 }
@@ -100,7 +102,7 @@ function costNotes({ costs }: JudgedObservation, language: Language): string[] {
   if (costs === undefined) return [];
   if (costs.flips.length === 0) return [say(language, `costs-varied-${costs.varied}`)];
   const points = costs.flips.map(({ constant, assumed = 0, breakEven }) =>
-    say(language, `costs-even-${constant}`, {
+    wordFor("costs-even", constant, language, {
       times: roundValue(breakEven, "count"),
       cost: roundValue((breakEven * assumed) / MICROSECOND, "count"),
       assumed: roundValue(assumed / MICROSECOND, "count"),
@@ -143,6 +145,11 @@ export function evidenceShows({ measure, figure, threshold }: JudgedObservation)
   // Where low values are looked for, older records and reports name the best run, which may have no harm at all.
   const isSum = measure.of === "metric" && (measure.take === "total" || measure.take === "shown");
   if (!isSum && (threshold.is === "below" || threshold.is === "at-most")) return undefined;
+  return harmCountedBy(measure);
+}
+
+function harmCountedBy(measure: JudgedObservation["measure"]): Harm | undefined {
+  if (measure.of !== "metric" && measure.of !== "ratio") return undefined;
   // A metric such as "lost-writes/semi" counts a part of its family.
   const [name = ""] = (measure.of === "metric" ? measure.metric : measure.ratio).split("/");
   return HARM_OF_FIGURE.get(name);
@@ -150,11 +157,12 @@ export function evidenceShows({ measure, figure, threshold }: JudgedObservation)
 
 /** Names what the run behind a figure shows; undefined if its story may be about something else. */
 export function evidenceTitle(observation: JudgedObservation, language: Language): string | undefined {
-  const shown = evidenceShows(observation);
-  if (shown === undefined) return undefined;
+  const { measure } = observation;
+  if (evidenceShows(observation) === undefined) return undefined;
+  if (measure.of === "finding") return say(language, `title-${measure.finding}`);
+  const harm = harmCountedBy(measure);
   // The figures count final reads too, and if only those missed a write, the story is about its loss.
-  const harm = shown === "stale-reads" ? "claim-proof-missed-write" : `story-harm-${shown}`;
-  return say(language, observation.measure.of === "finding" ? `title-${shown}` : harm);
+  return harm && say(language, harm === "stale-reads" ? "claim-proof-missed-write" : `story-harm-${harm}`);
 }
 
 /** Says with what a figure was compared: "at least 22 ms", or "at least ..., and less than ...". */
@@ -187,8 +195,8 @@ export function openText(observation: JudgedObservation, language: Language): st
 export function openMessage(observation: JudgedObservation): Message {
   const { reason, seeds, awaits = "" } = observation;
   const needed = reason === "near-threshold" ? seedsToDecide(observation) : seeds;
-  if (needed === undefined) return { id: "open-at-threshold", params: {} };
-  return { id: `open-${reason ?? ""}`, params: { seeds: needed, awaits } };
+  if (reason === null || needed === undefined) return checkedMessage("open-at-threshold");
+  return checkedMessage(`open-${reason}`, { seeds: needed, awaits });
 }
 
 /** The largest number of seeds worth suggesting for one observation. */
@@ -246,7 +254,7 @@ export function claimSentences({ id, repeats = id }: Claim, language: Language):
 
 /** Returns a sentence with the label that tells its kind. */
 export function labelledSentence({ kind, text }: ClaimSentence, language: Language): string {
-  return say(language, `claim-${kind}`, { text });
+  return wordFor("claim", kind, language, { text });
 }
 
 function boundText(observation: JudgedObservation, language: Language): string {

@@ -34,16 +34,15 @@ export function describeData(data: CountedData | undefined, language: Language):
   if (data === undefined) return say(language, "data-is-unknown");
   const main = mainHarm(data);
   if (main !== undefined) return describeHarm(main, language);
-  if (data.state === "safe" || data.state === "broken")
-    return say(language, `data-is-${data.state}` satisfies MessageId);
-  return say(language, `data-is-${data.reason ?? "undecided"}` satisfies MessageId);
+  if (data.state === "safe" || data.state === "broken") return say(language, `data-is-${data.state}`);
+  return say(language, `data-is-${data.reason ?? "undecided"}`);
 }
 
 /** Names a harm, and says whether the mode allows it. That of a single run is named with its count. */
 export function describeHarm(found: JudgedHarm & { readonly count?: number }, language: Language): string {
   const { allowed, count } = found;
   const harm = nameHarm(found);
-  const id = count === undefined ? `harm-${harm}` : `harm-${harm}-${count === 1 ? "one" : "many"}`;
+  const id: MessageId = count === undefined ? `harm-${harm}` : `harm-${harm}-${count === 1 ? "one" : "many"}`;
   const params = { harm: say(language, id, { count: count ?? 0 }) };
   if (found.beyondModel) return say(language, "data-harm-beyond", params);
   // The count includes the instances that a promise allows, such as stale reads within a bound.

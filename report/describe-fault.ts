@@ -1,13 +1,12 @@
 import type { PlannedFault } from "../runs/faults/fault.ts";
 import type { Step, Trigger } from "../runs/faults/trigger.ts";
-import type { MessageId } from "./messages/english.ts";
 import { faultName, say, type Language } from "./messages/render.ts";
 
 /** Names a planned fault, with the messages that it holds and the step that it waits for. */
 export function describeFault({ fault, trigger }: PlannedFault, language: Language): string {
   const name =
     fault.kind === "held-messages"
-      ? say(language, `planned-held-${fault.only ?? "all"}` satisfies MessageId, { kind: fault.message })
+      ? say(language, `planned-held-${fault.only ?? "all"}`, { kind: fault.message })
       : faultName(fault.kind, language);
   return trigger === undefined
     ? name
@@ -21,10 +20,10 @@ function describeTrigger({ step, nth, delay = 0 }: Trigger, language: Language):
 }
 
 function describeStep(step: Step, language: Language): string {
-  if ("message" in step) return say(language, `planned-step-${step.edge}` satisfies MessageId, { kind: step.message });
+  if ("message" in step) return say(language, `planned-step-${step.edge}`, { kind: step.message });
   if ("call" in step) {
     const { call, edge, file } = step;
-    return say(language, `planned-step-${edge}` satisfies MessageId, {
+    return say(language, `planned-step-${edge}`, {
       call: file === undefined ? call : say(language, "planned-call-on", { call, file }),
     });
   }

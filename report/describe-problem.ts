@@ -1,8 +1,7 @@
 import type { Message } from "../host/text/message.ts";
 import type { ExpectationProblem } from "../runs/agreement.ts";
 import { gapMessage } from "./describe-tested.ts";
-import type { MessageId } from "./messages/english.ts";
-import { render, say, type Language } from "./messages/render.ts";
+import { render, say, wordFor, type Language } from "./messages/render.ts";
 
 type Noun =
   | ("seed" | "run" | "mode" | "entry" | "case" | "worker" | "shard" | "client" | "class" | "finding")
@@ -10,7 +9,7 @@ type Noun =
 
 /** Returns the title of a finding, such as "read failed: SSTable vanished (SD-2)". */
 export function findingTitle(kind: string, claim: string | undefined, language: Language = "en"): string {
-  const title = say(language, `title-${kind}`);
+  const title = wordFor("title", kind, language);
   if (claim === undefined) return title;
   return language === "zh-CN" ? `${title}（${claim}）` : `${title} (${claim})`;
 }
@@ -29,7 +28,7 @@ export function problemText(problem: ExpectationProblem, language: Language = "e
   switch (problem.kind) {
     case "failed-runs":
     case "unknown-verdicts":
-      return say(language, `problem-${problem.kind}` satisfies MessageId, {
+      return say(language, `problem-${problem.kind}`, {
         runs: counted("run", problem.runs, language),
       });
     case "unforeseen-finding": {
@@ -56,11 +55,11 @@ export function problemText(problem: ExpectationProblem, language: Language = "e
     case "situation-missing":
     case "too-few-seeds":
     case "one-shard-only":
-      return say(language, `problem-${problem.kind}` satisfies MessageId, rest as Message["params"]);
+      return say(language, `problem-${problem.kind}`, rest as Message["params"]);
   }
 }
 
 /** "1 seed", "2 seeds". */
 export function counted(noun: Noun, count: number, language: Language): string {
-  return say(language, (count === 1 ? `count-${noun}-one` : `count-${noun}`) satisfies MessageId, { count });
+  return say(language, count === 1 ? `count-${noun}-one` : `count-${noun}`, { count });
 }

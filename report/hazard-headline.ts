@@ -1,7 +1,7 @@
 /** The headline of the page, which follows from the cells of the table of hazards. */
 
 import { worstCell, worstFirst, type HazardRow } from "./hazard-table.ts";
-import { groupName, rowName } from "./hazard-text.ts";
+import { describeDamage, groupName, rowName } from "./hazard-text.ts";
 import { say, type Language } from "./messages/render.ts";
 
 /** Returns the outcome of a row that matters most, in the table or in another scenario. */
@@ -41,11 +41,11 @@ function ownHeadline(row: HazardRow, language: Language): string {
   // A mild harm that breaks a promise must not hide a worse one that the design allows.
   const [greatest] = row.cells.filter(({ harm }) => harm !== undefined).sort(worstFirst);
   if (worst?.isBroken && greatest !== undefined && worstFirst(greatest, worst) < 0) {
-    return say(language, "overview-own-harm-apart", { design, harm: say(language, `overview-did-${greatest.result}`) });
+    return say(language, "overview-own-harm-apart", { design, harm: describeDamage(greatest, language) });
   }
   if (worst?.harm === undefined)
     return say(language, worst?.isBroken ? "overview-own-broken" : "overview-own-untested", { design });
-  const harm = say(language, `overview-did-${worst.result}`);
+  const harm = describeDamage(worst, language);
   return say(language, worst.isBroken ? "overview-own-harm-broken" : "overview-own-harm", { design, harm });
 }
 

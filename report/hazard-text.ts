@@ -1,7 +1,16 @@
 /** The words of the table of hazards, for the terminal and the page. */
 
 import { cellText } from "./designs/figure-text.ts";
-import type { HazardCell, HazardFigure, HazardId, HazardRow, HazardTable, Severity } from "./hazard-table.ts";
+import {
+  harmOf,
+  type HazardCell,
+  type HazardFigure,
+  type HazardId,
+  type HazardRow,
+  type HazardTable,
+  type Severity,
+} from "./hazard-table.ts";
+import type { MessageId } from "./messages/english.ts";
 import { say, type Language } from "./messages/render.ts";
 
 /** A mark says how bad the harm is. */
@@ -60,6 +69,11 @@ export function cellWords({ result }: Pick<HazardCell, "result">, language: Lang
   return say(language, `hazard-cell-${result}`);
 }
 
+/** Says what the design did to the data in a cell, as a part of a sentence. */
+export function describeDamage(cell: HazardRow["elsewhere"], language: Language): string {
+  return say(language, `overview-did-${harmOf(cell) ?? "nothing"}`);
+}
+
 /** Names the hazards under which a user's design broke a promise, because the marks do not show that. */
 export function brokenText({ group, cells }: HazardRow, language: Language): string | undefined {
   const broken = cells.filter(({ isBroken }) => isBroken).map(({ hazard }) => hazardName(hazard, language));
@@ -71,8 +85,9 @@ export function brokenText({ group, cells }: HazardRow, language: Language): str
 /** Says which promise a design broke outside the hazards: "loses writes in another scenario: blackouts". */
 export function elsewhereText({ elsewhere }: HazardRow, language: Language): string | undefined {
   if (elsewhere?.run === undefined) return undefined;
+  const harm = harmOf(elsewhere);
   return say(language, "hazard-elsewhere", {
-    outcome: say(language, elsewhere.harm === undefined ? "data-broken" : `harm-${elsewhere.result}`),
+    outcome: say(language, harm === undefined ? "data-broken" : `harm-${harm}`),
     scenario: elsewhere.run.scenario,
   });
 }
@@ -99,7 +114,7 @@ export function legendOf({ rows }: HazardTable, language: Language): { severity:
     const counts = cells.filter((cell) => cell.severity === severity).map(({ showing }) => showing);
     if (counts.length === 0) return [];
     const runs = Math.min(...counts);
-    const id = severity === "none" && runs === 1 ? "hazard-legend-none-once" : `hazard-legend-${severity}`;
+    const id: MessageId = severity === "none" && runs === 1 ? "hazard-legend-none-once" : `hazard-legend-${severity}`;
     return [{ severity, text: say(language, id, { runs }) }];
   });
 }

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { checkedMessage } from "./messages/english.ts";
 import { MessageError } from "./messages/message-error.ts";
 import { measurementsSchema } from "../evaluation/saved/measurements.ts";
 import type { ExpectationProblem } from "../runs/agreement.ts";
@@ -347,12 +348,9 @@ export class ReportFormatError extends MessageError {
  */
 export function readSuiteReport(input: unknown): SuiteReport {
   const schema = v.safeParse(v.looseObject({ format: v.literal("faultline-report"), schema: v.number() }), input);
-  if (!schema.success) throw new ReportFormatError({ id: "report-foreign", params: {} });
+  if (!schema.success) throw new ReportFormatError(checkedMessage("report-foreign"));
   if (schema.output.schema !== REPORT_SCHEMA) {
-    throw new ReportFormatError({
-      id: "report-schema",
-      params: { found: schema.output.schema, known: REPORT_SCHEMA },
-    });
+    throw new ReportFormatError(checkedMessage("report-schema", { found: schema.output.schema, known: REPORT_SCHEMA }));
   }
   const parsed = v.safeParse(suiteReport, input);
   if (parsed.success) return parsed.output;
@@ -360,9 +358,9 @@ export function readSuiteReport(input: unknown): SuiteReport {
   const { expected, received, type } = issue;
   const place = v.getDotPath(issue) ?? "–";
   // The only check that is not about a field's type is that of a metric.
-  if (type === "check") throw new ReportFormatError({ id: "report-distribution", params: { place } });
+  if (type === "check") throw new ReportFormatError(checkedMessage("report-distribution", { place }));
   const params = { place, expected: expected ?? "–", received };
-  throw new ReportFormatError({ id: "report-field", params });
+  throw new ReportFormatError(checkedMessage("report-field", params));
 }
 
 /**

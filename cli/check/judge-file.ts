@@ -21,6 +21,7 @@ import type {
   Witness,
   WitnessOperation,
 } from "../../library/terminal/check-messages.ts";
+import { checkedMessage } from "../../report/messages/english.ts";
 import { readHistoryFile } from "./read-history-file.ts";
 import { UsageError } from "../../library/terminal/usage-error.ts";
 
@@ -168,7 +169,7 @@ function judgeWithinBounds(
   } catch (error) {
     if (!(error instanceof BoundError)) throw error;
     const { what, size, bound } = error;
-    const unknown = { id: "check-bound", params: { what, size, bound } };
+    const unknown = checkedMessage("check-bound", { what, size, bound });
     return { verdict: "unknown", violations: [], unknown, count: 0 };
   }
 }

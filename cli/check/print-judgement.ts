@@ -2,6 +2,7 @@ import { describeOperation } from "../../checkers/linearizability/explain.ts";
 import type { Message } from "../../host/text/message.ts";
 import { formatCount } from "../../report/format.ts";
 import type { HistoryJudgement, Witness, WitnessedHarm } from "../../library/terminal/check-messages.ts";
+import type { MessageId } from "../../report/messages/english.ts";
 import type { CheckOutcome } from "./check-process.ts";
 import { sentencesOf } from "../../library/terminal/judgement-sentences.ts";
 import {
@@ -35,7 +36,7 @@ export class JudgementPrinter {
   constructor(out: Terminal, files: readonly string[]) {
     this.out = out;
     this.nameWidth = Math.max(...files.map((file) => displayWidth(shownName(file))));
-    const words = ["valid", "invalid", "unknown", "unusable"].map((verdict) => this.say(`check-${verdict}`));
+    const words = (["valid", "invalid", "unknown", "unusable"] as const).map((verdict) => this.say(`check-${verdict}`));
     this.verdictWidth = Math.max(...words.map(displayWidth));
   }
 
@@ -149,7 +150,7 @@ export class JudgementPrinter {
     printWrapped(this.out, indent + sentence, indent);
   }
 
-  private note(id: string, params: Message["params"]): void {
+  private note(id: MessageId, params: Message["params"]): void {
     this.dimmed(this.say(id, params));
   }
 
@@ -161,8 +162,8 @@ export class JudgementPrinter {
     return count === 1 ? this.say(`check-${what}`) : this.say(`check-${what}s`, { count });
   }
 
-  private say(id: string, params: Message["params"] = {}): string {
-    return this.out.render({ id, params });
+  private say(id: MessageId, params: Message["params"] = {}): string {
+    return this.out.say(id, params);
   }
 }
 

@@ -7,6 +7,7 @@ import { lineTooDeep, TOO_DEEP } from "../../checkers/nesting.ts";
 import { modelSummary } from "../../report/messages/catalogue.ts";
 import { oneOf, wholeNumber } from "../../library/terminal/arguments.ts";
 import type { CheckRequest } from "../../library/terminal/check-messages.ts";
+import { checkedMessage } from "../../report/messages/english.ts";
 import { CheckProcess, type CheckOutcome } from "../check/check-process.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { judgementJson } from "../check/judgement-json.ts";
@@ -213,7 +214,7 @@ async function judgeAll(judge: CheckProcess["judge"], request: Request, context:
       return ExitCode.INTERRUPTED;
     }
     const reason =
-      outcome.type === "too-large" ? { id: "check-too-large", params: { memory, read: outcome.read } } : undefined;
+      outcome.type === "too-large" ? checkedMessage("check-too-large", { memory, read: outcome.read }) : undefined;
     if (json) out.write(`${judgementJson(check, outcome, reason, context.namedLanguage ?? "en")}\n`);
     else printer.outcome(check.file, outcome, reason);
     if (outcome.type === "judged" && outcome.judgement.clients === 1) ofOneClient++;

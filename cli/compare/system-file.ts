@@ -2,7 +2,6 @@ import { existsSync } from "node:fs";
 import JSON5 from "json5";
 import { readSystem, type ReadSystem } from "../../evaluation/choice/read-system.ts";
 import { isStandardSystem, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
-import type { MessageId } from "../../report/messages/english.ts";
 import { systemTemplate } from "../../report/choice/system-template.ts";
 import { didYouMean } from "../../library/terminal/arguments.ts";
 import { writeOutput } from "../../library/files/output-file.ts";
@@ -25,10 +24,7 @@ export function readSystemFile(path: string): ReadSystem & { readonly taken: rea
   const read = readSystem(content);
   const ofFields = read.mistakes
     .slice(0, MAX_MISTAKES)
-    .flatMap(({ id, params, known = [] }) => [
-      text(id as MessageId, params),
-      ...suggest(String(params["place"]), known),
-    ]);
+    .flatMap(({ id, params, known = [] }) => [text(id, params), ...suggest(String(params["place"]), known)]);
   const [first, ...others] = [...ofFields, ...problems];
   if (first === undefined) return { ...read, taken };
   const count = read.mistakes.length + problems.length;

@@ -1,5 +1,4 @@
 import { SECOND } from "../../host/time.ts";
-import type { MessageId } from "../../report/messages/english.ts";
 import { describeFault } from "../../report/describe-fault.ts";
 import { fullLoad, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
 import type { Plan, PlannedOperation } from "../../runs/plan.ts";
@@ -31,7 +30,7 @@ export function describePlan({ clients, faults, load }: Plan, machines: readonly
     ...(load === undefined ? [] : [describeLoad(load, out)]),
     ...[...operations]
       .sort(([a], [b]) => (a < b ? 1 : -1))
-      .map(([noun, count]) => out.say(`operation-${noun}${count === 1 ? "-one" : ""}` satisfies MessageId, { count })),
+      .map(([noun, count]) => out.say(`operation-${noun}${count === 1 ? "-one" : ""}`, { count })),
   ];
   const kinds = [...countEach(faults.map((fault) => describeFault(fault, out.language)))].map(([name, count]) => {
     // Keep the number on the same line as the name.

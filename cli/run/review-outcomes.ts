@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { openMessage } from "../../report/describe-claim.ts";
 import { hasSameTests } from "../../report/document/document-claims.ts";
-import { render, type Language } from "../../report/messages/render.ts";
+import type { IdAfter } from "../../report/messages/english.ts";
+import { say, type Language } from "../../report/messages/render.ts";
 import { isCompared, type Claim } from "../../scenarios/claims/claim.ts";
 import {
   observationName,
@@ -37,7 +38,7 @@ export function hasRecord({ repeats, observations }: Claim): boolean {
 
 /** Lists what differs from the records, one line per observation: "SD-2 mounts-seldom-stale: supports, was contradicts". */
 export function changesOf(claims: readonly JudgedClaim[], language: Language = "en"): string[] {
-  const word = (outcome: string): string => render({ id: `outcome-${outcome}`, params: {} }, language);
+  const word = (outcome: IdAfter<"outcome-">): string => say(language, `outcome-${outcome}`);
   return claims.filter(hasRecord).flatMap(({ id, observations }) =>
     observations
       .filter((observation) => !isCompared(observation) && observation.expected !== observation.outcome)
@@ -48,7 +49,7 @@ export function changesOf(claims: readonly JudgedClaim[], language: Language = "
           outcome: word(outcome),
           expected: word(expected),
         };
-        return render({ id: "claims-difference", params }, language);
+        return say(language, "claims-difference", params);
       }),
   );
 }

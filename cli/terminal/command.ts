@@ -1,3 +1,4 @@
+import type { IdAfter } from "../../report/messages/english.ts";
 import type { Language } from "../../report/messages/render.ts";
 import type { CheckProcess } from "../check/check-process.ts";
 import type { Arguments, Form, Syntax } from "../../library/terminal/syntax.ts";
@@ -22,6 +23,7 @@ export interface CommandContext {
 
 /** A command: what it accepts, and what it does. */
 export interface Command<Forms extends readonly Form[] = readonly Form[]> extends Syntax {
+  readonly name: IdAfter<"command-">;
   readonly forms: Forms;
   /**
    * @returns the exit code

@@ -16,8 +16,11 @@ import {
   type Field,
 } from "./system-fields.ts";
 
+type MistakeKind = "p99" | "more-than-machines" | "read-age" | "lost" | "lost-twice" | "group" | "unknown";
+
 /** Something that is wrong with a system file. */
 export interface Mistake extends Message {
+  readonly id: `system-file-${Field["kind"] | MistakeKind}`;
   /** For an unknown name, the names that it may stand for. */
   readonly known?: readonly string[];
 }
@@ -77,7 +80,7 @@ export function readSystem(content: unknown): ReadSystem {
     const field = [...SYSTEM_FIELDS, REQUEST_COST].find(({ path }) => path === (isTime ? "needs.lostTime" : place));
     if (field !== undefined) {
       const parsed = parseValue(field, value);
-      const id = `system-file-${place === "needs.lost" && !isTime ? "lost" : field.kind}`;
+      const id = `system-file-${place === "needs.lost" && !isTime ? "lost" : field.kind}` as const;
       if (parsed === undefined) mistakes.push({ id, params: rangeOf({ ...field, path: place }, value) });
       else if ((given.get(field.path) ?? parsed) === parsed) given.set(field.path, parsed);
       else mistakes.push({ id: "system-file-lost-twice", params: { place } });

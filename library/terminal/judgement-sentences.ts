@@ -1,5 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
-import { render, type Formats, type Language } from "../../report/messages/render.ts";
+import { render, say, type Formats, type Language } from "../../report/messages/render.ts";
 import type { HistoryJudgement } from "./check-messages.ts";
 
 /** Matches an interval that begins and ends on one line, as in a history without invocations. */
@@ -34,7 +34,7 @@ export function sentencesOf(
   const { timed, lineOf } = judgement;
   const moment = (position: string | number): string => {
     const line = lineOf.get(Number(position));
-    return line === undefined ? String(position) : render({ id: "check-line", params: { line } }, language);
+    return line === undefined ? String(position) : say(language, "check-line", { line });
   };
   const formats: Formats | undefined = timed ? undefined : new Map([["duration", moment]]);
   return (message) => {

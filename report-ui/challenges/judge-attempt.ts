@@ -1,4 +1,5 @@
 import type { Drain } from "../../host/drain.ts";
+import { checkedMessage } from "../../report/messages/english.ts";
 import { storyOfRun, toldRunOf } from "../../report/story/story-of-run.ts";
 import { tellProtection } from "../../report/story/tell.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
@@ -43,7 +44,7 @@ export async function judgeAttempt({ challenge, plan }: Attempt, drain: Drain): 
     const time = story?.steps.findLast((step) => step.time < end)?.time;
     const why = story?.explained === true ? [{ message: story.why }] : [];
     const excess = excessFacts(report, harm.since);
-    const promise = { message: { id: harm.allowed ? "challenge-allowed" : "challenge-broken", params: {} } };
+    const promise = { message: checkedMessage(harm.allowed ? "challenge-allowed" : "challenge-broken") };
     const facts = [{ ...harmFact(harm, report), time }, ...why, ...(excess.length > 0 ? excess : [promise])];
     return ruling(true, facts);
   }

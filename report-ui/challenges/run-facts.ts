@@ -1,6 +1,7 @@
 /** Sentences about an attempt, each of which is read off the records of its run. */
 
 import type { Message } from "../../host/text/message.ts";
+import { checkedMessage, type IdAfter } from "../../report/messages/english.ts";
 import { excusesHarm } from "../../runs/faults/excuse.ts";
 import type { FoundHarm } from "../../runs/judge/data-outcome.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
@@ -17,8 +18,8 @@ export interface Fact {
 
 type Run = Pick<RunReport, "operations" | "faults">;
 
-function fact(id: string, params: Message["params"] = {}, time?: number): Fact {
-  return { message: { id: `challenge-${id}`, params }, time };
+function fact(id: IdAfter<"challenge-">, params: Message["params"] = {}, time?: number): Fact {
+  return { message: checkedMessage(`challenge-${id}`, params), time };
 }
 
 function about({ key = "", value, node = "", error = "" }: RecordedOperation): Message["params"] {
@@ -86,7 +87,7 @@ export function missFacts(challenge: ChallengeId, run: Run, tenures: readonly Te
       ({ time: one = 0 }, { time: other = 0 }) => one - other,
     );
   if (read === undefined) return [fact("no-read")];
-  const id = read.outcome === "ok" ? `answered-${challenge}` : `unanswered-${challenge}`;
+  const id = `${read.outcome === "ok" ? "answered" : "unanswered"}-${challenge}` as const;
   return [fact(id, about(read), read.returned?.time)];
 }
 

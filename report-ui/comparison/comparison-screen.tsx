@@ -3,6 +3,7 @@ import { headlineOf, ownStandingText } from "../../report/choice/verdicts.ts";
 import { fullName } from "../../report/designs/names.ts";
 import { hazardHeadline, worstOutcome } from "../../report/hazard-headline.ts";
 import { buildHazardTable, worstCell, type HazardRow } from "../../report/hazard-table.ts";
+import { describeDamage } from "../../report/hazard-text.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { BrokenWarning } from "../decision/broken-warning.tsx";
 import { useChoice } from "../decision/use-choice.ts";
@@ -68,9 +69,10 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
 
 function Shortcut({ row }: { readonly row: HazardRow }) {
   const page = usePage();
+  if (row.group === "own") return null;
   const worst = worstCell([row]);
-  const idea = page.words({ id: `overview-idea-${row.topology}`, params: {} });
-  const harm = page.words({ id: `overview-did-${worst?.harm === undefined ? "nothing" : worst.result}`, params: {} });
+  const idea = page.say(`overview-idea-${row.topology}`);
+  const harm = describeDamage(worst, page.language.value);
   return (
     <p>
       <b>{fullName(row.topology, page.language.value)}</b>

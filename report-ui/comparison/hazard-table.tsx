@@ -106,7 +106,7 @@ function RowHead({ row, isChosen }: { readonly row: HazardRow; readonly isChosen
   const page = usePage();
   const language = page.language.value;
   const { group, topology, elsewhere } = row;
-  const idea = group === "own" ? undefined : page.words({ id: `overview-idea-${topology}`, params: {} });
+  const idea = group === "own" ? undefined : page.say(`overview-idea-${topology}`);
   return (
     <th scope="row">
       <Drawing group={group} />

@@ -1,7 +1,6 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { isAmiss } from "../../report/document/claim-lead.ts";
 import { documentClaims, type DocumentClaim } from "../../report/document/document-claims.ts";
-import type { MessageId } from "../../report/messages/english.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { STANDINGS } from "../../scenarios/claims/judge-claim.ts";
 import { usePage } from "../shell/page.ts";
@@ -46,7 +45,7 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
       </nav>
       {shown.map(({ id, items }) => (
         <section key={id} id={`section-${id}`}>
-          <h2>{page.say(`section-${id}` as MessageId)}</h2>
+          <h2>{page.say(`section-${id}`)}</h2>
           <ul>
             {items.map((item) => (
               <ClaimItem key={item.claim.id} item={item} sourced={judged > 0} />

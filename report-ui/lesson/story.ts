@@ -1,6 +1,6 @@
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
 import { roundValue } from "../../report/format-figure.ts";
-import { render, type Language } from "../../report/messages/render.ts";
+import { say, type Language } from "../../report/messages/render.ts";
 import { decisiveStep } from "../../report/story/story.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Recording } from "../../report/recording/run-outcome.ts";
@@ -89,7 +89,7 @@ export function fill(template: string, story: Story, language: Language = "en"):
     if (between !== "") {
       const other = recordOf(story, name);
       if (other === undefined) return whole;
-      return render({ id: "lesson-time", params: { time: Math.abs(other.time - record.time) } }, language);
+      return say(language, "lesson-time", { time: Math.abs(other.time - record.time) });
     }
     const value = name === "host" ? record.host : record.data[name];
     return value === undefined ? whole : String(value);

@@ -202,7 +202,7 @@ function Files({ onRefusal }: { readonly onRefusal: () => void }) {
               {path.slice(path.lastIndexOf("/") + 1)}
             </button>{" "}
             <span class="hint">
-              {nameOf(kept.plan.topology, page)} · {page.words({ id: `title-${kept.shows.finding}`, params: {} })}
+              {nameOf(kept.plan.topology, page)} · {page.say(`title-${kept.shows.finding}`)}
             </span>
           </li>
         ))}

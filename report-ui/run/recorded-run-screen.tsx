@@ -1,5 +1,6 @@
 import type { ReadonlySignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
+import { checkedMessage } from "../../report/messages/english.ts";
 import type { Language } from "../../report/messages/render.ts";
 import { causalGraph } from "../../report/timeline/causality.ts";
 import { AS_TRACED } from "../../report/timeline/record-message.ts";
@@ -28,7 +29,7 @@ export function RecordedRunScreen({
 function viewOf({ records, machines, causes, failure }: RecordedRun, language: ReadonlySignal<Language>): RunView {
   const violation = records[failure?.record ?? -1];
   const story = failure && {
-    title: { id: "recorded-run-failed", params: {} },
+    title: checkedMessage("recorded-run-failed"),
     message: { id: AS_TRACED, params: { text: failure.text } },
     record: violation,
     context: records.filter(({ data, index }) => data.kind === "fault-began" && index < failure.record),

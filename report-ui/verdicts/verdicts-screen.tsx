@@ -330,7 +330,7 @@ function ShortFailures({ report }: { readonly report: SuiteReport }) {
               <button type="button" onClick={() => page.show(keptRun(path, kept, page.build))}>
                 <b>
                   <span aria-hidden="true">▶ </span>
-                  {page.words({ id: isMessageId(title) ? title : `title-${kept.shows.finding}`, params: {} })}
+                  {page.say(isMessageId(title) ? title : `title-${kept.shows.finding}`)}
                 </b>
                 <DesignWords topology={kept.plan.topology} />
               </button>

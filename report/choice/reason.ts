@@ -71,7 +71,7 @@ export function flawText(flaw: NeedJudgement | Obstacle, language: Language): st
 /** Lists what a design promises and achieves, by the figures that it was judged with. */
 export function factsOf(candidate: Candidate, language: Language): string[] {
   const { cost, readsFrom, guarantees } = candidate;
-  const fact = (need: LimitJudgement["need"]): string[] => {
+  const fact = (need: Exclude<LimitJudgement["need"], "budget" | "lost">): string[] => {
     const figure = judgementOf(candidate, need)?.figure;
     if (figure === undefined) return [];
     const cause =

@@ -27,6 +27,7 @@ import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
 import { consistencyOf, DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
 import { isOwnDesign } from "../designs/family.ts";
 import { roundFigure, roundValue } from "../format-figure.ts";
+import type { MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
 import { flawText, reasonText } from "./reason.ts";
 
@@ -81,16 +82,23 @@ export function nextStepText(choice: Choice, language: Language, nameOf = (id: s
 /** Lists the guarantees that a design has beyond those of the chosen one, and its throughput if that is clearly higher. */
 export function gainsOf(other: Candidate, chosen: Candidate, language: Language): string[] {
   const gain = <Level extends string>(
-    name: string,
     levels: readonly Level[],
     of: (candidate: Candidate) => Level,
-  ): string[] =>
-    levels.indexOf(of(other)) > levels.indexOf(of(chosen)) ? [say<string>(language, `has-${name}-${of(other)}`)] : [];
+    idOf: (level: Level) => MessageId,
+  ): string[] => (levels.indexOf(of(other)) > levels.indexOf(of(chosen)) ? [say(language, idOf(of(other)))] : []);
   const rateOf = (candidate: Candidate): number => judgementOf(candidate, "rate")?.figure.value ?? NaN;
   return [
-    ...gain("durability", DURABILITIES, durabilityIn),
-    ...gain("failover", FAILOVERS, ({ guarantees }) => guarantees.failover),
-    ...gain("consistency", READ_PROMISES, ({ guarantees, readsFrom }) => guarantees.reads[readsFrom]),
+    ...gain(DURABILITIES, durabilityIn, (level) => `has-durability-${level}`),
+    ...gain(
+      FAILOVERS,
+      ({ guarantees }) => guarantees.failover,
+      (level) => `has-failover-${level}`,
+    ),
+    ...gain(
+      READ_PROMISES,
+      ({ guarantees, readsFrom }) => guarantees.reads[readsFrom],
+      (level) => `has-consistency-${level}`,
+    ),
     ...(carriesMore(other, chosen)
       ? [say(language, "has-throughput", { times: roundValue(rateOf(other) / rateOf(chosen), "count") })]
       : []),
@@ -183,7 +191,11 @@ export function overviewText(
   });
   if (first === undefined) return say(language, "overview-none", { where });
   const { failover, reads } = first.guarantees;
-  const has = [`durability-${durabilityIn(first)}`, `failover-${failover}`, `consistency-${reads[first.readsFrom]}`];
+  const has = [
+    `durability-${durabilityIn(first)}`,
+    `failover-${failover}`,
+    `consistency-${reads[first.readsFrom]}`,
+  ] as const;
   const design = nameOf(first.topology.id, true);
   const guarantees = has.map((id) => say(language, `has-${id}`)).join(say(language, "list-comma"));
   const constant = dependenceOf(choice, language);
@@ -216,6 +228,7 @@ export function caveatsOf(choice: Choice, language: Language): string[] {
   const mustAsk = guarantees.reads[readsFrom] !== "linearizable" && wanted !== "any";
   // Without a clock, a replica can vouch for its data only by asking the primary, which the measured reads do not make it do.
   const isConfirmed = !guarantees.assumesClocks && !boundsAgeByClock(first.topology, readsFrom);
+  const ask = isConfirmed ? "confirmed" : wanted;
   return [
     ...(isOwnDesign(first.topology.id) ? [say(language, "own-promises-trusted", { design: first.topology.id })] : []),
     ...judgements
@@ -240,7 +253,7 @@ export function caveatsOf(choice: Choice, language: Language): string[] {
           }),
         ]),
     ...first.untested.map((need) => say(language, "choice-too-few", { need: say(language, `choice-need-${need}`) })),
-    ...(mustAsk ? [say(language, `choice-ask-${isConfirmed ? "confirmed" : wanted}`)] : []),
+    ...(mustAsk && ask !== "any" && ask !== "linearizable" ? [say(language, `choice-ask-${ask}`)] : []),
     ...(guarantees.assumesClocks ? [say(language, "choice-lease")] : []),
     ...(used < count ? [say(language, "choice-some-machines", { used, count })] : []),
     // One of two machines has no majority, so only a person can let it go on.

@@ -6,11 +6,11 @@ import {
   type Field,
 } from "../../evaluation/choice/system-fields.ts";
 import { DEFAULT_SYSTEM } from "../../evaluation/system.ts";
-import { say, type Language } from "../messages/render.ts";
+import { wordFor, type Language } from "../messages/render.ts";
 
 /** Returns a system file with a comment on every field. It describes the default system. */
 export function systemTemplate(language: Language): string {
-  const about = (place: string): string => say(language, `about-${place}`);
+  const about = (place: string): string => wordFor("about", place, language);
   const lines = [`// ${about("system")}`, `// ${about("units")}`, "{"];
   for (const group of namesWithin("")) {
     lines.push(`  // ${about(group)}`, `  ${group}: {`);

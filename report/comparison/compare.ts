@@ -1,6 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { worstFinding } from "../../runs/tally.ts";
 import { judgedConsistency } from "../judged-consistency.ts";
+import { checkedMessage } from "../messages/english.ts";
 import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";
 import { COLUMNS, evaluate, type Column, type MetricSource } from "./columns.ts";
 import { spreadOf, type Spread } from "./spread.ts";
@@ -110,7 +111,7 @@ export function consistencyOf({ topology, counts, expectation, agreement }: Suit
         ? undefined
         : {
             kind: worst.kind,
-            title: { id: `title-${worst.kind}`, params: {} },
+            title: checkedMessage(`title-${worst.kind}`),
             share: worst.seeds / counts.seeds,
             seed: worst.smallestSeed,
           },

@@ -1,6 +1,7 @@
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Figure } from "../../evaluation/figures/figures.ts";
 import { roundValue } from "../format-figure.ts";
+import type { MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
 import { isOwnDesign } from "./family.ts";
@@ -54,7 +55,7 @@ export function figureText(figure: Figure, language: Language): FigureText {
   return { value, below: interval === undefined ? `(${range})` : range };
 }
 
-const SETTING_TEXTS: Readonly<Record<string, string>> = {
+const SETTING_TEXTS: Readonly<Record<string, MessageId>> = {
   "replication.lag": "setting-lag",
   "loss-bounded": "measured-promised-loss",
 };

@@ -4,7 +4,6 @@ import { scaleOf } from "../../evaluation/scale.ts";
 import type { System } from "../../evaluation/system.ts";
 import { machinesOf, MAX_SIMULATED_MACHINES } from "../../evaluation/deployment.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import type { MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
 import { isOwnDesign } from "./family.ts";
@@ -53,9 +52,9 @@ export function notesOf(rows: readonly DesignRow[], measurements: Measurements, 
     (["untested", "unverified"] as const)
       .filter((gap) => row[gap].length > 0)
       .map((gap) =>
-        say(language, `designs-${gap}` satisfies MessageId, {
+        say(language, `designs-${gap}`, {
           design: row.design,
-          failures: list(row[gap].map((kind) => say(language, `failure-${kind}` satisfies MessageId))),
+          failures: list(row[gap].map((kind) => say(language, `failure-${kind}`))),
         }),
       ),
   );
@@ -79,7 +78,7 @@ export function methodOf({ system, size }: Measurements, language: Language): st
     lag: roundValue(system.replication.lag, "ns"),
   };
   return [
-    say(language, `designs-${size}` satisfies MessageId, scale),
+    say(language, `designs-${size}`, scale),
     ...(cores === 1
       ? []
       : [say(language, "designs-fewer-cores", { cores: Math.round(machines.cores / cores), of: machines.cores })]),

@@ -4,6 +4,7 @@ import type { RecordedClaims } from "../../scenarios/claims/expected-outcomes.ts
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { savedJudgement } from "../judge-claims.ts";
 import { bugTitle } from "../messages/bugs.ts";
+import { isMessageId } from "../messages/english.ts";
 import { languages, say, type Language } from "../messages/render.ts";
 import { claimList } from "./claim-list.ts";
 import { quoting } from "./quoted-figures.ts";
@@ -43,7 +44,8 @@ function withParts(page: string, language: Language): string {
 /** @param name "checklist DESIGN", "library", or a message that quotes figures */
 function partNamed(name: string, language: Language): string {
   const [kind, design] = name.split(" ");
-  if (kind !== "checklist" && kind !== "library") return quoting(name, language);
+  if (isMessageId(name)) return quoting(name, language);
+  if (kind !== "checklist" && kind !== "library") throw new Error(`The generated part "${name}" has no text.`);
   const mechanisms: readonly Mechanism[] = MECHANISMS[design as DesignFamily];
   const listed = mechanisms.filter(({ bugs, library = false }) => bugs.length > 0 && library === (kind === "library"));
   return [say(language, "checklist-head"), "| --- | --- | --- |", ...listed.map((each) => rowOf(each, language))].join(

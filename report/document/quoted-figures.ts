@@ -4,6 +4,7 @@ import type { SystemName } from "../../scenarios/claims/compared.ts";
 import { designOf } from "../designs/family.ts";
 import { promiseText } from "../designs/design-facts.ts";
 import { roundValue } from "../format-figure.ts";
+import type { MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
 import { shippedFigure } from "./shipped-figures.ts";
 
@@ -37,7 +38,7 @@ const SYSTEMS: Readonly<Record<string, SystemName>> = {
  * - `{raft_consistency}`: what it promises about reads of the primary;
  * - `{raft_mechanisms}`, `{raft_library}`, `{raft_steps}`: what a design consists of.
  */
-export function quoting(id: string, language: Language): string {
+export function quoting(id: MessageId, language: Language): string {
   // Without parameters, a message keeps their names in braces.
   const names = say(language, id).match(/(?<=\{)\w+(?=\})/g) ?? [];
   const missing = say(language, "figure-unmeasured");

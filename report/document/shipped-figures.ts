@@ -115,11 +115,14 @@ function growthOf(id: FigureId, measured: Measured): (variation: Variation) => n
   };
 }
 
+const SETTING_GROUPS = ["timeouts", "replication", "repair"] as const;
+
 /** Puts a setting beside the figure that it causes: "1.3 s (timeout: 1 s)". */
 export function besideSetting(figure: string, setting: Setting | undefined, language: Language): string {
   if (setting === undefined) return figure;
   const { path, value } = setting;
-  const kind = path === "repair.person" ? "person" : (path.split(".")[0] ?? "");
+  const kind = path === "repair.person" ? "person" : SETTING_GROUPS.find((group) => path.startsWith(`${group}.`));
+  if (kind === undefined) return figure;
   return say(language, `figure-by-${kind}`, { figure, value: roundValue(value, "ns", language) });
 }
 

@@ -1,3 +1,4 @@
+import type { Message } from "../../host/text/message.ts";
 import { outcomeTexts } from "../../runs/crash/states/outcome-texts.ts";
 import checkers from "./en/checkers.json" with { type: "json" };
 import choice from "./en/choice.json" with { type: "json" };
@@ -51,6 +52,9 @@ const messages = {
 
 export type MessageId = Exclude<keyof typeof messages, "__proto__">;
 
+/** The endings that complete a prefix to the id of a text. */
+export type IdAfter<Prefix extends string, Id = MessageId> = Id extends `${Prefix}${infer Ending}` ? Ending : never;
+
 /** The messages in one language. */
 export type Catalogue = Readonly<Record<MessageId, string>>;
 
@@ -63,4 +67,9 @@ export const english: Catalogue = messages;
 /** Returns whether the catalogues contain a message with this id. */
 export function isMessageId(id: string): id is MessageId {
   return Object.hasOwn(english, id);
+}
+
+/** Creates a message that has a text. A plain `Message` accepts any id, because stored reports contain messages too. */
+export function checkedMessage(id: MessageId, params: Message["params"] = {}): Message {
+  return { id, params };
 }

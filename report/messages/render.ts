@@ -2,6 +2,7 @@ import type { Message } from "../../host/text/message.ts";
 import { formatCount, formatDuration, formatMoment, formatTime } from "../format.ts";
 import { chinese } from "./chinese.ts";
 import { english, isMessageId, type Catalogue, type MessageId } from "./english.ts";
+import type { Family } from "./families.ts";
 import { withClientNames } from "./named-clients.ts";
 
 export type Language = "en" | "zh-CN";
@@ -43,11 +44,8 @@ export function render(message: Message, language: Language = "en", others?: For
   return text;
 }
 
-/** Refuses an id that cannot have a text. Add `satisfies MessageId` to check each value of an assembled id. */
-type CheckedId<Id> = [Id & MessageId] extends [never] ? never : Id;
-
 /** Renders the text with this id. */
-export function say<Id extends string>(language: Language, id: CheckedId<Id>, params: Message["params"] = {}): string {
+export function say(language: Language, id: MessageId, params: Message["params"] = {}): string {
   return render({ id, params }, language);
 }
 
@@ -120,14 +118,10 @@ export function faultName(fault: string, language: Language): string {
   return wordFor("fault", fault, language);
 }
 
-/** Returns the word for a name that events or states use, such as a role, or the name itself if there is no word for it. */
-export function wordFor(
-  family: "exemption" | "fault" | "field" | "mark" | "message-word" | "metric" | "picture-code" | "picture-op" | "word",
-  name: string,
-  language: Language,
-): string {
+/** Returns the text for a name that a trace or a stored report contains, or the name itself if it has no text. */
+export function wordFor(family: Family, name: string, language: Language, params?: Message["params"]): string {
   const id = `${family}-${name}`;
-  return isMessageId(id) ? say(language, id) : name;
+  return isMessageId(id) ? say(language, id, params) : name;
 }
 
 const formats: Formats = new Map([

@@ -1,6 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { IdAfter } from "../messages/english.ts";
 import { statesTheSame } from "../messages/shown-values.ts";
 import { isRoutineMessage } from "../timeline/message-name.ts";
 import { messageOf } from "../timeline/record-message.ts";
@@ -44,7 +45,7 @@ export type Parts = Readonly<Record<string, Message>>;
  * @param params those whose names end in "Record" are the indexes of the records that it was derived from
  * @param parts the messages that its template includes
  */
-export function storyMessage(id: string, params: Message["params"] = {}, parts: Parts = {}): Message {
+export function storyMessage(id: IdAfter<"story-">, params: Message["params"] = {}, parts: Parts = {}): Message {
   const nested = Object.entries(parts).flatMap(([name, part]) => [
     [name, part.id] as const,
     ...Object.entries(part.params).map(([field, value]) => [`${name}.${field}`, value] as const),

@@ -2,6 +2,7 @@ import { traceOfRead } from "../../runs/judge/operation-trace.ts";
 import type { Finding, FindingKind, Shown, Telling } from "../../runs/scenario.ts";
 import { namesFile } from "../../scenarios/shared-disk/names-file.ts";
 import { findStepsAsWritten } from "../../scenarios/shared-disk/steps-as-written.ts";
+import { checkedMessage } from "../messages/english.ts";
 import { clueAt, endOf, storyMessage, Weight, type Trail } from "./clues.ts";
 import { dropsTable, tablesIn, type StoryRecord, type StoryTrace } from "./events.ts";
 import { explainForeignWriter } from "./shared-disk/foreign-writer.ts";
@@ -45,7 +46,7 @@ function tellingOf({ trace, operations }: ToldRun, finding: Finding, served: Sto
   switch (finding.kind) {
     case "table-vanished":
     case "table-stale":
-      return explainVanished(finding, served, trace);
+      return explainVanished(finding.kind, served, trace);
     case "stale-version":
       return explainStale(finding, served, trace);
     case "unflushed-read":
@@ -127,7 +128,7 @@ function explainLocked(refused: StoryRecord, records: readonly StoryRecord[]): T
   return {
     claim: "SD-10",
     context: began === undefined ? [taken] : [taken, began],
-    message: { id: "explain-locked", params },
+    message: checkedMessage("explain-locked", params),
   };
 }
 
@@ -139,11 +140,15 @@ function explainStale(finding: Finding, record: StoryRecord, trace: StoryTrace):
     ({ data }) => data.kind === "version-installed" && data.version === finding.message.params["version"],
   );
   const params = { ...finding.message.params, held, serveRecord: record.index };
-  return { message: { id: "explain-stale-version", params }, context: installed };
+  return { message: checkedMessage("explain-stale-version", params), context: installed };
 }
 
 /** Explains which node deleted the table, when, and how long the reader had held the version that names it. */
-function explainVanished(finding: Finding, record: StoryRecord, trace: StoryTrace): Telling | undefined {
+function explainVanished(
+  kind: "table-vanished" | "table-stale",
+  record: StoryRecord,
+  trace: StoryTrace,
+): Telling | undefined {
   const { file, version } = record.data;
   if (typeof file !== "string" || typeof version !== "number") return undefined;
   const before = trace.records.slice(0, trace.records.indexOf(record));
@@ -165,7 +170,7 @@ function explainVanished(finding: Finding, record: StoryRecord, trace: StoryTrac
     held: record.time - taken.time,
     gap: record.time - unlinked.time,
   };
-  const telling = { message: { id: `explain-${finding.kind}`, params }, context: [taken, unlinked] };
+  const telling = { message: checkedMessage(`explain-${kind}`, params), context: [taken, unlinked] };
   const steps = findStepsAsWritten(trace.records, record);
   if (steps === undefined) {
     const table = String(Number.parseInt(file, 10));

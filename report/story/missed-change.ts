@@ -176,6 +176,7 @@ function explainLocalLoss(miss: StoredMiss): Trail | undefined {
   // If all replicas store the same wrong value, the first shows why.
   const loss = own.how === "stored" ? (losses.find(({ version }) => version === own.version) ?? own) : own;
   const { record, version, how, host } = loss;
+  if (how === "cleared") return undefined;
   const commands = commandsIn(recordsIn(run, 0, record.time));
   const kind = how !== "stored" ? how : version.record === record ? "computed" : "restored";
   return {

@@ -1,8 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { judgedHarmOf, type JudgedHarm } from "../../runs/judge/data-outcome.ts";
 import type { Finding, FindingKind, Shown } from "../../runs/scenario.ts";
-import { nameHarm } from "../describe-data.ts";
-import { isMessageId } from "../messages/english.ts";
+import { isMessageId, type IdAfter } from "../messages/english.ts";
 import { shownValues, statesTheSame } from "../messages/shown-values.ts";
 import { cluesBehind } from "./behind-steps.ts";
 import { eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
@@ -50,7 +49,7 @@ const OF_STATE: ReadonlySet<FindingKind> = new Set([
 const TOO_OLD: ReadonlySet<FindingKind> = new Set(["nonlinearizable", "session-broken", "stale-read"]);
 
 /** The causes that a more exact title exists for than that of the finding. */
-const TITLED = ["twice", "refused-but-stored", "torn", "changed-meanwhile", "threw", "threw-at"];
+const TITLED = ["twice", "refused-but-stored", "torn", "changed-meanwhile", "threw", "threw-at"] as const;
 
 /**
  * Tells the story of a finding.
@@ -103,10 +102,15 @@ export async function tellFinding(
 }
 
 /** Returns the titles that may fit, the most exact first. */
-function titlesOf({ kind }: Finding, { why, explained }: Body, judged: JudgedHarm | undefined): string[] {
+function titlesOf(
+  { kind }: Finding,
+  { why, explained }: Body,
+  judged: JudgedHarm | undefined,
+): IdAfter<"story-title-">[] {
   const cause = TITLED.find((id) => why.id === `story-why-${id}`);
-  if (cause !== undefined) return [cause.replace(/-at$/, "")];
-  if (judged?.all === true || judged?.harm === "offline") return [nameHarm(judged)];
+  if (cause !== undefined) return [cause === "threw-at" ? "threw" : cause];
+  if (judged?.all === true) return ["lost-all"];
+  if (judged?.harm === "offline") return ["offline"];
   // These findings say only that a read was too old. The final reads have proved that the write is gone.
   if (judged?.harm === "lost-writes" && TOO_OLD.has(kind)) return ["lost-write"];
   // The title of "stale-read" speaks of a limit, which an allowed read has not passed.
@@ -116,7 +120,12 @@ function titlesOf({ kind }: Finding, { why, explained }: Body, judged: JudgedHar
 }
 
 /** Takes the first title that holds. One without a proof of its own only names the finding, or the proven cause. */
-function chooseTitle(sources: Sources, body: Body, ids: readonly string[], params: Message["params"] = {}) {
+function chooseTitle(
+  sources: Sources,
+  body: Body,
+  ids: readonly IdAfter<"story-title-">[],
+  params: Message["params"] = {},
+) {
   const at = sources.trace.records[decisiveStep(body)?.record ?? -1];
   for (const title of ids.map((id) => storyMessage(`title-${id}`, params))) {
     const own = title.id in PROOFS ? at && prove(sources, title, at) : [];

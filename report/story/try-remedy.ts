@@ -9,6 +9,7 @@ import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { repairsFor, type Repair, type Trouble } from "../../scenarios/remedies.ts";
 import { readingFromPrimary } from "../../scenarios/workloads/draw.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import type { IdAfter } from "../messages/english.ts";
 import { storyMessage } from "./clues.ts";
 import type { Remedy, Story } from "./story.ts";
 
@@ -72,7 +73,7 @@ async function runOn(topology: Topology, plan: Plan, runner: Runner): Promise<Ru
 
 function judgeRemedy(repair: Omit<Repair, "fits">, report: RunReport, harm: Harm | undefined): Remedy {
   const { verdict } = conclusionOf(report);
-  const say = (id: string, named: Readonly<Record<string, Harm>> = {}): Message => {
+  const say = (id: IdAfter<"story-remedy-">, named: Readonly<Record<string, Harm>> = {}): Message => {
     const parts = Object.entries(named).map(([name, each]) => [name, storyMessage(`harm-${each}`)] as const);
     return storyMessage(`remedy-${id}`, { topology: repair.topology }, Object.fromEntries(parts));
   };

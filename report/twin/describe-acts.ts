@@ -1,5 +1,6 @@
 import type { Message } from "../../host/text/message.ts";
 import type { TraceValue } from "../../host/trace.ts";
+import { checkedMessage } from "../messages/english.ts";
 import { render, say, type Language } from "../messages/render.ts";
 import { printable } from "../printable.ts";
 import { textOf } from "../story/state-steps.ts";
@@ -50,7 +51,7 @@ export function stateLine(changes: readonly Act[]): Line {
     }),
   );
   const named = [...[...fields].slice(0, MAX_FIELDS), ...(fields.size > MAX_FIELDS ? ["…"] : [])];
-  return { time, host, record, message: { id: "twin-state", params: { fields: named.join(", ") } }, values: "" };
+  return { time, host, record, message: checkedMessage("twin-state", { fields: named.join(", ") }), values: "" };
 }
 
 /** Describes what a machine did in some steps: its events in their order, and after each step its new state. */

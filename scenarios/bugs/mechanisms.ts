@@ -1,15 +1,19 @@
 /** Something that a design needs, and that the document's sketch of it lacks or leaves to a library. */
-export interface Mechanism {
+interface MechanismWith<Id extends string> {
   /** The message `mechanism-ID` says what it is. */
-  readonly id: string;
+  readonly id: Id;
   /** The planted bugs that consist of doing without it. `faultline bugs ID` shows what breaks then. */
   readonly bugs: readonly string[];
   /** Whether a Raft library such as raft-rs or openraft supplies it. */
   readonly library?: true;
 }
 
-const own = (id: string, ...bugs: readonly string[]): Mechanism => ({ id, bugs });
-const supplied = (id: string, ...bugs: readonly string[]): Mechanism => ({ id, bugs, library: true });
+const own = <Id extends string>(id: Id, ...bugs: readonly string[]): MechanismWith<Id> => ({ id, bugs });
+const supplied = <Id extends string>(id: Id, ...bugs: readonly string[]): MechanismWith<Id> => ({
+  id,
+  bugs,
+  library: true,
+});
 
 /**
  * The mechanisms of each design: the facts behind statements about complexity, and the checklists of docs/implementing.md. They
@@ -76,6 +80,7 @@ export const MECHANISMS = {
     own("move-locks", "SR-22", "SR-17"),
     own("end-once", "SR-33", "SR-34"),
   ],
-} as const satisfies Record<string, readonly Mechanism[]>;
+} as const;
 
 export type DesignFamily = keyof typeof MECHANISMS;
+export type Mechanism = (typeof MECHANISMS)[DesignFamily][number];

@@ -4,15 +4,14 @@ import { tableClaims } from "./design-table.ts";
 /** A part of the document under evaluation, with the claims that it makes. Each claim belongs to exactly one part. */
 export interface DocumentSection {
   /** The message `section-ID` translates the title. */
-  readonly id: string;
+  readonly id: (typeof SECTIONS)[number]["id"];
   /** The heading in the document. */
   readonly title: string;
   /** Empty if no test exists for this part. */
   readonly claims: readonly string[];
 }
 
-/** The parts of the document in its own order, so that a reader who knows it finds the claims again. */
-export const documentSections: readonly DocumentSection[] = [
+const SECTIONS = [
   { id: "proposal", title: "原始方案描述", claims: ["SD-29"] },
   { id: "background-work", title: "问题1: LSM-Tree的后台写入操作", claims: ["SD-1", "SD-2", "SD-25"] },
   { id: "metadata", title: "问题2: 元数据一致性", claims: ["SD-3", "SD-4", "SD-5", "SD-26"] },
@@ -43,4 +42,7 @@ export const documentSections: readonly DocumentSection[] = [
   { id: "if-shared", title: "Q2: 如果一定要用共享存储怎么办？", claims: ["SD-20", "SD-21", "SD-22", "SD-23", "SD-24"] },
   { id: "choice", title: "Q3: WAL流复制 vs Raft，如何选择？", claims: choiceClaims.map(({ id }) => id) },
   { id: "no-loss", title: "Q4: 如何保证从节点数据不丢？", claims: ["WS-8", "WS-9"] },
-];
+] as const;
+
+/** The parts of the document in its own order, so that a reader who knows it finds the claims again. */
+export const documentSections: readonly DocumentSection[] = SECTIONS;

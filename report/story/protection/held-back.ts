@@ -132,7 +132,7 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Reque
     danger: leads && isReplaced ? 2 : waited !== undefined || reply === undefined ? 1 : 0,
     isDueToOutage: outage !== undefined,
     behindFor: time - since,
-    titles: [...(isReplaced ? ["deposed-held-back"] : []), "read-held-back"],
+    titles: isReplaced ? (["deposed-held-back", "read-held-back"] as const) : (["read-held-back"] as const),
     clues: [
       ...(outage === undefined ? faults.slice(0, 1) : [outage]),
       ...clueAt(isReplaced ? successor : undefined, Weight.ESSENTIAL),

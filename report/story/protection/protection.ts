@@ -1,4 +1,5 @@
 import type { Message } from "../../../host/text/message.ts";
+import type { IdAfter } from "../../messages/english.ts";
 import type { Trail } from "../clues.ts";
 import { isDown, type StoryRecord } from "../events.ts";
 import type { Lineage } from "../lineage.ts";
@@ -8,7 +9,7 @@ import type { ToldRun } from "../told-run.ts";
 /** A moment at which data was at risk, and what the design did about it. One of its clues has `protects`. */
 export interface Protection extends Trail {
   /** The names of the titles that may fit, the most exact first. */
-  readonly titles: readonly string[];
+  readonly titles: readonly IdAfter<"story-title-">[];
   readonly why: Message;
 }
 

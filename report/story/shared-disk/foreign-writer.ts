@@ -3,6 +3,7 @@ import { traceOfClient } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import type { Telling } from "../../../runs/scenario.ts";
 import { namesFile } from "../../../scenarios/shared-disk/names-file.ts";
+import { checkedMessage } from "../../messages/english.ts";
 import type { StoryRecord } from "../events.ts";
 
 /**
@@ -45,7 +46,7 @@ export function explainForeignWriter(
     return {
       claim: "SD-11",
       context: [begun, recovery, replayed, ...clientRecords, deleted, broken].flatMap((record) => record ?? []),
-      message: { id: "explain-foreign-deletion", params: { ...params, other: deleted.host } },
+      message: checkedMessage("explain-foreign-deletion", { ...params, other: deleted.host }),
     };
   }
   const recovered = after.find(({ host, data }) => host === node && data.kind === "recovery-started");
@@ -60,6 +61,6 @@ export function explainForeignWriter(
   return {
     claim: "SD-11",
     context: [begun, made, ...clientRecords, recovered],
-    message: { id: "explain-foreign-manifest", params: { ...params, other: made.host, manifest } },
+    message: checkedMessage("explain-foreign-manifest", { ...params, other: made.host, manifest }),
   };
 }

@@ -1,4 +1,5 @@
 import type { Message } from "../../../host/text/message.ts";
+import type { IdAfter } from "../../messages/english.ts";
 import { clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
 import { is, type StoryRecord } from "../events.ts";
 import type { StoredMiss } from "../miss.ts";
@@ -31,7 +32,7 @@ export function fromFiles(
     Weight.IMPORTANT,
     asked && storyMessage("checks-file", { host, file: fileIn(asked) ?? "" }),
   );
-  const trail = (id: string, ...clues: Clue[][]): Trail => ({
+  const trail = (id: IdAfter<"story-">, ...clues: Clue[][]): Trail => ({
     clues: [...clues.flat(), ...clueAt(looked?.data.files === "" ? undefined : looked, Weight.HELPFUL), ...obstacles],
     why: storyMessage(id, { ...params, age: since - first.time, file: String(misled?.data.file ?? "") }),
   });

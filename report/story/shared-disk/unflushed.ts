@@ -1,6 +1,7 @@
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import type { Finding, Telling } from "../../../runs/scenario.ts";
+import { checkedMessage, type MessageId } from "../../messages/english.ts";
 import type { StoryRecord } from "../events.ts";
 
 /** Events in which a machine's cache answered with outdated data of a shared disk. */
@@ -39,8 +40,8 @@ export function explainUnflushed(
     const files = { ...params, held, flushed: served?.data.flushed ?? 0 };
     const message =
       later === undefined
-        ? { id: "explain-unflushed-read", params: files }
-        : { id: "explain-flushed-later", params: { ...files, wait: later.time - record.time } };
+        ? checkedMessage("explain-unflushed-read", files)
+        : checkedMessage("explain-flushed-later", { ...files, wait: later.time - record.time });
     return { message, context };
   }
   const remembered = records.filter(
@@ -50,14 +51,14 @@ export function explainUnflushed(
   const log = remembered.findLast(({ data }) => String(data.path).endsWith(".log")) ?? remembered.at(-1);
   if (log !== undefined) {
     const file = String(log.data.path);
-    const message = { id: "explain-cached-log", params: { ...params, file, old: Number(log.data.age) } };
+    const message = checkedMessage("explain-cached-log", { ...params, file, old: Number(log.data.age) });
     return { claim: "SD-9", message, context: [...context, log] };
   }
   const synced = records.find(
     ({ time, data }) =>
       time >= missed.invoked && time <= record.time && data.kind === "file-synced" && data.path.endsWith(".log"),
   );
-  const telling = (id: string): Telling => ({ message: { id, params }, context });
+  const telling = (id: MessageId): Telling => ({ message: { id, params }, context });
   if (synced === undefined) return { ...telling("explain-unwritten-log"), claim: "SD-9" };
   return { ...telling("explain-unproven-log"), claim: "SD-7", context: [...context, synced] };
 }
