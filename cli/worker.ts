@@ -11,6 +11,7 @@ import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
 import type { Finding, Scenario } from "../runs/scenario.ts";
 import { formatMessage } from "../host/text/translatable.ts";
+import { fitScenario, repeatedFailovers } from "../scenarios/repeated-failovers/scenario.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import type { NodeCrash } from "../sim/machine.ts";
 import { findTopology } from "../library/files/find-topology.ts";
@@ -71,12 +72,13 @@ async function drawerOf(
 ): Promise<() => Plan> {
   if (plan !== undefined) return () => plan;
   if (trace !== undefined) setEnvironmentData(name, trace);
-  const key = name === SWEEP ? `${name} ${topology}` : name;
+  const key = name === SWEEP || name === repeatedFailovers.name ? `${name} ${topology}` : name;
+  const options = { drain: new NodeDrain(), onEvent: onPrepare };
   const scenario =
     loaded.get(key) ??
     (await (name === SWEEP
-      ? new Sweep(findTopology(topology)).survey({ drain: new NodeDrain(), onEvent: onPrepare })
-      : loadScenario(name)));
+      ? new Sweep(findTopology(topology)).survey(options)
+      : fitScenario(await loadScenario(name), findTopology(topology), options)));
   loaded.set(key, scenario);
   return () => drawPlan(scenario, topology, seed);
 }

@@ -11,6 +11,8 @@ export interface SuiteEntry {
   readonly topologies?: readonly string[];
   /** Number of seeds for each topology. */
   readonly seeds: number;
+  /** The seeds on a user's design. By default, only a scenario for several of our designs runs there, with `seeds`. */
+  readonly ownSeeds?: number;
   /**
    * Whether the number of seeds that a user asks for applies to this entry. If a suite has such entries, all others keep their
    * own number, which their claims and expectations are made for. Default: the user's number applies to every entry of the suite.

@@ -53,7 +53,7 @@ const SHORT = [
 
 /** Those whose runs take several times as long. They get a third of the seeds. */
 const LONG = [
-  ...["long-outages", "ablation", "interrupted-copies", "renewed-replicas"],
+  ...["long-outages", "repeated-failovers", "ablation", "interrupted-copies", "renewed-replicas"],
   ...["membership", "left-behind", "cut-handover"],
   ...["expired-sessions", "shard-chaos", "lost-answers", "cut-transfers", "wide-reads"],
   ...["interrupted-rewind", "undone-change", "rival-promotions", "alternating-outages"],

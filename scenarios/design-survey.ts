@@ -133,7 +133,7 @@ function surveyClient(workload: WorkloadKind, end: Duration, period: Duration): 
   const steps = Array.from({ length: Math.ceil(end / period) }, (_, step) => ({
     wait: 0,
     at: CALM / 2.5 + step * period,
-    operation: step % 4 === 1 ? read("k") : change("k"),
+    operation: step % 4 === 1 ? read("k0") : change("k0"),
   }));
   return { name: "survey", workload, patience: period, steps };
 }

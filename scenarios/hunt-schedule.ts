@@ -5,6 +5,7 @@ import type { Scenario } from "../runs/scenario.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { scenarios } from "./catalogue.ts";
 import type { DesignSurvey } from "./design-survey.ts";
+import { repeatedFailoversOf } from "./repeated-failovers/scenario.ts";
 
 /**
  * Why a scenario cannot test a design.
@@ -25,6 +26,7 @@ export interface HuntSchedule {
 
 /** How many turns each scenario has in one cycle. */
 const TURNS: Readonly<Record<string, number>> = {
+  "repeated-failovers": 40,
   failover: 6,
   "hot-key": 6,
   blackouts: 3,
@@ -46,17 +48,18 @@ const TURNS: Readonly<Record<string, number>> = {
 const ABOUT_ENGINE: ReadonlySet<string> = new Set(["compaction-race", "stale-manifest"]);
 
 /** Returns why a scenario cannot test a design; undefined if it can. */
-export function whyUntried(scenario: Scenario, design: Topology, survey: DesignSurvey): UntriedReason | undefined {
-  if (ABOUT_ENGINE.has(scenario.name) && !survey.opensEngine) return "no-engine";
+export function whyUntried(scenario: Scenario, design: Topology, opensEngine: boolean): UntriedReason | undefined {
+  if (ABOUT_ENGINE.has(scenario.name) && !opensEngine) return "no-engine";
   if (!canRun(scenario, design)) return "not-possible";
   return isBeyondModel(scenario, design) ? "beyond-model" : undefined;
 }
 
 /** @param survey what `surveyDesign` found out about the design */
 export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedule {
+  const fitted = repeatedFailoversOf(design, survey);
   const all = Object.entries(TURNS).map(([name, turns]) => {
-    const scenario = scenarios.get(name) as Scenario;
-    return { scenario, turns, reason: whyUntried(scenario, design, survey) };
+    const scenario = name === fitted.name ? fitted : (scenarios.get(name) as Scenario);
+    return { scenario, turns, reason: whyUntried(scenario, design, survey.opensEngine) };
   });
   const tried = all.filter(({ reason }) => reason === undefined);
   // The turns of each scenario are spread over the cycle, so that a short hunt has about the same blend as a long one.

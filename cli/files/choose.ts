@@ -8,6 +8,7 @@ import { someScenarios } from "../../library/terminal/arguments.ts";
 import { seedReplay } from "../../report/replay-command.ts";
 import { build } from "../../library/files/build.ts";
 import { checkDeterminism } from "../run/check-determinism.ts";
+import { fitWatched } from "../workers/watched-survey.ts";
 import { checkOperations, checkPlans } from "../../library/files/check-fit.ts";
 import { findTopology, isSameTopology } from "../../library/files/find-topology.ts";
 import { isOwnDesign } from "../../report/designs/family.ts";
@@ -42,7 +43,7 @@ export async function chooseAny(
   traceOptions: Values = {},
 ): Promise<Choice> {
   const [first] = await chooseAll(command, nameOrPath, topology === undefined ? [] : [topology], traceOptions);
-  return first;
+  return { ...first, scenario: await fitWatched(first.scenario, first.topology) };
 }
 
 /**

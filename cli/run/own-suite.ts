@@ -5,7 +5,8 @@ import type { Scenario } from "../../runs/scenario.ts";
 import type { Shard, Suite } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { Sweep } from "../../scenarios/sweep/sweep.ts";
-import { canRun, isBeyondModel } from "../../runs/scenario-fit.ts";
+import { whyUntried, type UntriedReason } from "../../scenarios/hunt-schedule.ts";
+import { surveyWatched } from "../workers/watched-survey.ts";
 import { chooseAll, type Choice } from "../files/choose.ts";
 import { findTopology } from "../../library/files/find-topology.ts";
 import { scenarioReference } from "../../library/files/load-scenario.ts";
@@ -72,9 +73,16 @@ export async function requestOwnSuite(
 /** A scenario that expects something of this many designs assumes nothing about one of them. */
 const GENERAL = 3;
 
+const LEFT_OUT: Readonly<Record<UntriedReason, MessageId>> = {
+  "not-possible": "run-not-possible",
+  "beyond-model": "run-beyond-model",
+  "no-engine": "run-no-engine",
+};
+
 /**
  * Returns the entries of one of our suites for a user's design: its general scenarios, as far as the design has their operations
- * and tolerates their faults. Any other would be undecided even for a correct design.
+ * and tolerates their faults. Any other would be undecided even for a correct design. Those about our engine need a design
+ * that opens it.
  *
  * @param note is told which scenarios are left out, and why
  * @throws UsageError if there are none
@@ -88,18 +96,20 @@ export async function generalEntries(
   const seeds = new Map<Scenario, number>();
   for (const entry of suite.entries) {
     const scenario = scenarios.get(entry.scenario);
-    if (scenario !== undefined && isGeneral(scenario))
-      seeds.set(scenario, Math.max(entry.seeds, seeds.get(scenario) ?? 0));
+    if (scenario !== undefined && (entry.ownSeeds !== undefined || isGeneral(scenario)))
+      seeds.set(scenario, Math.max(entry.ownSeeds ?? entry.seeds, seeds.get(scenario) ?? 0));
   }
-  const design = findTopology(topology);
-  const leaveOut = (id: MessageId, isUnfit: (scenario: Scenario) => boolean): void => {
-    const unfit = [...seeds.keys()].filter(isUnfit);
-    for (const scenario of unfit) seeds.delete(scenario);
-    if (unfit.length > 0) note(text(id, { topology, names: unfit.map(({ name }) => name).join(", ") }));
-  };
-  leaveOut("run-not-possible", (scenario) => !canRun(scenario, design));
-  leaveOut("run-beyond-model", (scenario) => isBeyondModel(scenario, design));
-  const entries = [...seeds].map(([{ name }, count]) => ({ scenario: name, topologies: [topology], seeds: count }));
+  const survey = await surveyWatched(topology);
+  const opensEngine = "unfinished" in survey || survey.opensEngine;
+  const all = [...seeds].map(([scenario, count]) => ({
+    entry: { scenario: scenario.name, topologies: [topology], seeds: count },
+    reason: whyUntried(scenario, findTopology(topology), opensEngine),
+  }));
+  for (const [reason, id] of Object.entries(LEFT_OUT)) {
+    const names = all.flatMap((each) => (each.reason === reason ? each.entry.scenario : []));
+    if (names.length > 0) note(text(id, { topology, names: names.join(", ") }));
+  }
+  const entries = all.flatMap(({ entry, reason }) => (reason === undefined ? entry : []));
   if (entries.length > 0) return entries;
   throw new UsageError(text("error-no-general", { suite: suite.name, topology }), text("error-try-suite-ci"));
 }

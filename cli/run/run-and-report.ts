@@ -18,7 +18,7 @@ import { casesAndModes } from "../reporters/wording.ts";
 import type { RunArguments } from "../commands/run.ts";
 import { parseRunOptions } from "./run-options.ts";
 import { RunFile } from "./saved-run.ts";
-import { surveyFailedSweeps } from "./sweep-modes.ts";
+import { surveyFailedModes } from "./sweep-modes.ts";
 import { seedsToRun, SuiteRun, type SuiteRequest, type SuiteRunOptions } from "./suite-runner.ts";
 import { labelled, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
 import { wordsOf } from "../../library/terminal/usage-error.ts";
@@ -62,8 +62,8 @@ export async function runAsAsked(
   if (blob !== undefined) errors.push(...tried(() => writeBlob(blob, report)));
   if (file?.problem !== undefined) errors.push(file.problem);
   if (cases !== undefined) {
-    await surveyFailedSweeps(report, request.modes);
-    errors.push(...tried(() => keepFailures(cases, report, request, context)));
+    const modes = await surveyFailedModes(report, request.modes);
+    errors.push(...tried(() => keepFailures(cases, report, { ...request, modes }, context)));
   }
   return conclude(errors, blob !== undefined && awaitsOtherShards(report) ? 0 : exitCodeOf(report), context);
 }
@@ -171,7 +171,7 @@ function titleOf(request: SuiteRequest, before: number, out: Terminal): RunTitle
     return { name: only.scenario.name, details: [designs, ...traceDetails(only.scenario, out), seeds, ...common] };
   }
   return {
-    name: out.say("console-suite", { suite: suite ?? "" }),
+    name: out.say("console-suite", { suite }),
     details: [casesAndModes(cases.length, modes.length, out), seeds, ...common],
   };
 }

@@ -5,6 +5,7 @@ import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { findTopology } from "../../library/files/find-topology.ts";
 import { isOwnDesign } from "../../report/designs/family.ts";
 import { loadTopology } from "../../library/files/load-topology.ts";
+import { fitWatched } from "../workers/watched-survey.ts";
 import { requestMode } from "./own-suite.ts";
 import type { RequestedMode } from "./suite-runner.ts";
 
@@ -28,12 +29,18 @@ export async function sweepModes({ sweep, entries }: Suite, chosen: readonly str
   return modes;
 }
 
-/** Lets this thread draw the plans of the sweeps that had unexpected runs. */
-export async function surveyFailedSweeps({ entries }: SuiteReport, modes: readonly RequestedMode[]): Promise<void> {
-  const failed = entries.filter(({ scenario, unexpected }) => scenario === SWEEP && unexpected.length > 0);
-  for (const { scenario, topology } of modes) {
-    if (scenario instanceof Sweep && failed.some((entry) => entry.topology === topology)) {
-      await scenario.survey({ drain: new NodeDrain() });
-    }
+/** Returns the modes that had unexpected runs, after the surveys that this thread needs to draw their plans. */
+export async function surveyFailedModes(
+  { entries }: SuiteReport,
+  modes: readonly RequestedMode[],
+): Promise<RequestedMode[]> {
+  const failed = entries.filter((entry) => entry.case === null && entry.unexpected.length > 0);
+  const surveyed: RequestedMode[] = [];
+  for (const mode of modes) {
+    const { scenario, topology } = mode;
+    if (!failed.some((entry) => entry.scenario === scenario.name && entry.topology === topology)) continue;
+    if (scenario instanceof Sweep) await scenario.survey({ drain: new NodeDrain() });
+    surveyed.push({ ...mode, scenario: await fitWatched(scenario, topology) });
   }
+  return surveyed;
 }

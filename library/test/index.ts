@@ -7,6 +7,8 @@ import { gapMessage } from "../../report/describe-tested.ts";
 import type { HuntResult } from "../../report/hunt/hunt-result.ts";
 import { render } from "../../report/messages/render.ts";
 import { ENOUGH_PLANNED, judgeCounts } from "../../runs/agreement.ts";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { fitScenario } from "../../scenarios/repeated-failovers/scenario.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { activationsOf, type FaultActivation } from "../../runs/faults/fault-report.ts";
 import { conclusionOf, type Gap } from "../../runs/gaps.ts";
@@ -138,9 +140,10 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
   if (typeof given !== "string" || isScenarioModule(given)) checkPlans(scenario.name, scenario, [...designs.values()]);
   for (const [id, design] of designs) {
     checkOperations(scenario.name, scenario, design);
+    const fitted = await fitScenario(scenario, design, { drain: new NodeDrain() });
     const tally = new Tally();
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-      const plan = drawPlan(scenario, id, seed);
+      const plan = drawPlan(fitted, id, seed);
       const report = await runQuickly(design, plan);
       if (report.verdict === "violated" || report.verdict === "failed")
         throw new FaultlineError((await describeFailure(design, plan, report, options))());

@@ -6,6 +6,7 @@ import type { Plan } from "../../runs/plan.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";
 import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { completeScenario } from "../../scenarios/complete-scenario.ts";
+import { fitScenario } from "../../scenarios/repeated-failovers/scenario.ts";
 import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import type { ToEngineRoom } from "./messages.ts";
 
@@ -33,9 +34,11 @@ export async function planOf(subject: ToEngineRoom["subject"], drain: Drain): Pr
     return parsePlan(drawPlan(completeScenario({ name, plan: draft }), topology, seed));
   }
   if (subject.drawn !== undefined) return { ...subject.drawn, topology: subject.topology };
-  const swept = subject.scenario === SWEEP ? topologyNamed(subject.topology) : undefined;
+  const design = topologyNamed(subject.topology);
+  const swept = subject.scenario === SWEEP ? design : undefined;
   const scenario = swept === undefined ? scenarios.get(subject.scenario) : await new Sweep(swept).survey({ drain });
   if (scenario === undefined)
     throw new UnknownScenarioError(`there is no scenario '${subject.scenario}' in this build`);
-  return drawPlan(scenario, subject.topology, subject.seed);
+  const fitted = design === undefined ? scenario : await fitScenario(scenario, design, { drain });
+  return drawPlan(fitted, subject.topology, subject.seed);
 }

@@ -16,6 +16,7 @@ const NEEDED = 4;
 /** These draw their faults at random, or are about a workload or a claim, and so aim at no single state. */
 const UNDIRECTED: ReadonlySet<string> = new Set([
   ...["register", "counter", "set", "bank", "list-append", "hot-key", "long-fork", "broken-disk", "calm-steps"],
+  "repeated-failovers",
   ...["failover", "ranked-failover", "hard-failover", "long-outages", "blackouts", "membership", "upgrade-chaos"],
   ...["raft-chaos", "ranked-raft-chaos", "shard-chaos"],
   ...["add-replicas-struck", "upgrade-to-raft-struck", "upgrade-to-shards-struck"],

@@ -1,0 +1,40 @@
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { findTopology } from "../../library/files/find-topology.ts";
+import { workerProgram } from "../../library/files/worker-program.ts";
+import { isOwnDesign } from "../../report/designs/family.ts";
+import type { Plan } from "../../runs/plan.ts";
+import type { Scenario } from "../../runs/scenario.ts";
+import { surveyDesign, type DesignSurvey } from "../../scenarios/design-survey.ts";
+import { repeatedFailovers, repeatedFailoversOf } from "../../scenarios/repeated-failovers/scenario.ts";
+import { WorkerPool } from "./worker-pool.ts";
+
+/**
+ * Surveys a design. Nothing could end an endless loop on this thread, so a user's design runs each plan on a watched thread first.
+ *
+ * @returns the plan instead, if its run never came to an end there
+ */
+export async function surveyWatched(topology: string): Promise<DesignSurvey | { readonly unfinished: Plan }> {
+  let unfinished: Plan | undefined;
+  const beforeRun = async (plan: Plan): Promise<void> => {
+    if (!isOwnDesign(topology)) return;
+    const job = { scenario: plan.scenario, topology, seed: plan.seed, plan: { ...plan, topology }, unmeasured: true };
+    await new WorkerPool({ workers: 1, program: workerProgram }).run([job], ({ data, repeated }) => {
+      if (data === undefined || repeated === true) unfinished = plan;
+    });
+    if (unfinished !== undefined) throw new Error("a run of the survey did not end");
+  };
+  try {
+    return await surveyDesign(findTopology(topology), { drain: new NodeDrain(), beforeRun });
+  } catch (error) {
+    if (unfinished === undefined) throw error;
+    return { unfinished };
+  }
+}
+
+/** Does what `fitScenario` does, on the main thread. If the survey hangs, every seed stands for that run, whose replay says where. */
+export async function fitWatched(scenario: Scenario, topology: string): Promise<Scenario> {
+  if (scenario !== repeatedFailovers) return scenario;
+  const survey = await surveyWatched(topology);
+  if (!("unfinished" in survey)) return repeatedFailoversOf(findTopology(topology), survey);
+  return { ...scenario, plan: () => ({ ...survey.unfinished, chanceSeed: survey.unfinished.seed }) };
+}

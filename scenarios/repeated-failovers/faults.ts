@@ -1,0 +1,197 @@
+/** Draws the faults of scenario `repeated-failovers`. All lengths are multiples of the design's time to take over. */
+
+import type { Step, Trigger } from "../../runs/faults/trigger.ts";
+import { toleratedAs, type FaultModel } from "../../topologies/fault-model.ts";
+import type { DesignSurvey } from "../design-survey.ts";
+import { ALL_NODES, COMMON_FAULTS, DISK_FAULTS, drawFaultOf, MILLISECOND } from "../kit.ts";
+import type { DrawnKind, Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
+import { anyOf, strike } from "../schedules/schedule.ts";
+import { drawPercent, type Course, type Round } from "./rounds.ts";
+
+const POWER_LOSS: Fault = { kind: "power-loss" };
+const FROM_NODES: Fault = { kind: "partition", shape: "from-nodes" };
+const BETWEEN: Fault = { kind: "partition", shape: "between" };
+const CRASHES: readonly Fault[] = [{ kind: "kill" }, POWER_LOSS, POWER_LOSS];
+const OUTAGES: readonly Fault[] = [
+  ...CRASHES,
+  ...(["pause", "pause", "suspend", "clog"] as const).map((kind) => ({ kind })),
+  ...[FROM_NODES, FROM_NODES, FROM_NODES],
+  ...(["isolate", "outgoing"] as const).map((shape) => ({ kind: "partition", shape }) as const),
+];
+const ANY_KIND: readonly DrawnKind[] = [...COMMON_FAULTS, "late-packets", ...DISK_FAULTS];
+/** A cluster goes on working under these, so they can last for a whole run. */
+const LASTING: readonly DrawnKind[] = ["clock-skew", "clock-drift", "duplication", "reordering", "short-transfer"];
+
+export class FailoverFaults {
+  private readonly random: RandomStream;
+  private readonly survey: DesignSurvey;
+  private readonly model: FaultModel;
+  private readonly course: Course;
+  /** Waiting for a step hits narrow windows, but random times find more on average. So half of the runs do each. */
+  private readonly isAimed: boolean;
+  private readonly faults: PlannedFault[] = [];
+
+  constructor(random: RandomStream, survey: DesignSurvey, model: FaultModel, course: Course) {
+    this.random = random;
+    this.survey = survey;
+    this.model = model;
+    this.course = course;
+    this.isAimed = random.chance(1, 2);
+  }
+
+  draw(): PlannedFault[] {
+    const { random } = this;
+    const { rounds, end } = this.course;
+    // Many faults also get in each other's way, so some runs have few.
+    const most = random.pick([1, 2, 3]);
+    for (const round of rounds) {
+      this.failOver(round);
+      for (let further = random.between(0, most); further > 0; further--) this.addFurtherFault(round);
+    }
+    // Slow disks and links widen the windows between the steps of a protocol.
+    if (random.chance(1, 4)) this.add(0, end, this.someNodes(), { kind: "disk-slow", factor: random.pick([10, 100]) });
+    if (random.chance(1, 6)) this.add(0, end, this.someNodes(), { kind: "slow-link", latency: this.percent(1, 4) });
+    while (random.chance(1, 3)) this.add(0, end, anyOf(random, "node"), drawFaultOf(random, random.pick(LASTING)));
+    return this.faults.sort((a, b) => a.at - b.at);
+  }
+
+  /** Makes the logs differ, and then lets the primary fail. */
+  private failOver({ at, back }: Round): void {
+    const { random } = this;
+    const [primary, count] = [this.primary(), this.course.replicas / 2];
+    const lagging: FaultSubject = {
+      role: primary.role === "node" ? "node" : "replica",
+      choice: primary.choice + 1,
+      count,
+    };
+    if (random.chance(3, 5)) {
+      const early = Math.min(at, random.pick([100 * MILLISECOND, 100 * MILLISECOND, this.percent(100, 300)]));
+      const lasts = early + random.pick([10 * MILLISECOND, 10 * MILLISECOND, this.percent(50, 200)]);
+      if (random.chance(1, 2)) this.add(at - early, lasts, { ...lagging, and: primary }, BETWEEN);
+      else this.add(at - early, lasts, lagging, this.oneOf(OUTAGES));
+    }
+    // The primary's last writes reach no other node, or only one.
+    if (random.chance(2, 5)) {
+      const side = count > 1 && random.chance(1, 2) ? { ...primary, and: anyOf(random, "replica") } : primary;
+      this.add(at - 15 * MILLISECOND, 40 * MILLISECOND, side, FROM_NODES);
+    }
+    const when = random.chance(1, 4) ? this.aim(this.survey.usual) : { duringWrite: random.chance(1, 2) };
+    const from = when.trigger === undefined ? at : at - 30 * MILLISECOND;
+    if (random.chance(1, 5)) {
+      // The primary restarts at once. If the replicas that kept up are away, the next majority depends on its disk alone.
+      const current = { ...lagging, choice: lagging.choice + count };
+      if (random.chance(2, 3)) this.add(from, back - from, current, this.oneOf(OUTAGES), when);
+      return this.add(from, this.instant(), primary, this.oneOf(CRASHES), when);
+    }
+    this.add(from, back - from, primary, this.oneOf(OUTAGES), when);
+    // The others return first, so what they acknowledged must be on their own disks.
+    if (random.chance(1, 5)) this.add(from, this.instant(), ALL_NODES, POWER_LOSS, when);
+  }
+
+  private addFurtherFault({ at, back }: Round): void {
+    const { random } = this;
+    const { usual, rare } = this.survey;
+    switch (
+      random.pick(["interrupt", "interrupt", "interrupt", "hold", "hold", "late", "return", "twice", "any"] as const)
+    ) {
+      case "interrupt":
+        return this.interrupt(at, rare);
+      case "hold": {
+        // One step of the failover does not happen, and a node fails while the others wait for it.
+        const held = this.hold(at, this.someNodes(), random.chance(2, 3) ? rare : usual);
+        return this.interrupt(at, held);
+      }
+      case "late": {
+        // Messages from before the failover arrive after it.
+        const from = at + random.pick([-20 * MILLISECOND, -20 * MILLISECOND, this.percent(0, 100)]);
+        this.hold(from, random.pick([this.primary(), anyOf(random, "node")]), random.pick([usual, rare]));
+        return;
+      }
+      case "return":
+        // A node fails while the former primary catches up.
+        return this.interrupt(back, rare, this.percent(0, 20));
+      case "twice": {
+        // After a kill, a node reads what it never synced, and may rely on it until the power fails.
+        const [on, from] = [this.someNodes(), at - 60 * MILLISECOND];
+        this.add(
+          from,
+          MILLISECOND,
+          on,
+          { kind: "kill" },
+          { moment: { kind: "write-ends", nth: random.between(1, 4) } },
+        );
+        return this.add(at + this.percent(5, 150), this.instant(), on, POWER_LOSS);
+      }
+      case "any": {
+        const fault = this.oneOf(ANY_KIND.map((kind) => drawFaultOf(random, kind)));
+        const on = random.pick([this.primary(), anyOf(random, "node")]);
+        return this.add(at + this.percent(-100, 200), this.percent(50, 300), on, fault);
+      }
+    }
+  }
+
+  /** Strikes during a failover: the node that takes one of some steps, the primary, both, or all nodes. */
+  private interrupt(at: Duration, steps: readonly Step[], unaimedDelay = this.percent(80, 220)): void {
+    const { random } = this;
+    const when = this.aim(steps);
+    const from = when.trigger === undefined ? at + unaimedDelay : at;
+    const victim = random.pick(["node", "node", "both", "primary", "primary", "all"] as const);
+    if (victim === "all") return this.add(from, this.instant(), ALL_NODES, POWER_LOSS, when);
+    if (victim !== "node") this.add(from, this.percent(120, 250), this.primary(), this.oneOf(OUTAGES), when);
+    if (victim === "primary") return;
+    const there = when.trigger && { trigger: { ...when.trigger, there: true } };
+    const [lasts, faults] = random.chance(1, 2) ? [this.instant(), CRASHES] : [this.percent(20, 250), OUTAGES];
+    this.add(from, lasts, anyOf(random, "node"), this.oneOf(faults), there);
+  }
+
+  /** Holds one kind of message. @returns the step of sending it; none if there is no message among the steps */
+  private hold(at: Duration, on: FaultSubject, steps: readonly Step[]): Step[] {
+    const messages = steps.filter((step) => "message" in step);
+    if (messages.length === 0) return [];
+    const [{ message }, only] = [this.random.pick(messages), this.random.pick(["sent", "received"] as const)];
+    this.add(at, this.percent(130, 400), on, { kind: "held-messages", message, only });
+    return [{ message, edge: "sent" }];
+  }
+
+  /** In an aimed run, lets a fault wait for one of some steps. */
+  private aim(steps: readonly Step[]): Partial<PlannedFault> {
+    const { random } = this;
+    if (!this.isAimed || steps.length === 0) return {};
+    // The sort of step is drawn first, or the many disk calls of a restart would crowd out the few messages of an election.
+    const sorts = ["message", "message", "event", "event", "call"].map((sort) => steps.filter((step) => sort in step));
+    const trigger: Trigger = {
+      step: random.pick(random.pick(sorts.filter(({ length }) => length > 0))),
+      nth: random.pick([1, 1, 1, 2, 3]),
+      delay: random.pick([0, 0, 0, random.below(3 * MILLISECOND), this.instant(), this.percent(1, 60)]),
+      by: ALL_NODES,
+    };
+    return { trigger };
+  }
+
+  private add(at: Duration, lasts: Duration, on: FaultSubject, fault: Fault, when?: Partial<PlannedFault>): void {
+    this.faults.push({ ...strike(Math.max(0, at), lasts, on, fault), ...when });
+  }
+
+  /** Prefers the faults that the design tolerates, because the run withholds all others. */
+  private oneOf(faults: readonly Fault[]): Fault {
+    const tolerated = faults.filter(({ kind }) => this.model.within.has(toleratedAs(kind)));
+    return this.random.pick(tolerated.length > 0 ? tolerated : faults);
+  }
+
+  /** Where the role never moves, any node may be the one that matters, such as the end of a chain or a leader that reports no role. */
+  private primary(): FaultSubject {
+    return anyOf(this.random, this.survey.movesPrimary ? "primary" : "node");
+  }
+
+  private someNodes(): FaultSubject {
+    return this.random.pick([ALL_NODES, anyOf(this.random, "node")]);
+  }
+
+  private percent(least: number, most: number): Duration {
+    return drawPercent(this.random, this.course.pace, least, most);
+  }
+
+  private instant(): Duration {
+    return this.random.between(1, 50) * MILLISECOND;
+  }
+}

@@ -1,0 +1,69 @@
+import { supportedWorkloads } from "../../runs/supported-operations.ts";
+import { tolerates } from "../../topologies/fault-model.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { DEFAULT_LIMIT } from "../define-scenario.ts";
+import { surveyDesign, SURVEYED, type DesignSurvey } from "../design-survey.ts";
+import { COMMON_FAULTS, defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario } from "../kit.ts";
+import type { SurveyOptions } from "../sweep/survey.ts";
+import { failoverClients } from "./clients.ts";
+import { FailoverFaults } from "./faults.ts";
+import { drawCourse } from "./rounds.ts";
+
+const SHORTEST_TAKEOVER = 300 * MILLISECOND;
+const SHORT_LOGS = { keptBytes: 512, mostKeptBytes: 2048, segmentBytes: 256 };
+
+/**
+ * Most flaws of replication need two or three failovers in a row, each before the cluster has recovered from the last. Faults
+ * at fixed times do that only for designs with certain timeouts, so this scenario takes its pace from a survey of the design.
+ */
+export function repeatedFailoversOf(
+  design: Pick<Topology, "faultModel" | "operations">,
+  survey: DesignSurvey,
+): Scenario {
+  const takeover = Math.max(survey.takeover ?? 0, SHORTEST_TAKEOVER);
+  const [mainWorkload = "register", ...others] = supportedWorkloads(design);
+  return defineScenario({
+    name: "repeated-failovers",
+    summary: "one primary after another fails, at the pace of the design's own failover, while further faults strike",
+    expectations: hold(
+      ...["raft:read-index", "raft:lease", "wal-stream:async", "wal-stream:semi", "wal-stream:semi:supervised"],
+      ...["shared-disk:careful", "sharded:read-index", "single"],
+    ),
+    createsSteps: true,
+
+    plan(random) {
+      const limits = random("limits");
+      // Without a failover to wait for, outages should be both shorter and longer than usual timeouts.
+      const pace = survey.movesPrimary ? takeover : limits.pick([takeover, takeover, 50 * MILLISECOND, SECOND]);
+      const course = drawCourse(random("course"), pace);
+      const workload = others.length > 0 && limits.chance(1, 3) ? limits.pick(others) : mainWorkload;
+      const after = course.end + pace;
+      const drawn = drawCluster(limits);
+      return {
+        ...drawn,
+        cluster: {
+          replicas: course.replicas,
+          engine: limits.chance(1, 4) ? drawn.cluster.engine : {},
+          settings: { ...SURVEYED.settings, ...(limits.chance(1, 3) && SHORT_LOGS) },
+        },
+        clients: failoverClients(random("clients"), workload, course),
+        faults: new FailoverFaults(random("faults"), survey, design.faultModel, course).draw(),
+        priorities: limits.chance(1, 5),
+        onCall: SURVEYED.onCall,
+        healing: { after, core: limits.below(60) },
+        limit: after + DEFAULT_LIMIT,
+      };
+    },
+  });
+}
+
+/** The entry of the catalogue, for a typical design. Pass it to {@link fitScenario} before drawing the plan of a seed. */
+export const repeatedFailovers: Scenario = repeatedFailoversOf(
+  { faultModel: tolerates(...COMMON_FAULTS) },
+  { takeover: SECOND, movesPrimary: true, opensEngine: true, usual: [], rare: [] },
+);
+
+/** Returns a scenario as it runs on a design. Only `repeated-failovers` depends on the design, which it runs for that. */
+export async function fitScenario(scenario: Scenario, design: Topology, options: SurveyOptions): Promise<Scenario> {
+  return scenario === repeatedFailovers ? repeatedFailoversOf(design, await surveyDesign(design, options)) : scenario;
+}
