@@ -1,4 +1,5 @@
 import { mark, markOf } from "../host/mark.ts";
+import type { EngineEvent } from "./base/events.ts";
 
 /** Situations of the engine that tests must reach. */
 export const ENGINE_MARKS = {
@@ -8,6 +9,6 @@ export const ENGINE_MARKS = {
   tornLog: mark("torn-log-recovered"),
   tornManifest: mark("torn-manifest-recovered"),
   flushInRecovery: mark("flush-in-recovery"),
-  writeStall: markOf("writes-stalled", { kind: "write-stall" }),
-  incompleteManifest: markOf("incomplete-manifest-read", { kind: "manifest-incomplete" }),
+  writeStall: markOf<EngineEvent>("writes-stalled", { kind: "write-stall" }),
+  incompleteManifest: markOf<EngineEvent>("incomplete-manifest-read", { kind: "manifest-incomplete" }),
 } as const;

@@ -18,7 +18,10 @@ export function mark(name: string): Mark {
   return { name, event: { kind: MARK_REACHED, mark: name } };
 }
 
-/** Declares a mark for a situation that the code traces anyway. */
-export function markOf(name: string, event: TraceEvent): Mark {
+/** Declares a mark for a situation that the code traces anyway. Name the union that declares the event. */
+export function markOf<Event extends TraceEvent = never>(
+  name: string,
+  event: NoInfer<Partial<Event> & Pick<Event, "kind">>,
+): Mark {
   return { name, event };
 }

@@ -8,6 +8,12 @@ export interface TraceEvent {
   readonly [field: string]: TraceValue;
 }
 
+/** Makes a union of events from a table that gives the fields of each kind. */
+export type Events<Table> = { [Kind in keyof Table]: Readonly<{ kind: Kind } & Table[Kind]> }[keyof Table];
+
+/** In a table of {@link Events}: the event has nothing but its kind. */
+export type NoFields = unknown;
+
 /** The values on which a decision rests, by name. A name that ends in "Ns" is that of a duration in nanoseconds. */
 export type Reasons = Readonly<Record<string, TraceValue>>;
 

@@ -4,7 +4,9 @@ import type { Host } from "../host/host.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import type { TraceValue } from "../host/trace.ts";
 import { NodeCaller } from "./cluster-client.ts";
+import { trace } from "./events.ts";
 import { COMMON_FAULTS, tolerates } from "./fault-model.ts";
+import type { CommonFields } from "./fields.ts";
 import { isReadOnly, type ClientOperation, type DataValue } from "./operation.ts";
 import type { ModePromise } from "./promises.ts";
 import type { ClientReply, RequestTerms } from "./protocol.ts";
@@ -12,16 +14,7 @@ import { nodeNames, onLocalDisks } from "./replication/local-disks.ts";
 import { holding } from "./roles.ts";
 import { RoutedClient } from "./routed-client.ts";
 import { serveClients } from "./serve.ts";
-import type {
-  ClusterClient,
-  ClusterConfig,
-  NodeState,
-  ReadTarget,
-  Role,
-  RoleRule,
-  Topology,
-  TopologyNode,
-} from "./topology.ts";
+import type { ClusterClient, ClusterConfig, ReadTarget, Role, RoleRule, Topology, TopologyNode } from "./topology.ts";
 
 /** Answers one operation of a client. `value` and `position` are null by default. A thrown error crashes the node. */
 export type OperationHandler = (
@@ -122,14 +115,14 @@ export function completeTopology(design: Design): Topology {
 
 function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: readonly string[]): TopologyNode {
   let role: Role = host.name === nodes[0] && design.failover !== true ? "primary" : "replica";
-  let fields: NodeState["fields"] = {};
+  let fields: CommonFields = {};
   let ready = false;
   const report: ReportState = ({ role: next = role, ...changes }) => {
     if (!ROLES.some((rule) => rule.role === next))
       throw new TypeError(`cannot report the role '${next}'; use primary, leader or replica`);
-    const { epoch = fields["epoch"] } = changes;
-    const isNew = next !== role || epoch !== fields["epoch"];
-    if (isNew && (next === "primary" || next === "leader")) host.trace({ kind: "epoch-began", epoch });
+    const { epoch = fields.epoch } = changes;
+    const isNew = next !== role || epoch !== fields.epoch;
+    if (isNew && (next === "primary" || next === "leader")) trace(host, { kind: "epoch-began", epoch });
     [role, fields] = [next, { ...fields, ...changes }];
   };
   return {
@@ -139,7 +132,7 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
       const answer = await design.serve?.(host, config, report);
       if (typeof answer !== "function") throw new TypeError("'serve' must return the function that answers clients");
       ready = true;
-      host.trace({ kind: "node-ready" });
+      trace(host, { kind: "node-ready" });
       await serveClients(host, async (operation, terms) => {
         const reply = await answer(operation, terms);
         return reply.ok ? { ok: true, value: reply.value ?? null, position: reply.position ?? null } : reply;

@@ -1,5 +1,6 @@
 import type { Host } from "../host/host.ts";
 import { MILLISECOND, type Duration } from "../host/time.ts";
+import { trace } from "./events.ts";
 import { isStorageError } from "./replication/disk-error.ts";
 
 const RETRY: Duration = 100 * MILLISECOND;
@@ -19,7 +20,7 @@ export async function makeDirectories(host: Host, names: readonly string[]): Pro
       return;
     } catch (error) {
       if (!isStorageError(error)) throw error;
-      host.trace({ kind: "disk-failed", reason: (error as Error).message });
+      trace(host, { kind: "disk-failed", reason: (error as Error).message });
     }
     await host.clock.sleep(RETRY);
   }

@@ -1,5 +1,7 @@
 import { defaultEngineParts, openDatabase, type Database, type EngineParts } from "../engine/index.ts";
 import type { Host } from "../host/host.ts";
+import { trace } from "./events.ts";
+import type { CommonFields } from "./fields.ts";
 import { OperationExecutor } from "./operation-executor.ts";
 import { refusalOf } from "./refusal.ts";
 import { serveClients } from "./serve.ts";
@@ -31,13 +33,13 @@ export class ReadWriteNode implements TopologyNode {
     const fs = host.fs(mount);
     const database = await openDatabase({ host, fs, directory: DATABASE_DIRECTORY, options: config.engine, parts });
     this.database = database;
-    host.trace({ kind: "node-ready" });
+    trace(host, { kind: "node-ready" });
     const executor = new OperationExecutor(host, database, DATABASE_DIRECTORY);
     await serveClients(host, (operation) => executor.execute(operation));
     await this.close(database);
   }
 
-  inspect(): NodeState {
+  inspect(): NodeState<CommonFields> {
     const { database } = this;
     if (database === undefined) return { ready: false, role: "none", fields: {} };
     const { failed, lastSequence: sequence, fullDisk } = database;
@@ -58,7 +60,7 @@ export class ReadWriteNode implements TopologyNode {
     } catch (error) {
       const refusal = refusalOf(error, DATABASE_DIRECTORY);
       if (refusal === undefined) throw error;
-      this.host.trace({ kind: "database-close-failed", code: refusal.code, reason: refusal.message });
+      trace(this.host, { kind: "database-close-failed", code: refusal.code, reason: refusal.message });
     }
   }
 }

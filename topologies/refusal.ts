@@ -6,7 +6,7 @@ import {
   TableMissingError,
 } from "../engine/index.ts";
 import { isFileSystemError } from "../host/file-system-error.ts";
-import type { TraceEvent } from "../host/trace.ts";
+import type { CommonEvent } from "./events.ts";
 import type { ClientReply } from "./protocol.ts";
 import { StoredValueError } from "./stored-values.ts";
 
@@ -45,7 +45,7 @@ export function refusalOf(error: unknown, directory: string): Refusal | undefine
 }
 
 /** Returns the trace event for a refused read. */
-export function refusedRead(key: string, { code, file, version }: Refusal): TraceEvent {
+export function refusedRead(key: string, { code, file, version }: Refusal): CommonEvent {
   return { kind: "get-failed", key, file, version, code };
 }
 

@@ -1,5 +1,6 @@
 import type { Host } from "../host/host.ts";
 import type { Service } from "../host/network.ts";
+import { trace } from "./events.ts";
 import type { ClientOperation } from "./operation.ts";
 import {
   CLIENT_PORT,
@@ -38,7 +39,7 @@ export async function serveClients(
       request = protocol.decodeRequest(bytes);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      host.trace({ kind: "control-refused", reason: error.message });
+      trace(host, { kind: "control-refused", reason: error.message });
       return protocol.encode({ ok: false, outcome: "failed", code: "bad-request", message: error.message });
     }
     return protocol.encode(await answer(request.operation, request.terms));

@@ -2,6 +2,7 @@ import { Mutex } from "../../engine/index.ts";
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
+import type { CommonEvent } from "../events.ts";
 import { ReplicatedLog } from "../replication/replicated-log.ts";
 import { decodeChanges, encodeStoredChanges, type StoredChange } from "../replication/stored-changes.ts";
 import { spaceKey } from "../stored-values.ts";
@@ -63,7 +64,7 @@ export async function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Pr
     const stored = await log.entries(entries.length + 1, { maxBytes: SEGMENT_BYTES });
     for (const { payload } of stored) add(decodeEntry(codec, payload) as Entry);
   }
-  host.recorder?.trace({ kind: "database-opened", database, sequence: entries.length });
+  host.recorder?.trace({ kind: "database-opened", database, sequence: entries.length } satisfies CommonEvent);
 
   return {
     entries,

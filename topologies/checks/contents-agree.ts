@@ -1,4 +1,5 @@
 import type { TraceEvent } from "../../host/trace.ts";
+import type { CommonFields } from "../fields.ts";
 import { positionOf } from "../position.ts";
 import type { StepInvariant } from "../topology.ts";
 
@@ -14,7 +15,7 @@ export const contentsAgree: StepInvariant = {
     return {
       check(nodes): TraceEvent | undefined {
         for (const [host, { fields }] of nodes) {
-          const { applied, appliedEpoch, digest } = fields;
+          const { applied, appliedEpoch, digest } = fields as CommonFields;
           if (typeof applied !== "number" || typeof appliedEpoch !== "number" || typeof digest !== "string") continue;
           const position = positionOf(appliedEpoch, applied);
           if (last.get(host) === position) continue;

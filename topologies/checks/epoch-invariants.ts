@@ -1,4 +1,5 @@
 import type { TraceEvent } from "../../host/trace.ts";
+import type { CommonFields } from "../fields.ts";
 import { type EpochOrigin, lastKept } from "./epoch-origin.ts";
 import { limitedRight } from "./limited-right.ts";
 import type { NodeState, StepInvariant } from "../topology.ts";
@@ -7,7 +8,8 @@ import type { NodeState, StepInvariant } from "../topology.ts";
 export const onePrimaryAnEpoch = limitedRight({
   name: "one-primary-an-epoch",
   exclusive: "for-good",
-  held({ role, fields: { cluster = "", group = "", epoch } }) {
+  held({ role, fields }) {
+    const { cluster = "", group = "", epoch } = fields as CommonFields;
     if (role !== "primary" || typeof epoch !== "number") return undefined;
     return [{ what: `${String(cluster)}/${String(group)}/${epoch}`, epoch }];
   },
@@ -38,7 +40,7 @@ export const acknowledgedIsKept: StepInvariant = {
       check(nodes): TraceEvent | undefined {
         for (const [host, { role, fields }] of nodes) {
           // On a shared disk, every visible write is acknowledged.
-          const { epoch, start, follows, sequence, acknowledged = sequence, group } = fields;
+          const { epoch, start, follows, sequence, acknowledged = sequence, group } = fields as CommonFields;
           if (role !== "primary" || typeof epoch !== "number") continue;
           if (typeof start !== "number" || typeof acknowledged !== "number") continue;
           let epochs = groups.get(group);
@@ -74,5 +76,5 @@ export const acknowledgedIsKept: StepInvariant = {
  * has lost its disk, the former primary rightly goes on. If that one returns, the epoch is compared again.
  */
 function hasVanished(epoch: number, { start, acknowledged }: Epoch, nodes: ReadonlyMap<string, NodeState>): boolean {
-  return acknowledged <= start && ![...nodes.values()].some(({ fields }) => fields["epoch"] === epoch);
+  return acknowledged <= start && ![...nodes.values()].some(({ fields }) => (fields as CommonFields).epoch === epoch);
 }

@@ -1,14 +1,15 @@
 import type { TraceEvent, TraceValue } from "../../host/trace.ts";
+import type { CommonFields } from "../fields.ts";
 import type { FreshReader } from "../position.ts";
 import type { NodeState, StepInvariant } from "../topology.ts";
 
 /** Where a design's nodes report what the invariant compares. */
-export interface FreshnessFields {
+export interface FreshnessFields<Fields> {
   /** Returns the same object for a node as long as its clock and its knowledge go on; undefined if it is no replica. */
   readonly readerOf: (state: NodeState) => FreshReader | undefined;
   /** The field with the last entry that a primary shows, and the one with the last that a replica does. */
-  readonly published: string;
-  readonly applied: string;
+  readonly published: keyof Fields & string;
+  readonly applied: keyof Fields & string;
 }
 
 /** What a primary had published when a node's clock showed a time. */
@@ -28,7 +29,7 @@ interface Witness {
  * A replica that says how recent its data is has everything that its primary had published by then, even before they
  * met.
  */
-export const freshnessIsTrue = ({ readerOf, ...names }: FreshnessFields): StepInvariant => ({
+export const freshnessIsTrue = <Fields>({ readerOf, ...names }: FreshnessFields<Fields>): StepInvariant => ({
   name: "freshness-is-true",
   watch() {
     const published = new Map<number, { readonly copy: TraceValue; readonly lsn: number }>();
@@ -37,7 +38,8 @@ export const freshnessIsTrue = ({ readerOf, ...names }: FreshnessFields): StepIn
       check(nodes): TraceEvent | undefined {
         const risen: number[] = [];
         for (const { role, fields } of nodes.values()) {
-          const { epoch, [names.published]: lsn, copy } = fields;
+          const { epoch, copy } = fields as CommonFields;
+          const lsn = fields[names.published];
           if (role !== "primary" || typeof epoch !== "number" || typeof lsn !== "number") continue;
           const known = published.get(epoch);
           // The number of an epoch is used again if only its primary knew of it and has lost its disk.
@@ -50,7 +52,8 @@ export const freshnessIsTrue = ({ readerOf, ...names }: FreshnessFields): StepIn
         for (const [host, state] of nodes) {
           const reader = state.role === "replica" ? readerOf(state) : undefined;
           if (reader === undefined) continue;
-          const { epoch, [names.applied]: applied } = state.fields;
+          const { epoch } = state.fields as CommonFields;
+          const applied = state.fields[names.applied];
           let witness = witnesses.get(host);
           const isNew = witness?.reader !== reader;
           if (witness === undefined || isNew) witnesses.set(host, (witness = { reader, published: new Map() }));

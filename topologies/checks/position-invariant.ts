@@ -1,3 +1,4 @@
+import type { CommonFields } from "../fields.ts";
 import type { StepInvariant } from "../topology.ts";
 
 /**
@@ -11,7 +12,7 @@ export const positionsNeverRegress: StepInvariant = {
     return {
       check(nodes) {
         for (const [host, { role, fields }] of nodes) {
-          const { sequence } = fields;
+          const { sequence } = fields as CommonFields;
           if (role !== "primary" || typeof sequence !== "number") continue;
           const before = highest.get(host) ?? 0;
           if (sequence < before) return { kind: "invariant-position-regressed", host, before, now: sequence };

@@ -9,6 +9,7 @@ import { failed, refusalOf, refusedRead } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import { serveClients } from "../serve.ts";
 import type { ClusterConfig, NodeState, TopologyNode } from "../topology.ts";
+import { trace, type RaftFields } from "./events.ts";
 import { type Command, encodeCommand } from "./group/command.ts";
 import { type ControlledNode, serveControl } from "./group/control-service.ts";
 import type { CoreInspection } from "./core/inspection.ts";
@@ -27,7 +28,7 @@ import type { StateFile } from "./group/state-file.ts";
 import { DATA, type Storage } from "./group/storage.ts";
 
 /** A node's state, including the core that the invariants examine. */
-export interface RaftNodeState extends NodeState {
+export interface RaftNodeState extends NodeState<RaftFields> {
   readonly core: CoreInspection | undefined;
   /** What the node still owes its clients and others. */
   readonly driver?: Pick<
@@ -91,7 +92,7 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
     const { storage } = driver;
     const { store } = storage;
     const { id: identity } = core;
-    const fields = {
+    const fields: RaftFields = {
       member: identity,
       term: core.term,
       leader: core.leader,
@@ -192,10 +193,10 @@ export class RaftNode implements ControlledNode, SnapshotOwner, TopologyNode {
     const driver = await member.open(own, foundersOf(context.config, context.settings));
     if (!lifecycle.enterService()) return;
     this.reads = new context.parts.Reads(driver);
-    host.trace({ kind: "node-ready", member: own.member, term: driver.core.term, applied: driver.core.applied });
+    trace(host, { kind: "node-ready", member: own.member, term: driver.core.term, applied: driver.core.applied });
     member.start(new MembershipAgent(driver), async () => {
       if (this.phase !== "running") return;
-      host.trace({ kind: "node-removed", member: own.member });
+      trace(host, { kind: "node-removed", member: own.member });
       await lifecycle.restartAfterRemoval();
     });
   }

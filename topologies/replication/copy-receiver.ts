@@ -7,6 +7,7 @@ import type { ClusterConfig } from "../topology.ts";
 import type { CopiedFile, CopyPiece } from "./copy-sender.ts";
 import type { DataDirectory } from "./data-directory.ts";
 import { makeEmptyLog } from "./empty-log.ts";
+import { trace } from "./events.ts";
 import type { ReplicationParts } from "./parts.ts";
 import { type Position, samePosition } from "./position.ts";
 
@@ -79,7 +80,7 @@ export class CopyReceiver<Context extends CopyContext> {
     await fs.syncDirectory(directory);
     await this.verify(content);
     await makeEmptyLog(this.context, data, generation, content.applied);
-    host.trace({ kind: "full-sync-received", lsn: content.applied.lsn, generation });
+    trace(host, { kind: "full-sync-received", lsn: content.applied.lsn, generation });
     return true;
   }
 

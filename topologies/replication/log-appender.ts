@@ -1,4 +1,5 @@
 import { Condition, type LogWriter } from "../../engine/index.ts";
+import { trace } from "./events.ts";
 import type { LogContext } from "./log-context.ts";
 import { LogFailedError } from "./log-errors.ts";
 import type { RecoveredLog } from "./log-recovery.ts";
@@ -141,7 +142,7 @@ export class LogAppender {
     this.failure_ = { error };
     const { host, directory } = this.context;
     const reason = error instanceof Error ? error.message : String(error);
-    host.trace({ kind: "log-failed", log: directory, reason, written: this.writtenLsn, synced: this.syncedLsn });
+    trace(host, { kind: "log-failed", log: directory, reason, written: this.writtenLsn, synced: this.syncedLsn });
     for (const { reject } of this.pending.waiting.splice(0)) reject(this.failedError());
     this.syncs.fail(this.failedError());
   }

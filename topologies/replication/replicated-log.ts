@@ -11,6 +11,7 @@ import { Condition, type MaybePromise, Mutex } from "../../engine/index.ts";
 import type { FileSystem } from "../../host/file-system.ts";
 import type { LocalHost } from "../../host/host.ts";
 import type { EpochBoundaries, EpochBoundary } from "./epoch-boundaries.ts";
+import { trace } from "./events.ts";
 import type { LogAppender } from "./log-appender.ts";
 import type { LogContext } from "./log-context.ts";
 import { LogClosedError, LogOrderError, LogTrimmedError } from "./log-errors.ts";
@@ -291,7 +292,7 @@ export class ReplicatedLog {
       this.epochs_.truncateAfter(lsn);
       this.recent.truncateAfter(lsn);
       this.moveEnd(kept);
-      this.context.host.trace({ kind: "log-truncated", log: this.context.directory, ...kept });
+      trace(this.context.host, { kind: "log-truncated", log: this.context.directory, ...kept });
       const dead = this.segments.filter((other) => other !== segment && other.base.lsn >= lsn);
       this.keep((other) => !dead.includes(other));
       await this.files.remove(dead.map(({ name }) => name).reverse());
@@ -323,7 +324,7 @@ export class ReplicatedLog {
         } finally {
           this.dropping = false;
         }
-        this.context.host.trace({ kind: "log-trimmed", log: this.context.directory, first: next.first });
+        trace(this.context.host, { kind: "log-trimmed", log: this.context.directory, first: next.first });
       }
     });
   }
@@ -343,7 +344,7 @@ export class ReplicatedLog {
       this.epochs_.reset(base);
       this.recent.truncateAfter(-1);
       this.moveEnd(base);
-      this.context.host.trace({ kind: "log-reset", log: this.context.directory, ...base });
+      trace(this.context.host, { kind: "log-reset", log: this.context.directory, ...base });
       const dead = this.segments.filter((other) => other !== segment);
       this.keep((other) => other === segment);
       await this.files.remove(dead.map(({ name }) => name));

@@ -6,6 +6,7 @@ import type { Duration } from "../../host/time.ts";
 import type { Message } from "../raft/core/messages.ts";
 import type { RaftEndpoint } from "../raft/group/message-endpoint.ts";
 import { type MessageEndpoint, type MessageTransport, Transport } from "../raft/group/transport.ts";
+import { trace } from "./events.ts";
 
 /** A message with its group. */
 interface GroupMessage {
@@ -76,7 +77,7 @@ export class GroupTransport implements MessageEndpoint<GroupMessage> {
         group = reader.varint();
       } catch (error) {
         if (!(error instanceof MalformedBytesError)) throw error;
-        this.host.trace({ kind: "message-dropped", from, reason: "malformed", detail: error.message });
+        trace(this.host, { kind: "message-dropped", from, reason: "malformed", detail: error.message });
         continue;
       }
       const own = partOf(bytes, reader.position);

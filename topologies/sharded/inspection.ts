@@ -3,6 +3,7 @@ import type { RaftNodeState } from "../raft/node.ts";
 import type { Position } from "../replication/position.ts";
 import type { NodeState } from "../topology.ts";
 import type { BalancerAdvice } from "./coordinator/balancer.ts";
+import type { ShardedFields } from "./events.ts";
 import type { StoredMap } from "./shard/group-state.ts";
 import type { Ownership } from "./shard/ownership.ts";
 import { COORDINATOR } from "./layout.ts";
@@ -10,13 +11,13 @@ import type { Replica } from "./replica.ts";
 import { machineOf } from "./shard-service.ts";
 
 /** The state of one replica, as if it were a whole node. */
-export interface ReplicaState extends NodeState {
+export interface ReplicaState extends NodeState<ShardedFields> {
   /** Rises whenever the replica traces an event. Invariants only look at groups in which one has. */
   readonly traced: number;
 }
 
 /** The state of a node with a replica in each of several groups. */
-export interface GroupedNodeState extends NodeState {
+export interface GroupedNodeState extends NodeState<ShardedFields> {
   readonly groups: ReadonlyMap<number, ReplicaState>;
 }
 
@@ -120,7 +121,7 @@ export class Inspection {
       last.state.ready === ready
     )
       return last;
-    const fields = { applied: applied.lsn, appliedEpoch: applied.epoch, digest: driver.storage.digest };
+    const fields: ShardedFields = { applied: applied.lsn, appliedEpoch: applied.epoch, digest: driver.storage.digest };
     const role = core.role === "leader" ? "leader" : "replica";
     const view: View = {
       group,
@@ -151,7 +152,7 @@ function areAlike(
 }
 
 /** What a node with these replicas does in its groups. */
-function partIn(views: readonly View[]): Pick<NodeState, "role" | "fields"> {
+function partIn(views: readonly View[]): Pick<GroupedNodeState, "role" | "fields"> {
   const leads = views.filter(({ state }) => state.role === "leader").map(({ group }) => group);
   return {
     role: leads.some((group) => group !== COORDINATOR) ? "leader" : "replica",

@@ -15,6 +15,7 @@ import { ScopedHost } from "../scoped-host.ts";
 import type { ClusterConfig, TopologyNode } from "../topology.ts";
 import { ChangeCleaner } from "./client/change-cleaner.ts";
 import type { ProcedureRunner } from "./coordinator/procedure-runner.ts";
+import { trace } from "./events.ts";
 import { GroupMembers } from "./group-members.ts";
 import { GroupTransport } from "./group-transport.ts";
 import { groupScope } from "./group-scope.ts";
@@ -163,7 +164,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
     if (!this.lifecycle.enterService()) return;
     this.knowsGroups = founds;
     if (!founds) host.spawn("find groups", () => this.findGroups());
-    host.trace({ kind: "node-ready" });
+    trace(host, { kind: "node-ready" });
   }
 
   /** After the loss of its disk, the node does not know in which groups it had a replica, so it asks the groups. */
@@ -214,7 +215,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
       replicas.set(group, replica);
       await replica.takePart(false, true);
       this.serve(group, replica);
-      host.trace({ kind: "replica-began", group });
+      trace(host, { kind: "replica-began", group });
     });
   }
 
@@ -227,7 +228,7 @@ export class ShardedNode implements TopologyNode, ServedNode {
       reads.delete(group);
       await replica.close("removed");
       await replica.leave();
-      host.trace({ kind: "replica-ended", group });
+      trace(host, { kind: "replica-ended", group });
     });
   }
 

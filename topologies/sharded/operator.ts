@@ -4,6 +4,7 @@ import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { handOverShows } from "../raft/checks/step-effects.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type OperatorAction } from "../topology.ts";
+import { trace } from "./events.ts";
 import { COORDINATOR, groupsOf } from "./layout.ts";
 import { ShardMapStore } from "./coordinator/shard-map-store.ts";
 import { drained, filled } from "./coordinator/replica-plan.ts";
@@ -156,7 +157,7 @@ class Operator {
           maybeApplied ||= replaced === undefined;
           if (replaced === true) {
             begun = next.lastProcedure;
-            host.trace({ kind: "shard-change-requested", procedure: begun, what: next.procedures.at(-1)?.kind });
+            trace(host, { kind: "shard-change-requested", procedure: begun, what: next.procedures.at(-1)?.kind });
           }
           // Somebody else has changed the map at the same moment.
           else if ((await mapStore.read())?.map.generation !== read.map.generation) continue;

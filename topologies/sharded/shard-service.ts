@@ -7,6 +7,7 @@ import type { Proposed } from "../raft/group/pending-requests.ts";
 import { DATA } from "../raft/group/storage.ts";
 import { refusalOf, refusedRead } from "../refusal.ts";
 import { serveRequests } from "../serve.ts";
+import { trace } from "./events.ts";
 import { COORDINATOR } from "./layout.ts";
 import type { ShardOutcome } from "./outcome.ts";
 import { type Placement, placementOf } from "./placement.ts";
@@ -64,7 +65,7 @@ export class ShardService {
       const request = protocol.decodeRequest(bytes);
       if (request === undefined) {
         const reason = "no request to a sharded cluster";
-        host.trace({ kind: "control-refused", reason });
+        trace(host, { kind: "control-refused", reason });
         return protocol.encodeReply(refusal("bad-request", reason));
       }
       host.witness?.<ShardStatement>({ kind: "shard-asked", request, replica: this.node.served.get(request.group) });

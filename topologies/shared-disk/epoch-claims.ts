@@ -2,6 +2,7 @@ import { isFileSystemError } from "../../host/file-system-error.ts";
 import { OpenFlag, type FileHandle, type FileSystem } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import { encodeUtf8, decodeUtf8 } from "../../host/utf8.ts";
+import { trace } from "./events.ts";
 import { SHARED_DISK_MARKS } from "./marks.ts";
 
 /** Each part of a claim has its own sector, the unit that direct I/O transfers and that a power loss does not tear. */
@@ -141,7 +142,7 @@ export class EpochClaims {
       return undefined;
     }
     this.claimed_ = epoch;
-    host.trace({ kind: "epoch-claimed", epoch });
+    trace(host, { kind: "epoch-claimed", epoch });
     return { epoch, owner: host.name, token, ready: false, sealedBy: undefined };
   }
 
@@ -179,7 +180,7 @@ export class EpochClaims {
 
   private async seal(epoch: number, by: number): Promise<void> {
     await this.withHandle(epoch, (handle) => this.writeSector(handle, SEAL_AT, `sealed by ${by}\n`));
-    this.host.trace({ kind: "epoch-sealed", epoch, by });
+    trace(this.host, { kind: "epoch-sealed", epoch, by });
   }
 
   private pathOf(epoch: number): string {

@@ -1,6 +1,7 @@
 import { UNFINISHED } from "../../engine/checkpoint.ts";
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import { MILLISECOND } from "../../host/time.ts";
+import { trace } from "./events.ts";
 import type { NodeContext } from "./node-context.ts";
 
 /** How often to check whether the deletion may begin, and the pause before it is tried again. */
@@ -41,7 +42,7 @@ export async function collectEpochs(
     } catch (error) {
       // Until this succeeds, the files only take up space.
       if (!isFileSystemError(error)) throw error;
-      host.trace({ kind: "epoch-collection-failed", code: error.code, path: error.path });
+      trace(host, { kind: "epoch-collection-failed", code: error.code, path: error.path });
     }
     await host.clock.sleep(PERIOD);
   }
@@ -59,5 +60,5 @@ async function removeTree({ host, fs }: NodeContext, directory: string): Promise
     }
   }
   await fs.rmdir(directory);
-  host.trace({ kind: "epoch-collected", path: directory, files });
+  trace(host, { kind: "epoch-collected", path: directory, files });
 }

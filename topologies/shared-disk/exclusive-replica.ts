@@ -8,6 +8,7 @@ import { failed, refusalOf, refusedRead } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import type { NodeState } from "../topology.ts";
 import { engineOptions, takeNoLock } from "./engine-options.ts";
+import type { SharedDiskFields } from "./events.ts";
 import type { NodeContext } from "./node-context.ts";
 import { Signal, type NodeRole } from "./node-role.ts";
 import type { PeerReply } from "./peer-protocol.ts";
@@ -78,7 +79,7 @@ export class ExclusiveReplica implements NodeRole {
     });
   }
 
-  state(): NodeState {
+  state(): NodeState<SharedDiskFields> {
     const { database, found } = this;
     if (!found) return { ready: false, role: "none", fields: {} };
     if (database === undefined) return { ready: true, role: "replica", fields: { locked: true } };

@@ -2,6 +2,7 @@ import { FileSystemError } from "../../host/file-system-error.ts";
 import type { FileSystem, Reservation } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import type { OpenClaim } from "./epoch-claims.ts";
+import { trace } from "./events.ts";
 import { JoinedRuns } from "./joined-runs.ts";
 import type { NodeContext } from "./node-context.ts";
 
@@ -59,7 +60,7 @@ export class EpochFence implements Fence {
     this.host.recorder?.decided("fence", by === undefined ? "passed" : "failed", { epoch, sealedBy: by });
     if (by === undefined) return passed();
     this.deposed = new DeposedError(`epoch ${epoch} was ended by epoch ${by}`);
-    this.host.trace({ kind: "deposed", epoch, by });
+    trace(this.host, { kind: "deposed", epoch, by });
     this.onDeposed();
     throw this.deposed;
   }
@@ -96,7 +97,7 @@ export class ReservationFence implements Fence {
     this.host.recorder?.decided("fence", holder === this.host.name ? "passed" : "failed", { holder });
     if (holder === this.host.name) return passed();
     this.deposed = new DeposedError(`${holder ?? "nobody"} holds the disk's reservation`);
-    this.host.trace({ kind: "deposed", by: holder });
+    trace(this.host, { kind: "deposed", by: holder });
     this.onDeposed();
     throw this.deposed;
   }
@@ -113,5 +114,5 @@ export async function takeReservation({ host, fs }: Pick<NodeContext, "host" | "
   const { holder, generation } = await reservationOf(fs);
   if (holder === host.name) return;
   await fs.reserve?.(generation);
-  host.trace({ kind: "reservation-taken", from: holder });
+  trace(host, { kind: "reservation-taken", from: holder });
 }

@@ -5,6 +5,7 @@ import { OpenFlag } from "../../host/file-system.ts";
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import { engineOptions } from "./engine-options.ts";
 import type { EpochClaim } from "./epoch-claims.ts";
+import { trace } from "./events.ts";
 import { JoinedRuns } from "./joined-runs.ts";
 import type { NodeContext } from "./node-context.ts";
 import type { TableLinks } from "./table-links.ts";
@@ -172,7 +173,7 @@ export class Follower {
       return true;
     }
     this.view_ = fresh;
-    context.host.trace({ kind: "epoch-followed", epoch: next.epoch });
+    trace(context.host, { kind: "epoch-followed", epoch: next.epoch });
     await view.retire();
     await this.refreshOnce();
     return true;

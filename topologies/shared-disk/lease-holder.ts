@@ -1,5 +1,6 @@
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import { timeoutFor } from "../settings.ts";
+import { trace } from "./events.ts";
 import { JoinedRuns } from "./joined-runs.ts";
 import { SHARED_DISK_MARKS } from "./marks.ts";
 import type { NodeContext } from "./node-context.ts";
@@ -106,7 +107,7 @@ export class LeaseHolder {
       timeoutFor(this.context.config, TIMEOUT, 4),
     );
     if (reply?.kind !== "pinned") {
-      if (reply?.kind === "refused") host.trace({ kind: "lease-refused", epoch: view.epoch, code: reply.code });
+      if (reply?.kind === "refused") trace(host, { kind: "lease-refused", epoch: view.epoch, code: reply.code });
       this.last = "unanswered";
       this.keepers.unhelpful();
       return;
@@ -122,6 +123,6 @@ export class LeaseHolder {
       leftNs: this.until - host.clock.monotonic(),
       leaseNs: settings.lease,
     });
-    if (missing.size > 0) host.trace({ kind: "lease-too-late", epoch: view.epoch, tables: reply.missing.join(",") });
+    if (missing.size > 0) trace(host, { kind: "lease-too-late", epoch: view.epoch, tables: reply.missing.join(",") });
   }
 }

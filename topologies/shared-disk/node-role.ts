@@ -1,6 +1,7 @@
 import type { ClientOperation } from "../operation.ts";
 import type { ClientReply, RequestTerms } from "../protocol.ts";
 import type { NodeState } from "../topology.ts";
+import type { SharedDiskFields } from "./events.ts";
 import type { PeerReply, PeerRequest } from "./peer-protocol.ts";
 
 /** A node's behaviour in one role. */
@@ -10,7 +11,7 @@ export interface NodeRole {
   answer(operation: ClientOperation, terms: RequestTerms): Promise<ClientReply>;
   /** Answers a request from another node that concerns this role. */
   answerPeer(request: Extract<PeerRequest, { kind: "pin" }>): Promise<PeerReply>;
-  state(): NodeState;
+  state(): NodeState<SharedDiskFields>;
   /** Resolves when the role cannot continue. Never rejects. */
   readonly ended: Promise<void>;
   close(): Promise<void>;

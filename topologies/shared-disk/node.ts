@@ -8,6 +8,7 @@ import { NOT_PRIMARY } from "../routed-client.ts";
 import { serveClients } from "../serve.ts";
 import type { NodeState, TopologyNode } from "../topology.ts";
 import { ClaimError, type EpochClaim } from "./epoch-claims.ts";
+import { trace, type SharedDiskFields } from "./events.ts";
 import { DeposedError, reservationOf } from "./fence.ts";
 import { ExclusiveReplica } from "./exclusive-replica.ts";
 import type { NodeContext } from "./node-context.ts";
@@ -19,7 +20,7 @@ import { beginEpoch, OvertakenError } from "./succession.ts";
 import { promotionTimeoutOf } from "./promotion.ts";
 
 /** What a node says about the epochs that it has begun. */
-export interface ClaimantState extends NodeState {
+export interface ClaimantState extends NodeState<SharedDiskFields> {
   /** The last epoch that it has claimed since it started; 0 if there is none. */
   readonly claimed: number;
   /** Whether an operator has asked it to become the primary. */
@@ -69,7 +70,9 @@ export class SharedDiskNode implements TopologyNode {
     const { context, promoting } = this;
     const state = this.role?.state() ?? { ready: false, role: "none", fields: {} };
     const { claimed } = context.claims;
-    const fields = context.switches["two-groups"] ? { ...state.fields, group: context.directory } : state.fields;
+    const fields: SharedDiskFields = context.switches["two-groups"]
+      ? { ...state.fields, group: context.directory }
+      : state.fields;
     return { claimed, promoting, ...state, fields };
   }
 
@@ -89,7 +92,7 @@ export class SharedDiskNode implements TopologyNode {
     const { host, switches } = this.context;
     this.role = role;
     await role.open();
-    host.trace({ kind: "node-ready" });
+    trace(host, { kind: "node-ready" });
     if (switches.leases) this.servePeers();
     await serveClients(host, (operation, terms) => role.answer(operation, terms));
     await role.close();
@@ -103,7 +106,7 @@ export class SharedDiskNode implements TopologyNode {
       } catch (error) {
         const reason = explain(error);
         if (reason === undefined) throw error;
-        host.trace({ kind: "role-failed", reason });
+        trace(host, { kind: "role-failed", reason });
         await host.clock.sleep(PAUSE);
       }
     }
@@ -161,7 +164,7 @@ export class SharedDiskNode implements TopologyNode {
   }
 
   private announceRole(role: NodeRole, promotion: Promotion | undefined): void {
-    this.context.host.trace({ kind: "node-ready", role: role.state().role });
+    trace(this.context.host, { kind: "node-ready", role: role.state().role });
     if (promotion === undefined) return;
     this.promotion = undefined;
     promotion.resolve({ kind: "done" });
@@ -187,7 +190,7 @@ export class SharedDiskNode implements TopologyNode {
         request = protocol.decodeRequest(bytes);
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
-        host.trace({ kind: "control-refused", reason: error.message });
+        trace(host, { kind: "control-refused", reason: error.message });
         return protocol.encode({ kind: "refused", code: "bad-request", message: error.message });
       }
       return protocol.encode(await this.answerPeer(request));
@@ -214,7 +217,7 @@ export class SharedDiskNode implements TopologyNode {
 
   private status(): NodeStatus {
     const { role, ready, fields } = this.inspect();
-    const epoch = fields["epoch"];
+    const epoch = fields.epoch;
     return {
       role: role === "primary" || role === "replica" ? role : "none",
       ready,
@@ -259,7 +262,7 @@ export class SharedDiskNode implements TopologyNode {
       if (answered !== true) return refused("disk-unreachable", `${host.name} gets no answer from the disk`);
       if (await this.isEmpty())
         return refused("no-database", "there is no database on the disk that it could take over");
-      host.trace({ kind: "promotion-began" });
+      trace(host, { kind: "promotion-began" });
       const claim = switches.epochs ? await beginEpoch(context) : undefined;
       const replied = new Promise<PeerReply>((resolve) => {
         this.promotion = { claim, resolve };

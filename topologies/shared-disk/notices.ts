@@ -1,6 +1,7 @@
 import type { Timer } from "../../host/clock.ts";
 import type { DatagramSocket } from "../../host/network.ts";
 import { ProtocolError } from "../protocol.ts";
+import { trace } from "./events.ts";
 import type { NodeContext } from "./node-context.ts";
 import { NOTICE_PORT, type Notice } from "./peer-protocol.ts";
 
@@ -43,7 +44,7 @@ export class Notices {
 
   private send(notice: Notice): void {
     const { context } = this;
-    context.host.trace({ kind: "notice-sent", ...notice });
+    trace(context.host, { kind: "notice-sent", ...notice });
     const bytes = context.protocol.encode(notice);
     for (const peer of context.peers) this.socket.send({ host: peer, port: NOTICE_PORT }, bytes);
   }
@@ -56,7 +57,7 @@ export class Notices {
       } catch (error) {
         // Ignore datagrams that are not notices.
         if (!(error instanceof ProtocolError)) throw error;
-        this.context.host.trace({ kind: "control-refused", reason: error.message });
+        trace(this.context.host, { kind: "control-refused", reason: error.message });
       }
     }
   }

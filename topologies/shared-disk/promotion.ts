@@ -1,8 +1,10 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { NodeCaller } from "../cluster-client.ts";
+import type { CommonEvent } from "../events.ts";
 import { timeoutFor } from "../settings.ts";
 import { OperationError, type ClusterConfig, type OnCall, type OperatorAction } from "../topology.ts";
+import { trace } from "./events.ts";
 import { askPeer } from "./node-context.ts";
 import { PeerProtocol } from "./peer-protocol.ts";
 
@@ -107,15 +109,15 @@ async function candidates(host: Host, config: ClusterConfig, nodes: readonly str
 
 async function tryToPromote(host: Host, config: ClusterConfig, node: string): Promise<boolean> {
   // The step is traced with its outcome, which may be long after it has disturbed another operator's.
-  host.trace({ kind: "operator-begins", action: "promote", subject: node });
-  const step = { kind: "operator-step", action: "promote", subject: node };
+  trace(host, { kind: "operator-begins", action: "promote", subject: node });
+  const step = { kind: "operator-step", action: "promote", subject: node } satisfies CommonEvent;
   try {
     await promote(host, config, node);
-    host.trace({ ...step, outcome: "done" });
+    trace(host, { ...step, outcome: "done" });
     return true;
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
-    host.trace({ ...step, outcome: "refused", code: error.code, reason: error.message });
+    trace(host, { ...step, outcome: "refused", code: error.code, reason: error.message });
     return false;
   }
 }

@@ -16,6 +16,7 @@ import { readOperation } from "../read-operation.ts";
 import { failed, refusalOf, refusedRead } from "../refusal.ts";
 import { NOT_PRIMARY } from "../routed-client.ts";
 import type { NodeState } from "../topology.ts";
+import { trace, type SharedDiskFields } from "./events.ts";
 import type { Follower } from "./follower.ts";
 import { LeaseHolder, type LeaseKeepers } from "./lease-holder.ts";
 import type { NodeContext } from "./node-context.ts";
@@ -27,7 +28,7 @@ import { TableLinks } from "./table-links.ts";
 import type { View } from "./view.ts";
 
 /** The state of a replica. */
-export interface ReaderState extends NodeState {
+export interface ReaderState extends NodeState<SharedDiskFields> {
   readonly reader: FreshReader;
   /** The tables that it relies on, and until when by its own clock; undefined in modes without leases. */
   readonly lease?: { readonly tables: readonly number[]; readonly until: MonotonicTime } | undefined;
@@ -98,21 +99,21 @@ export class Replica implements NodeRole, FreshReader {
     if (terms.fromPrimary === true) return this.notPrimary();
     if (this.follower.view === undefined) return failed("starting", `${host.name} has not found a database yet`);
     const key = keysText(operation);
-    host.trace({ kind: "get-began", key });
+    trace(host, { kind: "get-began", key });
     let pause = RETRY_PAUSE;
     for (let attempt = 1; ; attempt++) {
       try {
         return await this.read(operation, terms, key);
       } catch (error) {
         if (attempt < context.settings.readAttempts && this.mayTryAgain(error)) {
-          host.trace({ kind: "get-retried", key, attempt });
+          trace(host, { kind: "get-retried", key, attempt });
           await host.clock.sleep(pause);
           pause *= 2;
           await this.follower.refresh().catch(() => undefined);
           continue;
         }
         if (error instanceof UnfitError) {
-          host.trace({ kind: "get-refused", key, code: error.code });
+          trace(host, { kind: "get-refused", key, code: error.code });
           return failed(error.code, error.message);
         }
         const refusal = refusalOf(error, this.view.directory);
@@ -132,12 +133,14 @@ export class Replica implements NodeRole, FreshReader {
     if (view === undefined) return { ready: false, role: "none", fields: {}, reader: this };
     const { database, claim } = view;
     const lease = this.leases && { tables: this.leases.held, until: this.leases.end };
-    const fields = {
+    const fields: SharedDiskFields = {
       version: database.version.number,
-      ...(claim === undefined ? {} : { epoch: claim.epoch }),
-      ...(this.tails ? { sequence: database.lastSequence } : {}),
-      ...(lease === undefined ? {} : { leased: lease.tables.join(","), forgotten: view.forgotten }),
-      ...(this.links === undefined ? {} : { links: this.links.count }),
+      ...(claim === undefined ? {} : ({ epoch: claim.epoch } satisfies SharedDiskFields)),
+      ...(this.tails ? ({ sequence: database.lastSequence } satisfies SharedDiskFields) : {}),
+      ...(lease === undefined
+        ? {}
+        : ({ leased: lease.tables.join(","), forgotten: view.forgotten } satisfies SharedDiskFields)),
+      ...(this.links === undefined ? {} : ({ links: this.links.count } satisfies SharedDiskFields)),
     };
     return { ready: true, role: "replica", fields, reader: this, lease };
   }
@@ -226,7 +229,7 @@ export class Replica implements NodeRole, FreshReader {
       leased: this.leases?.covers(),
     });
     const value = await view.read(() => this.find(database, operation));
-    this.context.host.trace({ kind: "get-served", key, version });
+    trace(this.context.host, { kind: "get-served", key, version });
     return { ok: true, value, position };
   }
 
@@ -291,13 +294,13 @@ export class Replica implements NodeRole, FreshReader {
     const { host, fs, directory } = this.context;
     try {
       this.watcher = fs.watch(this.follower.view?.directory ?? directory, ({ name }) => {
-        host.trace({ kind: "change-noticed", file: name });
+        trace(host, { kind: "change-noticed", file: name });
         this.refreshSoon();
       });
     } catch (error) {
       // A mount without a name cache reports no changes.
       if (!isFileSystemError(error)) throw error;
-      host.trace({ kind: "watch-failed", code: error.code, path: error.path });
+      trace(host, { kind: "watch-failed", code: error.code, path: error.path });
     }
   }
 
@@ -323,7 +326,7 @@ export class Replica implements NodeRole, FreshReader {
     } catch (error) {
       const refusal = refusalOf(error, this.follower.view?.directory ?? this.context.directory);
       if (refusal === undefined) throw error;
-      this.context.host.trace({ kind: "refresh-failed", code: refusal.code, reason: refusal.message });
+      trace(this.context.host, { kind: "refresh-failed", code: refusal.code, reason: refusal.message });
     }
   }
 

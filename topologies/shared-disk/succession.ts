@@ -2,6 +2,7 @@ import { checkpointForeignDatabase } from "../../engine/index.ts";
 import { OpenFlag } from "../../host/file-system.ts";
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import type { EpochClaim } from "./epoch-claims.ts";
+import { trace } from "./events.ts";
 import { takeReservation } from "./fence.ts";
 import type { NodeContext } from "./node-context.ts";
 
@@ -41,7 +42,7 @@ export async function beginEpoch(context: NodeContext, own?: EpochClaim): Promis
       await discover(context, directory, claim.epoch);
       const target = claims.directory(claim.epoch);
       await checkpointForeignDatabase({ host, fs, directory, options: config.engine }, target);
-      host.trace({ kind: "epoch-carried-on", epoch: claim.epoch, from: before.epoch });
+      trace(host, { kind: "epoch-carried-on", epoch: claim.epoch, from: before.epoch });
     }
     return claim;
   }

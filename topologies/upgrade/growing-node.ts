@@ -13,6 +13,7 @@ import { DATA } from "../wal-stream/local-copy.ts";
 import type { NodeContext } from "../wal-stream/node-context.ts";
 import { WalStreamNode } from "../wal-stream/node.ts";
 import type { ModeSettings } from "../wal-stream/settings.ts";
+import { trace, type UpgradeFields } from "./events.ts";
 import { ProgramHost } from "./program-host.ts";
 
 /** The port on which an operator tells the first node to start replicating. */
@@ -59,12 +60,12 @@ export class GrowingNode implements TopologyNode {
     service?.close();
   }
 
-  inspect(): NodeState {
+  inspect(): NodeState<UpgradeFields> {
     const { alone, node } = this;
     if (alone !== undefined) return alone.node.inspect();
     const state = node.inspect();
     // A node without data has nothing to serve yet, so it counts as ready.
-    const isSpare = this.replicating && node.status().cluster === 0 && state.fields["failed"] !== true;
+    const isSpare = this.replicating && node.status().cluster === 0 && state.fields.failed !== true;
     return isSpare ? { ready: true, role: "none", fields: { spare: true } } : state;
   }
 
@@ -90,7 +91,7 @@ export class GrowingNode implements TopologyNode {
         }
       } catch (error) {
         if (!isStorageError(error)) throw error;
-        host.trace({ kind: isFullDisk(error) ? "disk-full" : "adoption-failed", reason: (error as Error).message });
+        trace(host, { kind: isFullDisk(error) ? "disk-full" : "adoption-failed", reason: (error as Error).message });
         // Serve alone again. The operator can repeat the step.
         this.wanted = false;
         await host.clock.sleep(RETRY);
@@ -113,7 +114,7 @@ export class GrowingNode implements TopologyNode {
       if (isThere && isAdopted) await removeDirectory(fs, DATABASE_DIRECTORY);
     } catch (error) {
       if (!isStorageError(error)) throw error;
-      this.host.trace({ kind: "old-data-kept", reason: (error as Error).message });
+      trace(this.host, { kind: "old-data-kept", reason: (error as Error).message });
     }
   }
 
@@ -172,5 +173,5 @@ async function adoptDatabase(context: NodeContext): Promise<void> {
     suspect: false,
     renewing: false,
   }));
-  host.trace({ kind: "epoch-began", epoch: FIRST_EPOCH, after: lsn, follows: last.epoch });
+  trace(host, { kind: "epoch-began", epoch: FIRST_EPOCH, after: lsn, follows: last.epoch });
 }

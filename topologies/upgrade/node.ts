@@ -25,6 +25,7 @@ import {
 } from "./control-protocol.ts";
 import { ConversionError, type Conversion } from "./conversion.ts";
 import { type BootstrapState, historyBehind, sameBootstrapState } from "./bootstrap-state.ts";
+import { trace, type UpgradeFields } from "./events.ts";
 import { defaultUpgradeParts, type UpgradeParts } from "./parts.ts";
 import { ProgramHost } from "./program-host.ts";
 import { UPGRADE_DIRECTORY, type NodeProtocol, type ProtocolFile } from "./protocol-file.ts";
@@ -105,7 +106,7 @@ export class UpgradableNode implements TopologyNode {
     control.close();
   }
 
-  inspect(): NodeState {
+  inspect(): NodeState<UpgradeFields> {
     if (this.failed) return { ready: false, role: "none", fields: { failed: true } };
     const { raft, streaming } = this;
     const program = raft ?? streaming?.node;
@@ -136,7 +137,7 @@ export class UpgradableNode implements TopologyNode {
         if (!isStorageError(error)) throw error;
         if (!isFullDisk(error)) {
           this.failed = true;
-          host.trace({ kind: "node-failed", reason: (error as Error).message });
+          trace(host, { kind: "node-failed", reason: (error as Error).message });
           return;
         }
       }
@@ -194,7 +195,7 @@ export class UpgradableNode implements TopologyNode {
       await removeDirectory(fs, STREAM.path);
     } catch (error) {
       if (!isStorageError(error)) throw error;
-      this.host.trace({ kind: "old-data-kept", reason: (error as Error).message });
+      trace(this.host, { kind: "old-data-kept", reason: (error as Error).message });
     }
   }
 
@@ -203,7 +204,8 @@ export class UpgradableNode implements TopologyNode {
     return this.host.net.serve(CONTROL_PORT, async (bytes) => {
       const request = decodeMessage(codec, requestSchema, bytes);
       if (request?.ask === "status") return codec.encode(this.status());
-      if (request === undefined) this.host.trace({ kind: "control-refused", reason: "not a request of this protocol" });
+      if (request === undefined)
+        trace(this.host, { kind: "control-refused", reason: "not a request of this protocol" });
       const outcome = request === undefined ? refused("bad-request") : await this.carryOut(request);
       return codec.encode({ ...outcome, standing: this.status() });
     });
@@ -245,7 +247,7 @@ export class UpgradableNode implements TopologyNode {
         return outcome;
       } catch (error) {
         if (!isDiskError(error) && !(error instanceof ConversionError)) throw error;
-        this.host.trace({ kind: "step-failed", step: request.ask, reason: (error as Error).message });
+        trace(this.host, { kind: "step-failed", step: request.ask, reason: (error as Error).message });
         return refused("disk-failed");
       }
     });
@@ -282,7 +284,7 @@ export class UpgradableNode implements TopologyNode {
       fence.frozen = false;
       throw error;
     }
-    this.host.trace({ kind: "node-frozen" });
+    trace(this.host, { kind: "node-frozen" });
     return DONE;
   }
 
@@ -313,7 +315,7 @@ export class UpgradableNode implements TopologyNode {
       fence.sealedBy = undefined;
       throw error;
     }
-    host.trace({ kind: "node-sealed", epoch: bootstrap.last.epoch, lsn: bootstrap.last.lsn });
+    trace(host, { kind: "node-sealed", epoch: bootstrap.last.epoch, lsn: bootstrap.last.lsn });
     return DONE;
   }
 
@@ -341,10 +343,10 @@ export class UpgradableNode implements TopologyNode {
     // vote twice.
     await file.replace({ protocol: "raft", begunWith: bootstrap });
     const { epoch, lsn } = bootstrap.last;
-    host.trace({ kind: "protocol-changed", epoch, lsn, joins: !sealed.done });
+    trace(host, { kind: "protocol-changed", epoch, lsn, joins: !sealed.done });
     if (sealed.done) {
       const { last, beforeLast } = historyBehind(bootstrap);
-      host.trace({ kind: "epoch-began", epoch: last, after: lsn, follows: beforeLast });
+      trace(host, { kind: "epoch-began", epoch: last, after: lsn, follows: beforeLast });
     }
     streaming.host.end();
     return DONE;

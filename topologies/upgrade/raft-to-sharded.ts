@@ -25,6 +25,7 @@ import {
 import { alsoRefused } from "./also-refused.ts";
 import { shardingInvariants } from "./checks/sharding-invariants.ts";
 import { MOVED } from "./closing-group.ts";
+import { trace, type UpgradeFields } from "./events.ts";
 import { Sharding } from "./sharding.ts";
 import { GROUP_NUMBER, RAFT_MODE, SHARDED_MODE, SHARDS, ShardingNode } from "./sharding-node.ts";
 
@@ -75,7 +76,7 @@ async function onCall(host: Host, config: ClusterConfig, { reaction }: OnCall): 
         await sharding.run();
       } catch (error) {
         if (!(error instanceof OperationError)) throw error;
-        host.trace({ kind: "operator-step", step: "waits", subject: "", code: error.code, reason: error.message });
+        trace(host, { kind: "operator-step", step: "waits", subject: "", code: error.code, reason: error.message });
       }
       alarm = undefined;
     }
@@ -141,7 +142,7 @@ export const raftToSharded: Topology = {
       description: "divides the data of the Raft group among shards; can be repeated until it is done",
       refusals: [],
       run: (host, config) => new Sharding(host, config).run(),
-      effect: () => (nodes) => [...nodes.values()].some(({ fields }) => fields["stage"] === "moved"),
+      effect: () => (nodes) => [...nodes.values()].some(({ fields }) => (fields as UpgradeFields).stage === "moved"),
     },
     ...shardedReadIndex.actions.map(later),
   ],

@@ -12,8 +12,9 @@ import { defaultShardedParts } from "../sharded/parts.ts";
 import type { StoredRow } from "../sharded/procedure-command.ts";
 import { shardedSettingsOf, type ModeSettings } from "../sharded/settings.ts";
 import { nameOfStored } from "../stored-values.ts";
-import type { ClusterConfig, TopologyNode } from "../topology.ts";
+import type { ClusterConfig, TopologyNode, NodeState } from "../topology.ts";
 import { closingParts, encodeStage, type ClosingStage, STAGES, stageOf } from "./closing-group.ts";
+import type { UpgradeFields } from "./events.ts";
 
 /** The port on which a node reports the stage of its Raft group, advances it, and gives its data away. */
 export const STAGE_PORT = 7303;
@@ -71,12 +72,12 @@ export class ShardingNode implements TopologyNode {
     service.close();
   }
 
-  inspect(): ShardedNodeState {
+  inspect(): ShardedNodeState & NodeState<UpgradeFields> {
     const [group, shards] = [this.group.inspect(), this.shards.inspect()];
     const stage = this.stage();
     const groups = new Map(shards.groups);
     if (group.core !== undefined) groups.set(GROUP_NUMBER, { ...group, traced: this.former.traced });
-    const failed = [group, shards].some(({ fields }) => fields["failed"] === true) ? { failed: true } : {};
+    const failed: UpgradeFields = [group, shards].some(({ fields }) => fields.failed === true) ? { failed: true } : {};
     const { role, fields } = stage === "moved" ? shards : group;
     const ready = group.ready && shards.ready;
     return { ...shards, ready, role, fields: { ...fields, stage: stage ?? "", ...failed }, groups };

@@ -14,6 +14,7 @@ import type { ShardRequest } from "../sharded/shard-protocol.ts";
 import { nameOfStored } from "../stored-values.ts";
 import { OperationError, type ClusterConfig } from "../topology.ts";
 import type { ClosingStage } from "./closing-group.ts";
+import { trace } from "./events.ts";
 import { SHARDED_MODE, SHARDS, STAGE_PORT, type StageReply, type StageRequest } from "./sharding-node.ts";
 
 /** How long each step may take. After that, the operator can run the action again. */
@@ -49,16 +50,16 @@ export class Sharding {
   /** @throws OperationError if a step could not be done in time */
   async run(): Promise<void> {
     const { host } = this;
-    host.trace({ kind: "operator-step", step: "freeze", subject: "" });
+    trace(host, { kind: "operator-step", step: "freeze", subject: "" });
     await this.advance("closed");
     if (!(await this.isRecorded())) {
-      host.trace({ kind: "operator-step", step: "convert", subject: "" });
+      trace(host, { kind: "operator-step", step: "convert", subject: "" });
       const rows = this.byGroup(await this.rows());
       await Promise.all(this.firstRoutes().map((route) => this.fill(route, rows.get(route.group) ?? [])));
       await this.record();
     }
     await this.advance("moved");
-    host.trace({ kind: "operator-step", step: "upgraded", subject: "" });
+    trace(host, { kind: "operator-step", step: "upgraded", subject: "" });
   }
 
   /** Returns the stages that the nodes report. */

@@ -18,6 +18,7 @@ import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { alsoRefused } from "./also-refused.ts";
 import { adoptionKeepsWrites } from "./checks/adoption-invariant.ts";
+import { trace, type UpgradeFields } from "./events.ts";
 import { ALONE, GROWTH_PORT, GrowingNode, REPLICATE, nameGrowthRequest } from "./growing-node.ts";
 
 /** How long the first node may take to convert its data, and the others to copy it. */
@@ -30,7 +31,7 @@ const FIRST = "node-1";
 async function startReplication(host: Host, config: ClusterConfig): Promise<void> {
   const nodes = nodeNames(config);
   const caller = new StreamCaller(host, config);
-  host.trace({ kind: "operator-step", step: "freeze", subject: FIRST });
+  trace(host, { kind: "operator-step", step: "freeze", subject: FIRST });
   const since = host.clock.monotonic();
   while (host.clock.monotonic() - since < FINISHING) {
     const answer = await askNode(host, FIRST, GROWTH_PORT, REPLICATE, ANSWER);
@@ -38,7 +39,7 @@ async function startReplication(host: Host, config: ClusterConfig): Promise<void
       const seen = await caller.statuses(nodes);
       const isLed = seen.some(({ role, serving }) => role === "primary" && serving);
       if (isLed && seen.filter(({ whole }) => whole).length === nodes.length) {
-        host.trace({ kind: "operator-step", step: "upgraded", subject: "" });
+        trace(host, { kind: "operator-step", step: "upgraded", subject: "" });
         return;
       }
     }
@@ -61,7 +62,8 @@ function leftovers(
   namesIn: NamesIn,
 ): readonly TraceEvent[] {
   const single = [...nodes].flatMap(([host, { fields }]) => {
-    const isAdopted = fields["copy"] !== undefined && namesIn(host, "/").includes(DATABASE_DIRECTORY.slice(1));
+    const isAdopted =
+      (fields as UpgradeFields).copy !== undefined && namesIn(host, "/").includes(DATABASE_DIRECTORY.slice(1));
     return isAdopted ? [{ kind: "leftover-copy", host, path: DATABASE_DIRECTORY }] : [];
   });
   return [...single, ...streamLeftovers(nodes, namesIn)];
@@ -100,7 +102,9 @@ export const singleToWalStream: Topology = {
         // The operator asks one node after the other, and one that had its data may copy it anew by then.
         const lacking = new Set(nodeNames(config));
         return (nodes) => {
-          for (const name of lacking) if (typeof nodes.get(name)?.fields["digest"] === "string") lacking.delete(name);
+          for (const name of lacking)
+            if (typeof (nodes.get(name)?.fields as UpgradeFields | undefined)?.digest === "string")
+              lacking.delete(name);
           return lacking.size === 0;
         };
       },

@@ -1,7 +1,7 @@
 import { ORIGIN } from "../replication/position.ts";
-import type { NodeState } from "../topology.ts";
 import type { UpgradeStatus, StreamStatus } from "./control-protocol.ts";
 import type { BootstrapState } from "./bootstrap-state.ts";
+import type { UpgradeFields } from "./events.ts";
 import type { FencedNode } from "./upgrade-fence.ts";
 
 /** Returns the bootstrap state of Raft once at least one node runs it. */
@@ -30,13 +30,13 @@ export function streamStatus(node: FencedNode): StreamStatus {
 
 /** Describes a bootstrap state for invariants, which read it after almost every step. */
 export class DescribedBootstrapState {
-  private last: { readonly bootstrap: BootstrapState; readonly fields: NodeState["fields"] } | undefined;
+  private last: { readonly bootstrap: BootstrapState; readonly fields: UpgradeFields } | undefined;
 
-  of(bootstrap: BootstrapState | undefined): NodeState["fields"] {
+  of(bootstrap: BootstrapState | undefined): UpgradeFields {
     if (bootstrap === undefined) return {};
     if (this.last?.bootstrap !== bootstrap) {
       const { last, digest, epochs } = bootstrap;
-      const fields = {
+      const fields: UpgradeFields = {
         foundation: `${last.epoch}/${last.lsn} ${digest}`,
         foundationEnd: last.lsn,
         foundationEpoch: epochs.at(-1)?.epoch,

@@ -14,6 +14,7 @@ import { Failover, refusal } from "../wal-stream/failover.ts";
 import { UpgradeCaller, type ControlAnswer, type ControlRequest, type UpgradeStatus } from "./control-protocol.ts";
 import { type BootstrapState, sameBootstrapState } from "./bootstrap-state.ts";
 import { commonFrozenState } from "./common-frozen-state.ts";
+import { trace } from "./events.ts";
 import { decided } from "./upgrade-statuses.ts";
 
 /** How long a node may take for one step, including stopping its role and copying files that cannot be shared. */
@@ -131,7 +132,7 @@ export class Upgrade {
       this.step("failed-over", await this.failover.run());
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      this.host.trace({ kind: "operator-step", step: "waits", subject: "", code: error.code, reason: error.message });
+      trace(this.host, { kind: "operator-step", step: "waits", subject: "", code: error.code, reason: error.message });
     }
   }
 
@@ -217,6 +218,6 @@ export class Upgrade {
   }
 
   private step(step: string, subject: string): void {
-    this.host.trace({ kind: "operator-step", step, subject });
+    trace(this.host, { kind: "operator-step", step, subject });
   }
 }

@@ -32,6 +32,7 @@ import { walStreamAsync, walStreamSemi } from "../wal-stream/wal-stream.ts";
 import { alsoRefused } from "./also-refused.ts";
 import { bootstrapInvariants } from "./checks/bootstrap-invariants.ts";
 import type { UpgradeStatus } from "./control-protocol.ts";
+import { trace, type UpgradeFields } from "./events.ts";
 import { UpgradableNode } from "./node.ts";
 import { defaultUpgradeParts, type UpgradeParts } from "./parts.ts";
 import { Upgrade } from "./upgrade.ts";
@@ -50,8 +51,10 @@ const oneProtocolTakesChanges = limitedRight({
   name: "one-protocol-takes-changes",
   exclusive: "at-a-time",
   held({ ready, role, fields }) {
-    if (fields["protocol"] === "raft") return [{ holder: "raft" }];
-    return ready && role === "primary" && fields["frozen"] === false ? [{ holder: "wal-stream" }] : undefined;
+    if ((fields as UpgradeFields).protocol === "raft") return [{ holder: "raft" }];
+    return ready && role === "primary" && (fields as UpgradeFields).frozen === false
+      ? [{ holder: "wal-stream" }]
+      : undefined;
   },
   describeOverlap(one, other) {
     const [primary, raft] = one.holding.holder === "raft" ? [other, one] : [one, other];
@@ -86,7 +89,8 @@ export function walStreamToRaft({ id, summary, sync, begins, parts = defaultUpgr
     description: "moves the cluster from WAL streaming to Raft with its data; can be repeated until it is done",
     refusals: [],
     run: (host, config) => operatorTool(host, config).run(),
-    effect: (_, config) => (nodes) => nodeNames(config).every((name) => nodes.get(name)?.fields["protocol"] === "raft"),
+    effect: (_, config) => (nodes) =>
+      nodeNames(config).every((name) => (nodes.get(name)?.fields as UpgradeFields | undefined)?.protocol === "raft"),
   };
   return {
     id,
@@ -130,7 +134,7 @@ function leading(nodes: ReadonlyMap<string, NodeState>): string[] {
 
 /** Once a node runs Raft, it needs the data of WAL streaming no more. */
 function leftovers(nodes: ReadonlyMap<string, NodeState>, namesIn: NamesIn): readonly TraceEvent[] {
-  const converted = new Map([...nodes].filter(([, { fields }]) => fields["protocol"] === "raft"));
+  const converted = new Map([...nodes].filter(([, { fields }]) => (fields as UpgradeFields).protocol === "raft"));
   const streamed = [...converted.keys()].flatMap((host) =>
     namesIn(host, STREAM.path).map((name) => ({ kind: "leftover-copy", host, path: `${STREAM.path}/${name}` })),
   );
@@ -185,11 +189,11 @@ async function onCall(host: Host, upgrade: Upgrade, failover: Failover, { reacti
       else {
         const subject = await failover.run();
         promoted = host.clock.monotonic();
-        host.trace({ kind: "operator-step", step: "failed-over", subject });
+        trace(host, { kind: "operator-step", step: "failed-over", subject });
       }
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      host.trace({ kind: "operator-step", step: "waits", subject: "", code: error.code, reason: error.message });
+      trace(host, { kind: "operator-step", step: "waits", subject: "", code: error.code, reason: error.message });
     }
     // Wait before the next attempt: a step takes a moment to become visible, and one that was refused may be possible
     // later.

@@ -13,6 +13,7 @@ import {
 } from "./control-protocol.ts";
 import { isDiskError } from "./disk-error.ts";
 import type { EpochHistory } from "./epoch-history.ts";
+import { trace } from "./events.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import type { StreamStatement } from "./statement.ts";
 
@@ -53,7 +54,7 @@ export function serveControl(host: Host, node: ControlledNode): Service {
       codec.encode({ ...outcome, status: report() });
     switch (request?.ask) {
       case undefined:
-        host.trace({ kind: "control-refused", reason: "not a request of this protocol" });
+        trace(host, { kind: "control-refused", reason: "not a request of this protocol" });
         return answer({ done: false, code: "bad-request", reason: "not a request of this protocol" });
       case "status":
         // If the node said that it had no data, the first node could found a new cluster after it has lost its disk.

@@ -4,6 +4,7 @@ import { nodeNames } from "../replication/local-disks.ts";
 import { OperationError, type ClusterConfig, type SyncMode } from "../topology.ts";
 import { StreamCaller, DISK_FAILED, type ControlAnswer, type NodeStatus } from "./control-protocol.ts";
 import { comparePositions, nextRound } from "./epoch-history.ts";
+import { trace } from "./events.ts";
 
 /** How long a node may take to stop its role and make that durable. */
 const COMMAND_TIMEOUT: Duration = 2 * SECOND;
@@ -175,7 +176,7 @@ export class Failover {
   }
 
   protected step(step: string, subject: string): void {
-    this.host.trace({ kind: "operator-step", step, subject });
+    trace(this.host, { kind: "operator-step", step, subject });
   }
 }
 

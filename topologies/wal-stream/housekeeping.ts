@@ -1,4 +1,5 @@
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
+import { trace } from "./events.ts";
 import type { Founding } from "./founding.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import type { NodeContext } from "./node-context.ts";
@@ -74,7 +75,7 @@ export class Housekeeping {
           });
           for (const holder of retention.lost(first)) {
             retention.release(holder);
-            context.host.trace({ kind: "slot-dropped", replica: holder.replica, first });
+            trace(context.host, { kind: "slot-dropped", replica: holder.replica, first });
             holder.end("slot-lost");
           }
           return first;

@@ -7,6 +7,7 @@ import type { ReplicatedLog } from "../replication/replicated-log.ts";
 import type { ReplicatedStore } from "../replication/replicated-store.ts";
 import type { StoredChange } from "../replication/stored-changes.ts";
 import type { ClusterConfig } from "../topology.ts";
+import { trace } from "./events.ts";
 import type { WalStreamSettings } from "./settings.ts";
 
 /** The directory on the local disk that holds all data of a node. */
@@ -139,7 +140,7 @@ export class LocalCopy {
         const last = entries.at(-1);
         if (last === undefined) throw new UnusableCopyError(`entry ${from} must be applied but is not in the log`);
         await store.apply(entries);
-        this.host.trace({ kind: "applied", epoch: last.epoch, lsn: last.lsn });
+        trace(this.host, { kind: "applied", epoch: last.epoch, lsn: last.lsn });
         this.progressed.notify();
       }
     });

@@ -3,6 +3,7 @@ import { LogError } from "../replication/log-errors.ts";
 import { StoreError } from "../replication/store-errors.ts";
 import { isFullDisk } from "../replication/disk-error.ts";
 import { EpochHistory } from "./epoch-history.ts";
+import { trace } from "./events.ts";
 import type { Freshness } from "./freshness.ts";
 import { DATA, LocalCopy, UnusableCopyError } from "./local-copy.ts";
 import type { Metadata } from "./metadata.ts";
@@ -73,7 +74,7 @@ export class NodeData {
     // Without this sync, the metadata could name directories that a power loss has removed.
     await fs.syncDirectory(DATA.path);
     const cluster = this.drawId("cluster");
-    host.trace({ kind: "cluster-founded", cluster });
+    trace(host, { kind: "cluster-founded", cluster });
     return this.beginEpoch(FIRST_EPOCH, 0, {
       cluster,
       generation,
@@ -99,7 +100,7 @@ export class NodeData {
       // Nobody can send the primary a copy, and its data is what the others copy from now on.
       renewing: false,
     }));
-    this.context.host.trace({ kind: "epoch-began", epoch, after, follows: current.history.beforeLast });
+    trace(this.context.host, { kind: "epoch-began", epoch, after, follows: current.history.beforeLast });
     return current;
   }
 
@@ -173,7 +174,7 @@ export class NodeData {
       renewing: false,
     }));
     await this.openCopy(current);
-    host.trace({ kind: "full-sync-installed", generation, lsn: this.copy?.store.applied.lsn });
+    trace(host, { kind: "full-sync-installed", generation, lsn: this.copy?.store.applied.lsn });
     await DATA.removeUnused(host.fs("local"), generation);
     this.progressed.notify();
     return true;
@@ -185,14 +186,14 @@ export class NodeData {
    */
   async renew(): Promise<void> {
     await this.change((now) => ({ ...now, renewing: true }));
-    this.context.host.trace({ kind: "copy-renewal-began" });
+    trace(this.context.host, { kind: "copy-renewal-began" });
   }
 
   /** Marks the copy as unusable and closes it. */
   async distrust(): Promise<void> {
     await this.change((now) => ({ ...now, suspect: true }));
     await this.close();
-    this.context.host.trace({ kind: "copy-distrusted" });
+    trace(this.context.host, { kind: "copy-distrusted" });
   }
 
   /** Closes the copy, even if something fails. @returns the first error; undefined if there was none */
@@ -226,7 +227,7 @@ export class NodeData {
     } catch (error) {
       const damaged = error instanceof UnusableCopyError || error instanceof LogError || error instanceof StoreError;
       if (!damaged || isFullDisk(error)) throw error;
-      this.context.host.trace({ kind: "copy-unusable", reason: error.message });
+      trace(this.context.host, { kind: "copy-unusable", reason: error.message });
       // A former primary has nobody to copy the data from. An operator must promote another node.
       if (role === "primary") throw error;
       await this.change((now) => ({ ...now, suspect: true }));

@@ -6,6 +6,7 @@ import type { FreshReader } from "../position.ts";
 import type { ChangeExecutor } from "./change-executor.ts";
 import { isDiskError } from "./disk-error.ts";
 import type { EpochHistory } from "./epoch-history.ts";
+import { trace } from "./events.ts";
 import type { Founding } from "./founding.ts";
 import { Freshness } from "./freshness.ts";
 import type { LocalCopy } from "./local-copy.ts";
@@ -142,7 +143,7 @@ export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
     }
     const full = isFullDisk(error);
     this.phase_ = full ? "full" : "failed";
-    this.context.host.trace({ kind: full ? "disk-full" : "node-failed", reason: (error as Error).message });
+    trace(this.context.host, { kind: full ? "disk-full" : "node-failed", reason: (error as Error).message });
     this.context.host.spawn("give up", async () => {
       await this.changes.run(() => this.end("disk-failed"));
       if (!full) return;
@@ -156,7 +157,7 @@ export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
     void this.alone(async () => {
       const { primary } = this;
       if (primary === undefined || primary.epoch >= epoch) return;
-      this.context.host.trace({ kind: "stepped-down", epoch: primary.epoch, later: epoch });
+      trace(this.context.host, { kind: "stepped-down", epoch: primary.epoch, later: epoch });
       await this.end("stepped-down");
       await this.data.promise(epoch, "");
       this.becomeReplica();
@@ -212,7 +213,7 @@ export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
       this.becomePrimary(current);
       return;
     }
-    host.trace({ kind: "stepped-down", epoch: current.history.last, later });
+    trace(host, { kind: "stepped-down", epoch: current.history.last, later });
     await data.promise(later, "");
     this.becomeReplica();
   }
@@ -230,7 +231,7 @@ export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
     this.phase_ = "primary";
     // A crash can prevent the trace of when the epoch began, so say it again.
     const { last: epoch, lastStart: after, beforeLast: follows } = history;
-    context.host.trace({ kind: "became-primary", epoch, last: copy.log.last.lsn, after, follows });
+    trace(context.host, { kind: "became-primary", epoch, last: copy.log.last.lsn, after, follows });
     primary.start((epoch) => this.stepDown(epoch));
   }
 
@@ -238,7 +239,7 @@ export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
     const known = this.replica_?.primary;
     this.replica_ = new this.context.parts.Replica(this, known);
     this.phase_ = "replica";
-    this.context.host.trace({ kind: "became-replica", epoch: this.history.last });
+    trace(this.context.host, { kind: "became-replica", epoch: this.history.last });
     this.replica_.start();
   }
 
@@ -274,7 +275,7 @@ export class NodeRoles implements ReplicaOwner, ReadOwner, FreshReader {
       await this.end("stopped");
       const failure = await this.data.close();
       if (isDiskError(failure))
-        this.context.host.trace({ kind: "database-close-failed", reason: (failure as Error).message });
+        trace(this.context.host, { kind: "database-close-failed", reason: (failure as Error).message });
     });
   }
 

@@ -2,6 +2,7 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import { OperationError, type OnCall } from "../topology.ts";
 import type { NodeStatus } from "./control-protocol.ts";
+import { trace } from "./events.ts";
 import type { Failover } from "./failover.ts";
 
 /** How often the operator's monitoring checks the cluster. */
@@ -39,10 +40,10 @@ export async function onCall(host: Host, failover: Failover, { reaction }: OnCal
     try {
       const subject = await failover.run();
       promoted = host.clock.monotonic();
-      host.trace({ kind: "operator-step", step: "failed-over", subject });
+      trace(host, { kind: "operator-step", step: "failed-over", subject });
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      host.trace({ kind: "operator-step", step: "waits", subject: "", code: error.code, reason: error.message });
+      trace(host, { kind: "operator-step", step: "waits", subject: "", code: error.code, reason: error.message });
     }
     // Wait before the next attempt: a failover takes a moment to become visible, and one that was refused may be
     // possible later.

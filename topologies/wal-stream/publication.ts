@@ -1,6 +1,7 @@
 import type { Timer } from "../../host/clock.ts";
 import type { MonotonicTime } from "../../host/time.ts";
 import type { SyncMode } from "../topology.ts";
+import { trace } from "./events.ts";
 import type { Primary } from "./primary.ts";
 
 /** The result of a change: its LSN, or the reason why the result is unknown. */
@@ -265,7 +266,8 @@ export class Publication {
     pending.answered = true;
     const { context, epoch } = this.primary;
     this.record("write", outcome.published ? "acknowledged" : "unknown", pending.lsn, pending.level);
-    if (!outcome.published) context.host.trace({ kind: "change-unknown", lsn: pending.lsn, epoch, code: outcome.code });
+    if (!outcome.published)
+      trace(context.host, { kind: "change-unknown", lsn: pending.lsn, epoch, code: outcome.code });
     pending.answer(outcome);
   }
 

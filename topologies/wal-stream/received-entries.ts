@@ -1,4 +1,5 @@
 import type { Position } from "../replication/position.ts";
+import { trace } from "./events.ts";
 import { GroupWriter } from "./group-writer.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import type { ReplicaOwner } from "./receiver.ts";
@@ -154,7 +155,7 @@ export class ReceivedEntries {
     const expected = this.digests.mismatch(copy);
     if (expected === undefined) return true;
     const { epoch, lsn } = copy.store.applied;
-    owner.context.host.trace({ kind: "digest-mismatch", epoch, lsn, own: copy.digest, primary: expected });
+    trace(owner.context.host, { kind: "digest-mismatch", epoch, lsn, own: copy.digest, primary: expected });
     owner.distrust();
     this.stream.differs();
     return false;

@@ -1,5 +1,6 @@
 import type { Position } from "../replication/position.ts";
 import { decodeChanges } from "../replication/stored-changes.ts";
+import { trace } from "./events.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import { WAL_STREAM_MARKS } from "./marks.ts";
 import type { NodeContext } from "./node-context.ts";
@@ -59,7 +60,7 @@ export class Rewind {
       context.host.trace(WAL_STREAM_MARKS.changesUndone.event);
     }
     await this.truncate(ancestor);
-    context.host.trace({
+    trace(context.host, {
       kind: "rewound",
       from: last.lsn,
       to: ancestor,

@@ -1,4 +1,5 @@
 import { type CopyPart, CopyReceiver, SnapshotError } from "../replication/copy-receiver.ts";
+import { trace } from "./events.ts";
 import { DATA } from "./local-copy.ts";
 import type { NodeContext } from "./node-context.ts";
 import type { SnapshotBegin, StreamMessage } from "./stream-protocol.ts";
@@ -20,7 +21,7 @@ export class SnapshotReceiver extends CopyReceiver<NodeContext> {
   run(begin: SnapshotBegin, receive: () => Promise<StreamMessage | undefined>): Promise<boolean> {
     const { applied, files } = begin;
     const { host } = this.context;
-    host.trace({
+    trace(host, {
       kind: "full-sync-receiving",
       lsn: applied.lsn,
       files: files.length,

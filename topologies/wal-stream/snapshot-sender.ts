@@ -1,5 +1,6 @@
 import { removeDirectory } from "../../engine/base/file-io.ts";
 import { filesToSend, sendFiles } from "../replication/copy-sender.ts";
+import { trace } from "./events.ts";
 import { DATA } from "./local-copy.ts";
 import type { Primary } from "./primary.ts";
 import type { Sender } from "./sender.ts";
@@ -30,7 +31,7 @@ export class SnapshotSender {
     // next start removes what a crash leaves.
     const directory = DATA.checkpoint(`${replica}-${host.clock.monotonic()}`);
     this.keepLog(primary.copy.store.applied.lsn);
-    host.trace({ kind: "full-sync-began", replica, reason: why });
+    trace(host, { kind: "full-sync-began", replica, reason: why });
     await primary.publication.settled();
     const { applied, digest } = await primary.copy.store.checkpoint(directory);
     this.keepLog(applied.lsn);
@@ -43,7 +44,7 @@ export class SnapshotSender {
       );
       await send({ kind: "snapshot-end", checksums });
       const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
-      host.trace({ kind: "full-sync-sent", replica, lsn: applied.lsn, files: files.length, bytes });
+      trace(host, { kind: "full-sync-sent", replica, lsn: applied.lsn, files: files.length, bytes });
     } finally {
       await removeDirectory(fs, directory);
     }

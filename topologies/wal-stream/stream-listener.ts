@@ -2,6 +2,7 @@ import { isNetworkError } from "../../host/network-error.ts";
 import type { Connection, Listener } from "../../host/network.ts";
 import type { MonotonicTime } from "../../host/time.ts";
 import { acceptConnections } from "../accept-connections.ts";
+import { trace } from "./events.ts";
 import { FrameError } from "./frames.ts";
 import type { NodeContext } from "./node-context.ts";
 import type { Primary } from "./primary.ts";
@@ -52,7 +53,7 @@ export class StreamListener {
       connection.reset();
       if (error instanceof FrameError) {
         const from = connection.peer.host;
-        host.trace({ kind: "frame-refused", from, fault: error.fault, reason: error.message });
+        trace(host, { kind: "frame-refused", from, fault: error.fault, reason: error.message });
       } else if (!isNetworkError(error)) {
         throw error;
       }
@@ -73,7 +74,7 @@ export class StreamListener {
     const { primary, context } = this.node;
     const { host, nodes, metadata, frames } = context;
     const refuse = async (code: string, reason: string): Promise<void> => {
-      host.trace({ kind: "replica-refused", replica: connection.peer.host, code, reason });
+      trace(host, { kind: "replica-refused", replica: connection.peer.host, code, reason });
       await connection.send(encodeMessage(frames, metadata.current?.cluster ?? 0, { kind: "refused", code, reason }));
       connection.close();
     };

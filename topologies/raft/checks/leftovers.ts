@@ -41,7 +41,7 @@ export function raftLeftovers(
     const { core, driver, storage, fields } = state as RaftNodeState;
     if (core === undefined || driver === undefined || storage === undefined) continue;
     const { id: member } = core;
-    if (members !== undefined && fields["spare"] !== true && !isMember(members, member)) {
+    if (members !== undefined && fields.spare !== true && !isMember(members, member)) {
       left.push({ kind: "leftover-member", host, member });
     }
     if (isKeptInVain(driver, core)) left.push({ kind: "leftover-hold", host });

@@ -1,4 +1,5 @@
 import type { ClusterConfig, MemberChange, NodeState, OperatorAction } from "../../topology.ts";
+import type { RaftEvent } from "../events.ts";
 import { latestMembers } from "./leftovers.ts";
 import { hostOf, hostsOf } from "../group/members.ts";
 import type { RaftNodeState } from "../node.ts";
@@ -20,7 +21,7 @@ export function membersChange(members: MemberChange): NonNullable<OperatorAction
  * Returns how a node shows that it has taken over; see {@link OperatorAction.completedBy}. With another election
  * timeout, an election may take longer than a second, or be given up before its votes arrive.
  */
-export function handOverShows({ settings = {} }: ClusterConfig): string | undefined {
+export function handOverShows({ settings = {} }: ClusterConfig): RaftEvent["kind"] | undefined {
   return "tick" in settings || "electionTicks" in settings ? undefined : "became-leader";
 }
 

@@ -1,4 +1,5 @@
 import { mark, markOf } from "../../../host/mark.ts";
+import type { CommonEvent } from "../../events.ts";
 
 /** Situations of Raft that tests must reach. */
 export const RAFT_MARKS = {
@@ -15,8 +16,8 @@ export const RAFT_MARKS = {
   lateHeartbeatAnswer: mark("late-heartbeat-answer"),
   oldTermMajority: mark("majority-has-entry-of-older-term"),
   committedBeforeOwnDisk: mark("committed-before-own-disk"),
-  quorumLost: markOf("leader-loses-majority", { kind: "role-changed", reason: "quorum-lost" }),
-  leaderRemoved: markOf("leader-removes-itself", { kind: "role-changed", reason: "removed" }),
-  transfer: markOf("leadership-transferred", { kind: "role-changed", reason: "transfer" }),
-  removedMember: markOf("removed-member-speaks", { kind: "message-dropped", reason: "removed-member" }),
+  quorumLost: markOf<CommonEvent>("leader-loses-majority", { kind: "role-changed", reason: "quorum-lost" }),
+  leaderRemoved: markOf<CommonEvent>("leader-removes-itself", { kind: "role-changed", reason: "removed" }),
+  transfer: markOf<CommonEvent>("leadership-transferred", { kind: "role-changed", reason: "transfer" }),
+  removedMember: markOf<CommonEvent>("removed-member-speaks", { kind: "message-dropped", reason: "removed-member" }),
 } as const;

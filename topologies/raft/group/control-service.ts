@@ -1,6 +1,7 @@
 import { Codec } from "../../../host/codec.ts";
 import type { Service } from "../../../host/network.ts";
 import type { SurveyAnswer } from "../../replication/local-disks.ts";
+import { trace } from "../events.ts";
 import { type ControlAnswer, CONTROL_PORT, decodeRequest, envelopeOf, type NodeStatus } from "./control-protocol.ts";
 import { isDamage, isDiskError } from "./disk-error.ts";
 import type { DriverContext, RaftDriver } from "./driver.ts";
@@ -32,7 +33,7 @@ export function serveControl(node: ControlledNode): Service {
   return host.net.serve(CONTROL_PORT, async (bytes) => {
     const request = decodeRequest(codec, envelope.of, bytes);
     if (typeof request === "string") {
-      host.trace({ kind: "control-refused", reason: request });
+      trace(host, { kind: "control-refused", reason: request });
       return encode({ done: false, code: "bad-request" });
     }
     const { driver } = node;

@@ -1,6 +1,7 @@
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
+import { trace } from "../events.ts";
 import { RaftCaller } from "./control-protocol.ts";
 import type { DriverContext } from "./driver.ts";
 import { clusterOf, foundersOf, furtherMember } from "./members.ts";
@@ -50,7 +51,7 @@ export class Identity {
       if (isNew === undefined) return undefined;
       if (!isNew) {
         await this.beginAnew(1, 0);
-        if (founds) host.trace({ kind: "disk-was-lost", member: state.current?.member });
+        if (founds) trace(host, { kind: "disk-was-lost", member: state.current?.member });
         return state.current;
       }
       await this.found("founding");
@@ -65,7 +66,7 @@ export class Identity {
     });
     if (haveBegun === undefined) return undefined;
     await state.replace({ ...(state.current as NodeFile), phase: "formed" });
-    host.trace({ kind: "cluster-founded", cluster });
+    trace(host, { kind: "cluster-founded", cluster });
     return state.current;
   }
 

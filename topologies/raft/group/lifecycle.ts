@@ -3,6 +3,7 @@ import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { awaitRoom } from "../../replication/await-room.ts";
 import { isFullDisk } from "../../replication/disk-error.ts";
+import { trace } from "../events.ts";
 import { isDamage, isDiskError } from "./disk-error.ts";
 
 /** The time between two checks of a full disk. */
@@ -89,7 +90,7 @@ export class Lifecycle {
     this.phase_ = full ? "full" : damaged ? "renewing" : "failed";
     if (damaged) this.renewal = "damaged";
     const kind = full ? "disk-full" : damaged ? "data-damaged" : "node-failed";
-    this.host.trace({ kind, reason: (error as Error).message });
+    trace(this.host, { kind, reason: (error as Error).message });
     this.host.spawn("give up", () => this.restart("disk-failed"));
   }
 

@@ -1,4 +1,5 @@
 import { initialConfiguration, NO_CONFIGURATION } from "../core/configuration.ts";
+import { trace } from "../events.ts";
 import { isDiskError } from "./disk-error.ts";
 import { type DriverContext, RaftDriver } from "./driver.ts";
 import { Identity } from "./identity.ts";
@@ -83,7 +84,7 @@ export class LocalMember {
     await driver?.end(code);
     const failure = await storage?.close();
     if (isDiskError(failure)) {
-      this.context.host.trace({ kind: "database-close-failed", reason: (failure as Error).message });
+      trace(this.context.host, { kind: "database-close-failed", reason: (failure as Error).message });
     }
   }
 

@@ -1,5 +1,6 @@
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
+import { trace } from "../events.ts";
 import { RaftCaller } from "./control-protocol.ts";
 import { type Configuration, isMember, isVoter } from "../core/configuration.ts";
 import type { RaftDriver } from "./driver.ts";
@@ -61,7 +62,7 @@ export class MembershipAgent {
       const votes = isVoter(driver.core.configuration, member);
       if (votes && joins) {
         joins = false;
-        host.trace({ kind: "node-joined", member });
+        trace(host, { kind: "node-joined", member });
       }
       // The node may have restarted before it recorded this.
       if (votes) driver.storage.forgetDamaged();
@@ -89,7 +90,7 @@ export class MembershipAgent {
     if (codes.includes("removed")) return true;
     // Time alone proves nothing: the group may have added the node, and none of its entries has arrived yet.
     if (!codes.includes("no-member")) return false;
-    if (this.refusedWith === undefined) host.trace({ kind: "node-is-spare", member });
+    if (this.refusedWith === undefined) trace(host, { kind: "node-is-spare", member });
     this.refusedWith = configuration;
     return hasWaitedLong && this.spare;
   }

@@ -1,6 +1,7 @@
 import type { Host } from "../../../host/host.ts";
 import type { MessageCodec } from "../core/message-codec.ts";
 import type { Message } from "../core/messages.ts";
+import { trace } from "../events.ts";
 import { hostOf } from "./members.ts";
 import type { MessageEndpoint } from "./transport.ts";
 
@@ -34,7 +35,7 @@ export class RaftEndpoint implements MessageEndpoint<Message> {
     for (const each of frame) {
       const decoded = this.codec.decode(each);
       if (decoded.ok) messages.push(decoded.message);
-      else this.host.trace({ kind: "message-dropped", from, reason: decoded.problem, detail: decoded.detail });
+      else trace(this.host, { kind: "message-dropped", from, reason: decoded.problem, detail: decoded.detail });
     }
     this.handler.take(messages);
   }

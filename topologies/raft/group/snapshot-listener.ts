@@ -3,6 +3,7 @@ import { isNetworkError } from "../../../host/network-error.ts";
 import type { Connection, Listener } from "../../../host/network.ts";
 import { acceptConnections } from "../../accept-connections.ts";
 import { SnapshotError } from "../../replication/copy-receiver.ts";
+import { trace } from "../events.ts";
 import { DamagedCopyError, type SnapshotReceiver } from "./snapshot-receiver.ts";
 import type { RaftDriver } from "./driver.ts";
 import { clusterOf } from "./members.ts";
@@ -85,7 +86,7 @@ async function receiveSnapshot(
       const from = connection.peer.host;
       // A healthy sender may end early, send to a member that has been replaced, or read its copy from a rotten disk.
       const reason = error instanceof SnapshotProtocolError ? "malformed" : "unusable-copy";
-      host.trace({ kind: "message-dropped", from, reason, detail: error.message });
+      trace(host, { kind: "message-dropped", from, reason, detail: error.message });
     } else if (!isNetworkError(error)) {
       if (!driver.ended) owner.fail(error);
       return;

@@ -5,6 +5,7 @@ import type { Timer } from "../../../host/clock.ts";
 import { SECOND, type Duration } from "../../../host/time.ts";
 import { filesToSend, sendFiles } from "../../replication/copy-sender.ts";
 import type { SnapshotInstall, SnapshotNeed } from "../core/ready.ts";
+import { trace } from "../events.ts";
 import type { RaftDriver } from "./driver.ts";
 import { clusterOf, hostOf } from "./members.ts";
 import {
@@ -61,7 +62,7 @@ export class SnapshotSender {
     const directory = DATA.checkpoint(`${need.to}-${host.clock.monotonic()}`);
     this.keepLog(holder, driver.core.applied);
     try {
-      host.trace({ kind: "full-sync-began", replica: need.to, reason: "log-compacted" });
+      trace(host, { kind: "full-sync-began", replica: need.to, reason: "log-compacted" });
       const { applied, digest } = await driver.storage.store.checkpoint(directory);
       if (applied.lsn < need.minimum || driver.ended) return undefined;
       const snapshot = driver.core.snapshotAt(applied.lsn);
@@ -69,7 +70,7 @@ export class SnapshotSender {
     } catch (error) {
       if (isNetworkError(error)) return undefined;
       if (!(error instanceof SnapshotProtocolError)) throw error;
-      host.trace({ kind: "message-dropped", from: need.to, reason: "malformed", detail: error.message });
+      trace(host, { kind: "message-dropped", from: need.to, reason: "malformed", detail: error.message });
       return undefined;
     } finally {
       this.timer?.cancel();
@@ -132,7 +133,7 @@ export class SnapshotSender {
     // check bypasses the block cache, which may still hold undamaged blocks; otherwise the node would keep sending an
     // unusable snapshot.
     if (part.kind === "received" && part.damaged) await driver.storage.store.verify();
-    host.trace({ kind: "full-sync-sent", replica: need.to, lsn: index, files: files.length, bytes, taken });
+    trace(host, { kind: "full-sync-sent", replica: need.to, lsn: index, files: files.length, bytes, taken });
     return taken;
   }
 }

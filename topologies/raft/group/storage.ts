@@ -8,6 +8,7 @@ import type { ClusterConfig } from "../../topology.ts";
 import type { Configuration } from "../core/configuration.ts";
 import type { HardState, StoredState } from "../core/core-settings.ts";
 import { type Entry, entryFromStored, storedPayload } from "../core/entry.ts";
+import { trace } from "../events.ts";
 import type { RaftParts } from "./parts.ts";
 import type { RaftSettings } from "./settings.ts";
 import type { NodeFile, StateFile } from "./state-file.ts";
@@ -63,7 +64,7 @@ export class Storage {
    */
   static async open(context: StorageContext): Promise<Storage> {
     const { generation, damaged } = context.state.current as NodeFile;
-    if (damaged !== 0) context.host.trace({ kind: "damaged-data-kept", generation: damaged });
+    if (damaged !== 0) trace(context.host, { kind: "damaged-data-kept", generation: damaged });
     return new this(context, await openGeneration(context, generation));
   }
 

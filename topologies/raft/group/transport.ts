@@ -5,6 +5,7 @@ import type { MonotonicTime } from "../../../host/time.ts";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { acceptConnections } from "../../accept-connections.ts";
 import type { Message } from "../core/messages.ts";
+import { trace } from "../events.ts";
 import { decodeFrame, encodeFrame } from "./frames.ts";
 
 /** The port on which nodes receive messages from each other. */
@@ -178,7 +179,7 @@ export class Transport<M> {
         const frame = decodeFrame(bytes);
         if (typeof frame === "string") {
           // The rest of the stream cannot be trusted either.
-          this.host.trace({ kind: "frame-dropped", from, fault: frame });
+          trace(this.host, { kind: "frame-dropped", from, fault: frame });
           connection.reset();
           break;
         }

@@ -1,5 +1,6 @@
 import type { Host } from "../../../host/host.ts";
 import { SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
+import { trace } from "../events.ts";
 import { ChangeSettler } from "./change-settler.ts";
 import type { ChangeId } from "../command.ts";
 import type { Router } from "./router.ts";
@@ -64,7 +65,7 @@ export class ChangeCleaner {
     const settled = await settler.settle(change, until);
     if (settled === undefined || !(await settler.release(change, kind, keys, settled.values, until))) return;
     if (decided) await this.forget(group, change);
-    host.trace({ kind: "change-cleaned", group, what: decided ? "decision" : "lock", keys: keys.join(" ") });
+    trace(host, { kind: "change-cleaned", group, what: decided ? "decision" : "lock", keys: keys.join(" ") });
   }
 
   private async forget(group: number, change: ChangeId): Promise<void> {

@@ -7,6 +7,7 @@
  */
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
+import { trace } from "../events.ts";
 import { type Advice, Balancer, type TokenLoads, type BalancerAdvice } from "./balancer.ts";
 import type { GroupAnswer } from "../client/group-caller.ts";
 import { COORDINATOR, foundersOf, groupsOf } from "../layout.ts";
@@ -130,7 +131,7 @@ export class ProcedureRunner {
   }
 
   private noteBegun(id: number, kind: Procedure["kind"]): void {
-    if (!this.seen.has(id)) this.host.trace({ kind: "shard-change-began", procedure: id, what: kind });
+    if (!this.seen.has(id)) trace(this.host, { kind: "shard-change-began", procedure: id, what: kind });
     this.seen.add(id);
   }
 
@@ -150,7 +151,7 @@ export class ProcedureRunner {
     if (advice === undefined) return;
     this.advised_ = { advice, table, loads, hotAbove: settings.hotAbove };
     if (advice.change === "none") {
-      host.trace({ kind: "hot-key", token: advice.hotKey });
+      trace(host, { kind: "hot-key", token: advice.hotKey });
       return;
     }
     const next = requested(read.map, advice, groups);
@@ -172,7 +173,7 @@ export class ProcedureRunner {
         const { id, kind } = procedure;
         const stage = next.procedures.find((each) => each.id === id);
         const phase = stage !== undefined && "phase" in stage ? stage.phase : "done";
-        this.host.trace({ kind: "shard-map-changed", generation: next.generation, procedure: id, what: kind, phase });
+        trace(this.host, { kind: "shard-map-changed", generation: next.generation, procedure: id, what: kind, phase });
         // A merge of ranges of two groups begins as a move, whose end adds the merge itself.
         for (const each of next.procedures) if (each.id > read.map.lastProcedure) this.noteBegun(each.id, each.kind);
         return true;

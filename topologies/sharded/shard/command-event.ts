@@ -1,10 +1,13 @@
-import type { TraceEvent } from "../../../host/trace.ts";
 import { isReadOnly } from "../../operation.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
 import { nameOfStored } from "../../stored-values.ts";
 import { ownKeys, type ShardCommand } from "../command.ts";
+import type { CommandEvent } from "../events.ts";
 import type { ShardOutcome } from "../outcome.ts";
 import type { ShardSeat } from "./group-state.ts";
+
+/** The type checker does not look for unknown fields in an object that is spread, unless it is told to. */
+type Part = Partial<CommandEvent>;
 
 /**
  * Describes what a group has made of a command, for explanations: locks, decisions and the steps of moves show in no other
@@ -16,7 +19,7 @@ export function commandEvent(
   changes: readonly StoredChange[],
   entry: number,
   { placement }: ShardSeat,
-): TraceEvent {
+): CommandEvent {
   const changed = changes.flatMap(({ key }) => nameOfStored(key)?.key ?? []);
   const id = changeIdOf(command);
   // Asking for the result of a change ends it only if it had none.
@@ -29,12 +32,14 @@ export function commandEvent(
     entry,
     keys: keys.join(" "),
     tokens: keys.map((key) => placement.tokenOf(key)).join(" "),
-    ...(from === undefined ? {} : { from, to: to ?? undefined, end: to ?? "∞", epoch, owner }),
-    ...(id === undefined ? {} : { change: `${id.session}.${id.sequence}` }),
-    ...("procedure" in command ? { procedure: command.procedure } : {}),
-    ...(command.do === "lock" ? { purpose: isReadOnly(command.operation) ? "reading" : "writing" } : {}),
-    ...("part" in command ? { part: command.part } : {}),
-    ...(outcome.ok ? {} : { code: outcome.code }),
+    ...(from === undefined ? {} : ({ from, to: to ?? undefined, end: to ?? "∞", epoch, owner } satisfies Part)),
+    ...(id === undefined ? {} : ({ change: `${id.session}.${id.sequence}` } satisfies Part)),
+    ...("procedure" in command ? ({ procedure: command.procedure } satisfies Part) : {}),
+    ...(command.do === "lock"
+      ? ({ purpose: isReadOnly(command.operation) ? "reading" : "writing" } satisfies Part)
+      : {}),
+    ...("part" in command ? ({ part: command.part } satisfies Part) : {}),
+    ...(outcome.ok ? {} : ({ code: outcome.code } satisfies Part)),
   };
 }
 

@@ -3,6 +3,7 @@ import type { KeyedOperation } from "../../effect.ts";
 import { makeDirectories } from "../../make-directories.ts";
 import type { ClientOperation } from "../../operation.ts";
 import type { ClientReply, RequestTerms } from "../../protocol.ts";
+import type { ShardedFields } from "../events.ts";
 import type { GroupedNodeState } from "../inspection.ts";
 import { GroupHost } from "../node.ts";
 import { AutomaticFailover } from "../../wal-stream/supervised/automatic-failover.ts";
@@ -82,7 +83,7 @@ export class ShardedStreamNode implements TopologyNode {
     const states = [...groups.values()];
     const leads = [...groups].flatMap(([group, { role }]) => (role === "primary" ? [group] : []));
     const follows = states.some(({ role }) => role === "replica");
-    const failed = states.some(({ fields }) => fields["failed"] === true) ? { failed: true } : {};
+    const failed: ShardedFields = states.some(({ fields }) => fields.failed === true) ? { failed: true } : {};
     return {
       ready: states.every(({ ready }) => ready),
       role: leads.length > 0 ? "primary" : follows ? "replica" : "none",

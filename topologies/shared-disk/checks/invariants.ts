@@ -1,6 +1,7 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import { freshnessIsTrue } from "../../checks/freshness-invariant.ts";
 import type { NodeState, StepInvariant } from "../../topology.ts";
+import type { SharedDiskFields } from "../events.ts";
 import type { ClaimantState } from "../node.ts";
 import type { ReaderState } from "../replica.ts";
 
@@ -16,7 +17,7 @@ export const successorsArePromoted: StepInvariant = {
       check(nodes) {
         for (const [host, state] of nodes) {
           const { claimed: epoch = 0, promoting = false, fields } = state as Partial<ClaimantState>;
-          const place = (number: number): string => `${String(fields?.["group"] ?? "")}/${number}`;
+          const place = (number: number): string => `${fields?.group ?? ""}/${number}`;
           if (epoch === 0 || owners.has(place(epoch))) continue;
           owners.set(place(epoch), host);
           const other = owners.get(place(epoch - 1)) ?? host;
@@ -32,8 +33,9 @@ export const successorsArePromoted: StepInvariant = {
  * Only replicas that read the primary's log report a position that can be compared. Two groups use the same numbers for
  * their epochs, so nodes of several groups are not compared.
  */
-export const replicasAreFresh = freshnessIsTrue({
-  readerOf: (state) => (state.fields["group"] === undefined ? (state as Partial<ReaderState>).reader : undefined),
+export const replicasAreFresh = freshnessIsTrue<SharedDiskFields>({
+  readerOf: (state) =>
+    (state.fields as SharedDiskFields).group === undefined ? (state as Partial<ReaderState>).reader : undefined,
   published: "sequence",
   applied: "sequence",
 });
@@ -46,7 +48,7 @@ export const positionsRiseWithinEpoch: StepInvariant = {
     return {
       check(nodes) {
         for (const [host, { role, fields }] of nodes) {
-          const { sequence, epoch = 0 } = fields;
+          const { sequence, epoch = 0 } = fields as SharedDiskFields;
           if (role !== "primary" || typeof sequence !== "number") continue;
           const key = `${host}/${String(epoch)}`;
           const before = highest.get(key) ?? 0;
@@ -68,7 +70,7 @@ export const readsReleaseTables: StepInvariant = {
   watch: () => ({
     check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
       for (const [host, { fields }] of nodes) {
-        const versions = Number(fields["forgotten"] ?? 0);
+        const versions = Number((fields as SharedDiskFields).forgotten ?? 0);
         if (versions > 0) return { kind: "invariant-tables-held", host, versions };
       }
       return undefined;

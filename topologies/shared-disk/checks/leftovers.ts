@@ -1,5 +1,6 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import type { NodeState } from "../../topology.ts";
+import type { SharedDiskFields } from "../events.ts";
 
 /**
  * Finds files that a primary no longer needs and still keeps for others, and databases of earlier epochs.
@@ -14,7 +15,7 @@ export function diskLeftovers(
   root: string,
 ): TraceEvent[] {
   return [...nodes].flatMap(([host, { role, fields }]) => {
-    const { epoch, waiting: files } = fields;
+    const { epoch, waiting: files } = fields as SharedDiskFields;
     if (role !== "primary") return [];
     // The claims of earlier epochs stay, so that no number is used twice.
     const earlier = names.filter((name) => !/\.(claim|tmp)$/.test(name) && Number.parseInt(name, 10) < Number(epoch));

@@ -4,14 +4,15 @@ import { limitedRight, type Holding } from "../../checks/limited-right.ts";
 import { ofStatements } from "../../checks/statements.ts";
 import { StoredLog } from "../../checks/stored-log.ts";
 import type { NodeState } from "../../topology.ts";
+import type { SharedDiskFields } from "../events.ts";
 import type { FenceStatement, Primary, WriterState } from "../primary.ts";
 import type { ReaderState } from "../replica.ts";
 
-type State = NodeState & Partial<ReaderState & WriterState>;
+type State = NodeState<SharedDiskFields> & Partial<ReaderState & WriterState>;
 
 interface TableLease extends Holding {
   readonly tables: readonly number[];
-  readonly replica: NodeState["fields"];
+  readonly replica: SharedDiskFields;
 }
 
 /**
@@ -22,8 +23,8 @@ export const tableLeases = limitedRight<TableLease, State>({
   name: "leased-tables-stay",
   held: ({ lease, fields }) => (lease === undefined ? undefined : [{ ...lease, replica: fields }]),
   promised({ writer, fields }, { tables, replica }): MonotonicTime | undefined {
-    const [own, theirs] = [Number(fields["epoch"] ?? 0), Number(replica["epoch"] ?? 0)];
-    if (writer === undefined || fields["group"] !== replica["group"] || theirs > own) return undefined;
+    const [own, theirs] = [Number(fields.epoch ?? 0), Number(replica.epoch ?? 0)];
+    if (writer === undefined || fields.group !== replica.group || theirs > own) return undefined;
     return Math.min(...tables.map((table) => writer.keptUntil(theirs, table)));
   },
 });

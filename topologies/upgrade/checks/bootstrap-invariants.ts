@@ -2,6 +2,7 @@ import type { TraceEvent } from "../../../host/trace.ts";
 import { acknowledgedIsKept } from "../../checks/epoch-invariants.ts";
 import { LAST_EPOCH } from "../../position.ts";
 import type { NodeState, StepInvariant } from "../../topology.ts";
+import type { UpgradeFields } from "../events.ts";
 
 /** All nodes that run Raft began with the same data. */
 const oneBootstrapState: StepInvariant = {
@@ -11,7 +12,7 @@ const oneBootstrapState: StepInvariant = {
     return {
       check(nodes): TraceEvent | undefined {
         for (const [host, { fields }] of nodes) {
-          const { protocol, foundation: bootstrap } = fields;
+          const { protocol, foundation: bootstrap } = fields as UpgradeFields;
           if (protocol !== "raft") continue;
           first ??= { host, bootstrap };
           if (bootstrap === first.bootstrap) continue;
@@ -32,7 +33,7 @@ const sealedLogsStay: StepInvariant = {
   watch: () => ({
     check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
       for (const [host, { fields }] of nodes) {
-        const { protocol, foundationEnd: end, flushed } = fields;
+        const { protocol, foundationEnd: end, flushed } = fields as UpgradeFields;
         if (protocol === "raft" || typeof end !== "number" || typeof flushed !== "number" || flushed <= end) continue;
         return { kind: "invariant-sealed-log-grew", host, end, flushed };
       }
@@ -51,16 +52,20 @@ const acknowledgedIsConverted: StepInvariant = {
 };
 
 function runsRaft({ fields }: NodeState): boolean {
-  return fields["protocol"] === "raft";
+  return (fields as UpgradeFields).protocol === "raft";
 }
 
 function withRaftAsEpoch(nodes: ReadonlyMap<string, NodeState>): ReadonlyMap<string, NodeState> {
   const states = [...nodes].map(([host, state]) => {
     if (!runsRaft(state)) return [host, state] as const;
-    const { foundationEnd: start, foundationEpoch: follows } = state.fields;
+    const { foundationEnd: start, foundationEpoch: follows } = state.fields as UpgradeFields;
     return [
       host,
-      { ...state, role: "primary", fields: { epoch: LAST_EPOCH, start, follows, acknowledged: start } },
+      {
+        ...state,
+        role: "primary",
+        fields: { epoch: LAST_EPOCH, start, follows, acknowledged: start } satisfies UpgradeFields,
+      },
     ] as const;
   });
   return new Map(states);

@@ -3,6 +3,7 @@ import { groupsIn } from "../../sharded/checks/group-views.ts";
 import type { ShardedNodeState } from "../../sharded/inspection.ts";
 import { COORDINATOR } from "../../sharded/layout.ts";
 import type { StepInvariant } from "../../topology.ts";
+import type { UpgradeFields } from "../events.ts";
 import { GROUP_NUMBER } from "../sharding-node.ts";
 
 /** When the group moves its clients to the shards, these have all data. */
@@ -18,7 +19,7 @@ const shardsHaveData: StepInvariant = {
             if (over > 0 || table.of(group).length === 0) filled.add(group);
           }
         }
-        if (!states.some(({ fields }) => fields["stage"] === "moved")) return undefined;
+        if (!states.some(({ fields }) => (fields as UpgradeFields).stage === "moved")) return undefined;
         const group = states.flatMap(({ ownerships }) => [...ownerships.keys()]).find((each) => !filled.has(each));
         return group === undefined ? undefined : { kind: "invariant-shard-without-data", group };
       },
@@ -36,11 +37,11 @@ const shardingKeepsData: StepInvariant = {
       check(nodes, before) {
         if (isOver) return undefined;
         data.follow(nodes, before);
-        for (const { fields } of nodes.values()) isOver ||= fields["stage"] === "moved";
+        for (const { fields } of nodes.values()) isOver ||= (fields as UpgradeFields).stage === "moved";
         if (!isOver) return undefined;
         const groups = groupsIn(nodes);
         for (const [group, { states }] of groups) {
-          const applied = [...states.values()].map(({ fields }) => Number(fields["applied"]));
+          const applied = [...states.values()].map(({ fields }) => Number((fields as UpgradeFields).applied));
           if (!data.hasReached(group, Math.max(...applied))) return undefined;
         }
         const shards = data.groups.filter((group) => group !== GROUP_NUMBER && group !== COORDINATOR);

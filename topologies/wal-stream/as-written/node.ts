@@ -14,6 +14,7 @@ import { decodeChanges, encodeChanges } from "../../replication/stored-changes.t
 import { NOT_PRIMARY } from "../../routed-client.ts";
 import { serveClients } from "../../serve.ts";
 import type { ClusterConfig, NodeState, TopologyNode } from "../../topology.ts";
+import { trace, type WalStreamFields } from "../events.ts";
 import { WAL_PORT, WalSender, SendError } from "./wal-sender.ts";
 import type { Change } from "../../effect.ts";
 
@@ -82,7 +83,7 @@ export class AsWrittenNode implements TopologyNode {
     });
   }
 
-  inspect(): NodeState {
+  inspect(): NodeState<WalStreamFields> {
     const { database, applying } = this;
     if (database === undefined) return { ready: false, role: "none", fields: {} };
     const leads = this.leads;
@@ -146,7 +147,7 @@ export class AsWrittenNode implements TopologyNode {
       }
     } catch (error) {
       if (!isNetworkError(error) && refusalOf(error, DATABASE_DIRECTORY) === undefined) throw error;
-      host.trace({ kind: "apply-loop-ended", reason: (error as Error).message });
+      trace(host, { kind: "apply-loop-ended", reason: (error as Error).message });
     }
     this.applying = false;
   }

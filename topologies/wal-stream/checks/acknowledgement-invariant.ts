@@ -1,6 +1,7 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import type { NodeState, StepInvariant } from "../../topology.ts";
 import type { ReplicaProgress } from "../acknowledgements.ts";
+import type { WalStreamFields } from "../events.ts";
 import { rolesOf } from "./invariants.ts";
 import type { Primary } from "../primary.ts";
 
@@ -43,6 +44,6 @@ function isStale({ connected }: Primary, replica: string): boolean {
 
 /** Reports whether a replica that follows no other primary certainly has less than it acknowledged. */
 function isFalse(progress: ReplicaProgress, replica: NodeState | undefined, epoch: number): boolean {
-  const { epoch: followed, promised, flushed } = replica?.fields ?? {};
+  const { epoch: followed, promised, flushed }: WalStreamFields = replica?.fields ?? {};
   return followed === epoch && promised === epoch && typeof flushed === "number" && flushed < progress.flushed;
 }

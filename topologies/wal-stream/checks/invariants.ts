@@ -1,5 +1,6 @@
 import type { TraceEvent, TraceValue } from "../../../host/trace.ts";
 import type { NodeState, StepInvariant } from "../../topology.ts";
+import type { WalStreamFields } from "../events.ts";
 import type { NodeRoles } from "../node-roles.ts";
 import type { WalStreamNodeState } from "../node.ts";
 import type { Primary } from "../primary.ts";
@@ -22,7 +23,7 @@ export const positionsNeverRegress: StepInvariant = {
     return {
       check(nodes): TraceEvent | undefined {
         for (const [host, { ready, role, fields }] of nodes) {
-          const { copy, epoch, branch, flushed, published: shown } = fields;
+          const { copy, epoch, branch, flushed, published: shown } = fields as WalStreamFields;
           if (typeof copy !== "number" || typeof branch !== "number" || typeof flushed !== "number") continue;
           const before = durable.get(host);
           // Compare with the timeline on which the entries were written: a node switches to another timeline before it
@@ -52,7 +53,7 @@ export const appliedIsDurable: StepInvariant = {
   watch: () => ({
     check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
       for (const [host, state] of nodes) {
-        const { applied, flushed } = state.fields;
+        const { applied, flushed } = state.fields as WalStreamFields;
         if (typeof applied !== "number" || typeof flushed !== "number") continue;
         if (applied > flushed) return { kind: "invariant-applied-not-durable", host, applied, flushed };
         const durable = rolesOf(state)?.copy?.durableLsn ?? 0;
@@ -74,7 +75,7 @@ export const logIsKept: StepInvariant = {
     return {
       check(nodes): TraceEvent | undefined {
         for (const [host, state] of nodes) {
-          const { base, needed, copy } = state.fields;
+          const { base, needed, copy } = state.fields as WalStreamFields;
           if (typeof base !== "number") continue;
           if (typeof needed === "number" && base > needed)
             return { kind: "invariant-log-not-kept", host, base, needed };
@@ -124,13 +125,13 @@ export const replicasStayBehind: StepInvariant = {
       for (const [primary, { ready, role, fields: limits }] of nodes) {
         // A primary that has just restarted does not know yet what it had published.
         if (role !== "primary" || !ready) continue;
-        const { epoch, flushed, shown } = limits;
+        const { epoch, flushed, shown } = limits as WalStreamFields;
         if (typeof epoch !== "number" || typeof flushed !== "number" || typeof shown !== "number") continue;
         for (const [host, { role: other, fields }] of nodes) {
-          if (other !== "replica" || fields["epoch"] !== epoch) continue;
+          if (other !== "replica" || (fields as WalStreamFields).epoch !== epoch) continue;
           const ahead = [
-            [fields["flushed"], flushed],
-            [fields["applied"], shown],
+            [(fields as WalStreamFields).flushed, flushed],
+            [(fields as WalStreamFields).applied, shown],
           ].find(([place, limit]) => typeof place === "number" && place > (limit as number));
           if (ahead === undefined) continue;
           const [place, limit] = ahead as [number, number];
@@ -191,7 +192,7 @@ export const promisesAreKept: StepInvariant = {
     return {
       check(nodes): TraceEvent | undefined {
         for (const [host, { ready, fields }] of nodes) {
-          const { copy, epoch, promised, branch = 0 } = fields;
+          const { copy, epoch, promised, branch = 0 } = fields as WalStreamFields;
           if (typeof copy !== "number" || typeof epoch !== "number" || typeof promised !== "number") continue;
           // It has removed what it had acknowledged to earlier primaries, or is about to.
           if (Number(branch) > promised) {

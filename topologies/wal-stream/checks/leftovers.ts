@@ -1,5 +1,6 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import type { NamesIn, NodeState } from "../../topology.ts";
+import type { UpgradeFields } from "../../upgrade/events.ts";
 import { rolesOf } from "./invariants.ts";
 import { DATA } from "../local-copy.ts";
 import type { NodeRoles } from "../node-roles.ts";
@@ -33,7 +34,7 @@ export function streamLeftovers(nodes: ReadonlyMap<string, NodeState>, namesIn: 
 
 /** Reports whether a replica follows nobody. One that has agreed to change to Raft must not. */
 function isLeftBehind(state: NodeState): boolean {
-  const isSealed = state.fields["foundation"] !== undefined;
+  const isSealed = (state.fields as UpgradeFields).foundation !== undefined;
   return state.role === "replica" && !isSealed && rolesOf(state)?.replica?.receiver?.streaming !== true;
 }
 

@@ -1,6 +1,7 @@
 import { nodeNames } from "../../replication/local-disks.ts";
 import type { ClusterConfig, NodeState } from "../../topology.ts";
 import { leaderOf } from "../epoch-history.ts";
+import type { WalStreamFields } from "../events.ts";
 import type { FailoverRequest } from "../failover.ts";
 
 /** Watches whether a node that a request allows becomes the primary of a later epoch than it knew before. */
@@ -11,7 +12,9 @@ export function beginsToLead(
   const names = nodeNames(config);
   let before: ReadonlyMap<string, number> | undefined;
   return (nodes) => {
-    const known = new Map([...nodes].map(([host, { fields }]) => [host, Number(fields["epoch"] ?? 0)]));
+    const known = new Map(
+      [...nodes].map(([host, { fields }]) => [host, Number((fields as WalStreamFields).epoch ?? 0)]),
+    );
     // Others may lead a later epoch of which neither the node nor the operator can know.
     const former = (before ??= known);
     return [...known].some(
@@ -29,7 +32,7 @@ export function beginsToLead(
 export function getsCopy(subject: string): (nodes: ReadonlyMap<string, NodeState>) => boolean {
   let former: { readonly copy: unknown } | undefined;
   return (nodes) => {
-    const copy = nodes.get(subject)?.fields["copy"];
+    const copy = (nodes.get(subject)?.fields as WalStreamFields | undefined)?.copy;
     former ??= { copy };
     return copy !== undefined && copy !== former.copy;
   };

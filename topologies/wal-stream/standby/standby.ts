@@ -6,6 +6,7 @@ import { withLeases } from "../../fault-model.ts";
 import { nodeNames, toleratesLostDisks } from "../../replication/local-disks.ts";
 import type { ClusterConfig, NodeState, OperatorAction, Topology } from "../../topology.ts";
 import { rolesOf } from "../checks/invariants.ts";
+import type { WalStreamFields } from "../events.ts";
 import { Failover } from "../failover.ts";
 import { onCall } from "../on-call.ts";
 import { defaultWalStreamParts } from "../parts.ts";
@@ -47,8 +48,13 @@ function electorates(nodes: ReadonlyMap<string, NodeState>): string[][] {
   // The state of a node that has no role just now is an older one, but its roles know the present epoch.
   const latest = Math.max(...[...nodes.values()].map((state) => rolesOf(state)?.history.last ?? 0));
   const [primary, state] =
-    [...nodes].find(([, { role, fields }]) => role === "primary" && fields["epoch"] === latest) ?? [];
-  const needed = primary === undefined ? NODES : state?.fields["standby"] === "synchronous" ? [] : [primary];
+    [...nodes].find(([, { role, fields }]) => role === "primary" && (fields as WalStreamFields).epoch === latest) ?? [];
+  const needed =
+    primary === undefined
+      ? NODES
+      : (state?.fields as WalStreamFields | undefined)?.standby === "synchronous"
+        ? []
+        : [primary];
   return [[...NODES, "person on call"], ...needed.map((node) => [node])];
 }
 

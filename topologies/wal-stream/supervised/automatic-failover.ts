@@ -1,8 +1,9 @@
+import { trace } from "../events.ts";
 import { Failover } from "../failover.ts";
 
 /** A failover whose steps are traced as the supervisor's, because they need no person. */
 export class AutomaticFailover extends Failover {
   protected override step(step: string, subject: string): void {
-    this.host.trace({ kind: "supervisor-step", step, subject });
+    trace(this.host, { kind: "supervisor-step", step, subject });
   }
 }

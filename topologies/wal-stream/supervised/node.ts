@@ -5,6 +5,7 @@ import { DataDirectory } from "../../replication/data-directory.ts";
 import { isFullDisk, isStorageError } from "../../replication/disk-error.ts";
 import type { Scope } from "../../scoped-host.ts";
 import type { ClusterConfig, TopologyNode } from "../../topology.ts";
+import { trace } from "../events.ts";
 import type { Failover } from "../failover.ts";
 import { type WalStreamNodeState, WalStreamNode } from "../node.ts";
 import type { ModeSettings } from "../settings.ts";
@@ -82,7 +83,7 @@ export class SupervisedNode implements TopologyNode {
       } catch (error) {
         if (!isStorageError(error)) throw error;
         if (!isFullDisk(error)) {
-          host.trace({ kind: "lease-store-failed", reason: (error as Error).message });
+          trace(host, { kind: "lease-store-failed", reason: (error as Error).message });
           return false;
         }
       }

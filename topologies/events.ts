@@ -1,0 +1,40 @@
+import type { LocalHost } from "../host/host.ts";
+import type { TraceEvent, TraceValue, Events } from "../host/trace.ts";
+
+/** The events of the single node and of the building blocks, and those that mean the same in several designs. */
+export type CommonEvent = Events<{
+  "node-ready": { role?: string; member?: string; term?: number; applied?: number };
+  "node-failed": { reason: string };
+  /**
+   * `after` is the last entry before the epoch. `follows` is the epoch before it, in designs whose epochs number their
+   * entries in common. A user's design may report any value as its epoch.
+   */
+  "epoch-began": { epoch: TraceValue; after?: number; follows?: number | undefined };
+  "role-changed": { role: string; term: number; leader: string | undefined; reason: string | undefined; last: number };
+  "disk-full": { reason: string };
+  "disk-failed": { reason: string };
+  "database-opened": { database: string; sequence: number };
+  "database-close-failed": { code?: string; reason: string };
+  "get-failed": { key: string; file: string | undefined; version: number | undefined; code: string };
+  "control-refused": { reason: string };
+  "message-dropped": { from: string; reason: string; detail: string | undefined };
+  /** An operator names either a `step` of a procedure, or a whole `action` with its `outcome`. */
+  "operator-step": {
+    step?: string;
+    action?: string;
+    subject: string;
+    outcome?: string;
+    code?: string;
+    reason?: string;
+  };
+}>;
+
+/** Traces an event that a design has declared. `host.trace` accepts any event, because users' designs call it too. */
+export type Tracer<Event extends TraceEvent> = (host: Pick<LocalHost, "trace">, event: Event | CommonEvent) => void;
+
+/** Returns the function through which a built-in design traces its events. */
+export function createTracer<Event extends TraceEvent>(): Tracer<Event> {
+  return (host, event) => host.trace(event);
+}
+
+export const trace = createTracer<CommonEvent>();

@@ -1,0 +1,40 @@
+import type { Events } from "../../host/trace.ts";
+import { createTracer } from "../events.ts";
+import type { CommonFields, Reported } from "../fields.ts";
+import type { ShardCommand } from "./command.ts";
+import type { Procedure } from "./coordinator/shard-map.ts";
+
+/** The events of a sharded cluster, apart from those of its Raft groups. */
+export type ShardedEvent = Events<{
+  "replica-began": { group: number };
+  "replica-ended": { group: number };
+  "shard-change-requested": { procedure: number; what: Procedure["kind"] | undefined };
+  "shard-change-began": { procedure: number; what: Procedure["kind"] };
+  "shard-map-changed": { generation: number; procedure: number; what: Procedure["kind"]; phase: string };
+  "change-cleaned": { group: number; what: "decision" | "lock"; keys: string };
+  "hot-key": { token: string };
+}>;
+
+/** What a group has made of a command. Only recorded runs have these events. */
+export type CommandEvent = Readonly<{
+  kind: `shard-${ShardCommand["do"] | "give-up" | "refused"}`;
+  command: ShardCommand["do"];
+  entry: number;
+  keys: string;
+  tokens: string;
+  from?: string;
+  to?: string | undefined;
+  end?: string;
+  epoch?: number | undefined;
+  owner?: number | undefined;
+  change?: string;
+  procedure?: number;
+  purpose?: "reading" | "writing";
+  part?: number;
+  code?: string;
+}>;
+
+export const trace = createTracer<ShardedEvent>();
+
+/** The `fields` of a node's state. */
+export type ShardedFields = CommonFields & Reported<{ leads: string; groups: string }>;
