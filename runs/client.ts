@@ -3,6 +3,7 @@ import type { Host } from "../host/host.ts";
 import { MILLISECOND, type Duration } from "../host/time.ts";
 import { keysOf, type DataValue } from "../topologies/operation.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../topologies/topology.ts";
+import type { HarnessEvent } from "./events.ts";
 import type { Caller, OperationLog } from "./operation-log.ts";
 import {
   parsePaddedValue,
@@ -77,18 +78,18 @@ export async function carryOut(
   const { process } = caller;
   const { op } = operation;
   const key = "key" in operation ? operation.key : keysOf(operation).join(" ");
-  host.trace({ kind: "client-invoked", process, op, key, value: traceable(input) });
+  host.trace({ kind: "client-invoked", process, op, key, value: traceable(input) } satisfies HarnessEvent);
   try {
     const { value, node, position } = await client.execute(toClientOperation(operation), target, sync);
     const found = outputOf(operation, value);
     log.end(record, { outcome: "ok", value: found, node, position, lacks: lackOf(operation, value) });
-    host.trace({ kind: "client-answered", process, op, key, value: traceable(found), node });
+    host.trace({ kind: "client-answered", process, op, key, value: traceable(found), node } satisfies HarnessEvent);
     return undefined;
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
     const { outcome, code, node } = error;
     log.end(record, { outcome: outcome === "failed" ? "fail" : "info", error: code, node });
-    host.trace({ kind: "client-refused", process, op, key, outcome, code, node });
+    host.trace({ kind: "client-refused", process, op, key, outcome, code, node } satisfies HarnessEvent);
     return code;
   }
 }

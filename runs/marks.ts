@@ -5,6 +5,7 @@ import { RAFT_MARKS } from "../topologies/raft/core/marks.ts";
 import { SHARDED_MARKS } from "../topologies/sharded/marks.ts";
 import { SHARED_DISK_MARKS } from "../topologies/shared-disk/marks.ts";
 import { WAL_STREAM_MARKS } from "../topologies/wal-stream/marks.ts";
+import { isEvent } from "./events.ts";
 
 /** Every declared mark. One that no run reaches is here too, even if its module is never loaded. */
 export const MARKS: readonly Mark[] = [
@@ -26,7 +27,7 @@ const DERIVED = MARKS.filter(({ event }) => event.kind !== MARK_REACHED);
 export function marksReached(records: readonly { readonly data: TraceEvent }[]): string[] {
   const reached = new Set<string>();
   for (const { data } of records) {
-    if (data.kind === MARK_REACHED) reached.add(String(data["mark"]));
+    if (isEvent(data, MARK_REACHED)) reached.add(data.mark);
     else for (const { name, event } of DERIVED) if (!reached.has(name) && hasFieldsOf(data, event)) reached.add(name);
   }
   return [...NAMES].filter((name) => reached.has(name));

@@ -7,6 +7,7 @@ import { serveCalls } from "../topologies/blocks/calls.ts";
 import type { ServiceCalls } from "../topologies/blocks/services.ts";
 import type { ServiceName } from "../topologies/topology.ts";
 import { NOTHING } from "./describe-stored.ts";
+import type { HarnessEvent } from "./events.ts";
 import { valueLabel } from "./plan.ts";
 
 const MAX_SHOWN = 60;
@@ -30,12 +31,19 @@ export function runService(host: Host, name: ServiceName, onStored: () => void):
   function record(key: string, caller?: string): void {
     if (host.recorder === undefined) return;
     const value = items.has(key) ? describe(items.get(key)?.value) : NOTHING;
-    host.recorder.trace({ kind: "key-stored", space: "register", key, value, sequence: revision, caller });
+    host.recorder.trace({
+      kind: "key-stored",
+      space: "register",
+      key,
+      value,
+      sequence: revision,
+      caller,
+    } satisfies HarnessEvent);
   }
 
   function expire(session: number, node: string): void {
     expiries.delete(session);
-    host.trace({ kind: "node-session-expired", node });
+    host.trace({ kind: "node-session-expired", node } satisfies HarnessEvent);
     for (const [key, item] of items) if (item.session === session && items.delete(key)) record(key);
   }
 

@@ -1,4 +1,5 @@
 import type { TraceEvent } from "../host/trace.ts";
+import { isEvent } from "./events.ts";
 
 /** The changes of a sharded cluster that take a while. "membership": a replica moves to another node. */
 export const SHARD_CHANGES = ["split", "merge", "move", "membership"] as const;
@@ -6,7 +7,7 @@ export const SHARD_CHANGES = ["split", "merge", "move", "membership"] as const;
 export type ShardChange = (typeof SHARD_CHANGES)[number];
 
 /** The events that report the beginning of a change: an operator has requested it, or the coordinator takes it up. */
-export const BEGINNINGS: readonly string[] = ["shard-change-requested", "shard-change-began"];
+export const BEGINNINGS = ["shard-change-requested", "shard-change-began"] as const;
 
 /** The kinds of procedures in a shard map, by the names of the changes. */
 const PROCEDURES: ReadonlyMap<unknown, ShardChange> = new Map<unknown, ShardChange>([
@@ -17,6 +18,6 @@ const PROCEDURES: ReadonlyMap<unknown, ShardChange> = new Map<unknown, ShardChan
 ]);
 
 /** Returns the change that begins with an event; undefined if none does. */
-export function beginningOf({ kind, what }: TraceEvent): ShardChange | undefined {
-  return BEGINNINGS.includes(kind) ? PROCEDURES.get(what) : undefined;
+export function beginningOf(event: TraceEvent): ShardChange | undefined {
+  return isEvent(event, ...BEGINNINGS) ? PROCEDURES.get(event.what) : undefined;
 }

@@ -3,7 +3,7 @@ export type Reported<Table> = { readonly [Name in keyof Table]?: Table[Name] | u
 
 /**
  * The fields of the single node, and those that invariants and reports read whatever the design is. A user's design may
- * report values of other types under these names, so such readers check the type of a value before they compute with it.
+ * report values of other types under these names, so such readers check the type of a value before they use it.
  */
 export type CommonFields = Reported<{
   /** The node has given up after an error, and serves again only after a restart. */
@@ -14,7 +14,7 @@ export type CommonFields = Reported<{
   cluster: number;
   group: string;
   epoch: number;
-  /** On a primary: the last entry before its epoch, the epoch before its own, and the last entry that it acknowledged. */
+  /** On a primary: the last entry before its epoch, the epoch before its own, and the last acknowledged entry. */
   start: number;
   follows: number;
   acknowledged: number;

@@ -11,12 +11,15 @@ import type {
   Service,
 } from "../host/network.ts";
 import type { RandomStream } from "../host/random.ts";
-import type { TraceEvent, TraceValue } from "../host/trace.ts";
+import type { TraceEvent } from "../host/trace.ts";
 import { joinPath } from "../engine/index.ts";
 import { ForwardingHost } from "./forwarding-host.ts";
 
 /** The number of ports in one scope. The next scope's ports follow. */
 const PORTS = 8;
+
+/** Says which group, or which part of a design, an event comes from. */
+export type ScopeLabel = Readonly<{ group?: number; part?: string }>;
 
 /** Separates one program on a machine from the others that share it. */
 export interface Scope {
@@ -25,7 +28,7 @@ export interface Scope {
   /** Selects the program's ports. Number 0 uses them unchanged. */
   readonly number: number;
   /** Fields added to each of the program's trace events. */
-  readonly label: Readonly<Record<string, TraceValue>>;
+  readonly label: ScopeLabel;
 }
 
 /**
@@ -73,7 +76,7 @@ export class ScopedHost extends ForwardingHost {
 
   override witness(statement: Statement, root = "", group?: number): void {
     const { directory, label } = this.scope;
-    this.host.witness?.(statement, `/${directory}${root}`, typeof label["group"] === "number" ? label["group"] : group);
+    this.host.witness?.(statement, `/${directory}${root}`, label.group ?? group);
   }
 
   override trace(event: TraceEvent): void {

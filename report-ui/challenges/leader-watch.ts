@@ -1,3 +1,4 @@
+import type { CommonFields } from "../../topologies/fields.ts";
 import type { RaftNodeState } from "../../topologies/raft/node.ts";
 import type { GroupedNodeState } from "../../topologies/sharded/inspection.ts";
 import type { NodeState } from "../../topologies/topology.ts";
@@ -63,6 +64,6 @@ export function overlapsOf(tenures: readonly Tenure[]): Overlap[] {
 }
 
 function termOf(state: NodeState): number | undefined {
-  const term = (state as Partial<RaftNodeState>).core?.term ?? state.fields["epoch"];
+  const term = (state as Partial<RaftNodeState>).core?.term ?? (state.fields as CommonFields).epoch;
   return typeof term === "number" ? term : undefined;
 }

@@ -2,6 +2,7 @@ import { useComputed } from "@preact/signals";
 import { familyOf } from "../../report/designs/family.ts";
 import { isMessageId, type MessageId } from "../../report/messages/english.ts";
 import { countUpTo } from "../../report/picture/history.ts";
+import { isEvent, eventField } from "../../runs/events.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { deedWords } from "./controls.tsx";
 import type { LiveRun } from "./live-run.ts";
@@ -69,9 +70,9 @@ function useLines(live: LiveRun): Line[] {
     const reply = results?.replies.get(`operator-${number}`);
     if (reply === undefined || reply.index > shown)
       return { act, deed, result: { text: page.say("playground-under-way"), look: "faint" } };
-    if (reply.data.kind === "operator-done")
+    if (isEvent(reply.data, "operator-done"))
       return { act, deed, result: { text: page.say(doneId(act.action, live.session.peek().design)), look: "faint" } };
-    return { act, deed, result: { text: reasonOf(String(reply.data["code"]), page), look: "warn" } };
+    return { act, deed, result: { text: reasonOf(String(eventField(reply.data, "code")), page), look: "warn" } };
   });
   return lines.reverse();
 }

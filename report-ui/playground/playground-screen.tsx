@@ -6,6 +6,7 @@ import { modeName } from "../../report/designs/names.ts";
 import type { MessageScene } from "../../report/picture/scene.ts";
 import type { RunOutcome } from "../../report/recording/run-outcome.ts";
 import { fileReplay } from "../../report/replay-command.ts";
+import { isEvent, eventField } from "../../runs/events.ts";
 import { Challenges } from "../challenges/challenges.tsx";
 import { ExerciseNote } from "../lesson/exercise-note.tsx";
 import { Picture } from "../picture/picture.tsx";
@@ -279,16 +280,18 @@ function MessageDetails({ live, message }: { readonly live: LiveRun; readonly me
   const element = useRef<HTMLParagraphElement>(null);
   useEffect(() => element.current?.focus(), [message]);
   const { sent, from, to } = message;
-  const packet = Number(sent.data["number"]);
-  const end = live.take.value?.run.records.findLast(({ data }) => "packet" in data && data["number"] === packet);
+  const packet = Number(eventField(sent.data, "number"));
+  const end = live.take.value?.run.records.findLast(
+    ({ data }) => "packet" in data && eventField(data, "number") === packet,
+  );
   const isOnItsWay = end === undefined || end === sent || end.time > live.trueTime.value + 1;
-  const fate = isOnItsWay ? "travels" : end.data.kind === "message-delivered" ? "arrived" : "lost";
+  const fate = isOnItsWay ? "travels" : isEvent(end.data, "message-delivered") ? "arrived" : "lost";
   const drop = (): void => live.act({ kind: "drop", host: from === USER ? to : from, packet });
   return (
     <p class="live-last" ref={element} tabIndex={-1}>
       <span>
         <b>{messageWords(message, page)}</b>{" "}
-        {page.say(`playground-message-${fate}`, { size: Number(sent.data["bytes"]) })}
+        {page.say(`playground-message-${fate}`, { size: Number(eventField(sent.data, "bytes")) })}
       </span>
       {isOnItsWay && (
         <button type="button" onClick={drop}>

@@ -1,3 +1,4 @@
+import { isEvent, type EventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { USER } from "./session-plan.ts";
 
@@ -39,17 +40,18 @@ export class Results {
   }
 
   private addOwn({ index, data }: TraceRecord): void {
-    const text = (field: string): string | undefined => data[field]?.toString();
-    if (data.kind === "client-invoked") {
-      const request = { key: text("key") ?? "", reads: data["op"] === "read", invoked: index, value: text("value") };
+    const text = (field: EventField): string | undefined => data[field]?.toString();
+    if (isEvent(data, "client-invoked")) {
+      const request = { key: text("key") ?? "", reads: data.op === "read", invoked: index, value: text("value") };
       this.requests.push(request);
-      this.waiting.set(data["process"], request);
+      this.waiting.set(data.process, request);
       return;
     }
-    const request = this.waiting.get(data["process"]);
+    if (!isEvent(data, "client-answered", "client-refused")) return;
+    const request = this.waiting.get(data.process);
     if (request === undefined) return;
-    this.waiting.delete(data["process"]);
-    const outcome = data.kind === "client-answered" ? "ok" : data["outcome"] === "failed" ? "failed" : "unknown";
+    this.waiting.delete(data.process);
+    const outcome = data.kind === "client-answered" ? "ok" : data.outcome === "failed" ? "failed" : "unknown";
     const hasFound = request.reads && outcome === "ok";
     if (hasFound) request.value = text("value");
     const missed = hasFound ? this.missedBy(request) : undefined;

@@ -1,6 +1,7 @@
 import { notesOf, plainMessage } from "../../report/describe-story.ts";
 import { testedLines } from "../../report/describe-tested.ts";
 import type { Story } from "../../report/story/story.ts";
+import { isEvent } from "../../runs/events.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import type { RunOutcome } from "../../report/recording/run-outcome.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
@@ -81,12 +82,12 @@ export function StoryNotes({
 }
 
 /** Events that report a step of an operator, as in the metric "operator-steps". */
-const STEPS: ReadonlySet<string> = new Set(["operator-done", "operator-step"]);
+const STEPS = ["operator-done", "operator-step"] as const;
 
 /** Says what clients noticed of a run without a violation. Each statement leads to the moment that shows it. */
 function CalmNote({ view }: { readonly view: RunView }) {
   const { outage, oldest } = view.source.summary;
-  const steps = view.records.filter(({ data }) => STEPS.has(data.kind) && data["step"] !== "waits");
+  const steps = view.records.filter(({ data }) => isEvent(data, ...STEPS) && data.step !== "waits");
   const outageAt = outage === undefined ? undefined : view.records.findIndex(({ time }) => time >= outage.from);
   const remark = (text: string, at: number | undefined) => (
     <li>

@@ -5,6 +5,7 @@ import type { LaneKind } from "../../report/timeline/lanes.ts";
 import { messageOf } from "../../report/timeline/record-message.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import { render, type Language } from "../../report/messages/render.ts";
+import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { matcherOf, type Matcher } from "./search/match.ts";
 import { parseQuery, type Query, type Status } from "./search/query.ts";
@@ -277,9 +278,9 @@ export class RunView {
       case "ok":
         return kind === "client-answered";
       case "failed":
-        return kind === "client-refused" && record.data["outcome"] === "failed";
+        return isEvent(record.data, "client-refused") && record.data.outcome === "failed";
       case "unknown":
-        return kind === "client-refused" && record.data["outcome"] !== "failed";
+        return isEvent(record.data, "client-refused") && record.data.outcome !== "failed";
       case "wrong":
         return this.weightOf(record.index) >= Weight.WRONG;
       case "violation":

@@ -3,6 +3,7 @@ import { useMemo } from "preact/hooks";
 import { formatMoment } from "../../report/format.ts";
 import { render } from "../../report/messages/render.ts";
 import { keyHistory } from "../../report/timeline/key-history.ts";
+import { isEvent, eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { RunView } from "./run-view.ts";
 
@@ -35,7 +36,7 @@ export function ViolationNote({ view, titled }: { readonly view: RunView; readon
         <summary>{view.say("timeline-explained")}</summary>
         <div class="violation-body">
           {/* A read that failed returned no value, so there is nothing to compare. */}
-          {record === undefined || title === undefined || record.data.kind === "get-failed" ? null : (
+          {record === undefined || title === undefined || isEvent(record.data, "get-failed") ? null : (
             <KeyHistory view={view} violation={record} />
           )}
           {context.length === 0 ? null : <Mentioned view={view} records={context} />}
@@ -82,7 +83,7 @@ const MAX_SHOWN = 6;
 function KeyHistory({ view, violation }: { readonly view: RunView; readonly violation: TraceRecord }) {
   const operations = useMemo(() => keyHistory(view.records, violation, MAX_SHOWN), [view, violation]);
   if (operations.length < 2) return null;
-  const title = view.say("key-history", { key: String(violation.data["key"]) });
+  const title = view.say("key-history", { key: String(eventField(violation.data, "key")) });
   return (
     <div class="key-history">
       <p>{title}</p>

@@ -1,3 +1,4 @@
+import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { Histories } from "./history.ts";
 
@@ -18,18 +19,18 @@ export class FileHistory {
 
   take({ index, data }: TraceRecord): void {
     const { path, to } = data;
-    if (data.kind === "disk-wiped" || data.kind === "host-wiped") return this.wipe(index);
-    if (data.kind === "disk-crashed" || data.kind === "disk-restored") {
-      return this.crash(index, namesIn(data["namesLost"]), namesIn(data["namesBack"]));
+    if (isEvent(data, "disk-wiped", "host-wiped")) return this.wipe(index);
+    if (isEvent(data, "disk-crashed", "disk-restored")) {
+      return this.crash(index, namesIn(data.namesLost), namesIn(data.namesBack));
     }
     if (typeof path !== "string") return;
-    if (data.kind === "file-created") this.set(index, path, "new");
-    if (data.kind === "file-synced" && this.files.has(path)) this.set(index, path, "synced");
-    if (data.kind === "file-unlinked") this.set(index, path, "gone");
-    if (data.kind === "directory-created") this.directories.add(path);
+    if (isEvent(data, "file-created")) this.set(index, path, "new");
+    if (isEvent(data, "file-synced") && this.files.has(path)) this.set(index, path, "synced");
+    if (isEvent(data, "file-unlinked")) this.set(index, path, "gone");
+    if (isEvent(data, "directory-created")) this.directories.add(path);
     if (typeof to !== "string") return;
-    if (data.kind === "file-linked") this.set(index, to, this.latest(path) ?? "new");
-    if (data.kind !== "file-renamed") return;
+    if (isEvent(data, "file-linked")) this.set(index, to, this.latest(path) ?? "new");
+    if (!isEvent(data, "file-renamed")) return;
     if (this.directories.has(path)) this.moveAll(index, path, to);
     else this.move(index, path, to);
   }

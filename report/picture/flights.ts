@@ -1,4 +1,5 @@
 import { partitionPoint } from "../../host/partition-point.ts";
+import { isEvent, eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isRoutineMessage } from "../timeline/message-name.ts";
 import type { MessageScene } from "./scene.ts";
@@ -37,18 +38,18 @@ export class Flights {
   /** Returns the flight that a record ends, in moments. */
   take(record: TraceRecord): Flight | undefined {
     const { index, data } = record;
-    if (!data.kind.startsWith("message-")) return undefined;
+    if (!isEvent(data, "message-sent", "message-held", "message-delivered", "message-dropped")) return undefined;
     const { isInFocus, isCut, lastChange } = this.airspace;
-    const [from, to] = [String(data["from"]), String(data["to"])];
+    const [from, to] = [String(eventField(data, "from")), String(data.to)];
     if (data.kind === "message-sent") {
       const isShown = from !== to && !isRoutineMessage(record) && isInFocus(from, index) && isInFocus(to, index);
       if (!isShown) return undefined;
-      this.sent.set(data["number"], { sent: record, isHeld: false });
-      this.pending.set(data["number"], { sent: record, from, to, dropped: false });
+      this.sent.set(data.number, { sent: record, isHeld: false });
+      this.pending.set(data.number, { sent: record, from, to, dropped: false });
       return undefined;
     }
-    this.pending.delete(data["number"]);
-    const message = this.sent.get(data["number"]);
+    this.pending.delete(data.number);
+    const message = this.sent.get(data.number);
     if (message === undefined) return undefined;
     const { sent, isHeld } = message;
     // What a partition holds back is seen to stop, and travels on only when the link has been repaired.
@@ -63,7 +64,7 @@ export class Flights {
 
   /** Whether a record that was taken is the sending of a message in focus. */
   begins(record: TraceRecord): boolean {
-    return this.sent.get(record.data["number"])?.sent === record;
+    return this.sent.get(eventField(record.data, "number"))?.sent === record;
   }
 
   /** Adds a flight once its moments have become beats. */

@@ -1,3 +1,4 @@
+import { eventField, isEvent } from "../../runs/events.ts";
 import type { Pair } from "./insides.ts";
 import { cellAt, columnsOf, isPassedOver, type LogInTerm } from "./log-history.ts";
 import type { RunIndex } from "./run-index.ts";
@@ -75,9 +76,13 @@ export class GroupMoment {
       .slice(members.since(moment), moment + 1)
       .findLast(
         ({ host: by, data }) =>
-          by === host && data["group"] === group && data["decision"] === "election" && data["outcome"] === "open",
+          by === host &&
+          isEvent(data, "decided") &&
+          data.group === group &&
+          data.decision === "election" &&
+          data.outcome === "open",
       );
-    return String(count?.data["grants"] ?? host).split(" ").length;
+    return String(eventField(count?.data, "grants") ?? host).split(" ").length;
   }
 
   /** Whether a node is a candidate in a term, or has just won it and nothing has happened that could change the result. */

@@ -3,9 +3,11 @@ import { EntryType } from "../../engine/base/internal-key.ts";
 import { applyBatch, batchCount, batchSequence } from "../../engine/write-batch.ts";
 import type { Exhibit } from "../../host/host.ts";
 import { partitionPoint } from "../../host/partition-point.ts";
+import { isEvent, type TraceKind } from "../../runs/events.ts";
 import type { CutExhibit } from "../../runs/faults/effect.ts";
 import type { DescribeStored } from "../../sim/kernel.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
+import type { RaftFields } from "../../topologies/raft/events.ts";
 import type { RaftDriver } from "../../topologies/raft/group/driver.ts";
 import { hostOf } from "../../topologies/raft/group/members.ts";
 import type { RaftNodeState } from "../../topologies/raft/node.ts";
@@ -17,6 +19,7 @@ import { newerMap, type GroupedNodeState, type ShardedNodeState } from "../../to
 import { machineOf } from "../../topologies/sharded/shard-service.ts";
 import type { ShardSeat } from "../../topologies/sharded/shard/group-state.ts";
 import type { NodeState } from "../../topologies/topology.ts";
+import type { WalStreamFields } from "../../topologies/wal-stream/events.ts";
 import type { SupervisedNodeState } from "../../topologies/wal-stream/supervised/node.ts";
 import {
   emptyInsides,
@@ -40,7 +43,7 @@ const MAX_TABLE_WRITES = 2_000;
 const TIMER_PRECISION = 1_000_000;
 
 /** Events after which nothing that a machine has shown is in use any more. */
-const FALLS: ReadonlySet<string> = new Set(["host-killed", "host-lost-power", "host-crashed"]);
+const FALLS: ReadonlySet<string> = new Set<TraceKind>(["host-killed", "host-lost-power", "host-crashed"]);
 
 /** One open database. */
 interface Instance {
@@ -123,7 +126,7 @@ export class InsidesRecorder extends RetainedTrace {
     }
     if (news.length === 0) return;
     this.sampleRoutes(nodes, when);
-    for (const { data } of news) if (data.kind === "client-invoked") this.place(String(data["key"]));
+    for (const { data } of news) if (isEvent(data, "client-invoked")) this.place(String(data.key));
     if (this.cutters.length > 0) this.sampleCuts(when);
   }
 
@@ -350,11 +353,15 @@ function sampleMember({ history, appended }: Store, node: NodeState | undefined,
   members.push({ ...when, value });
 }
 
-function memberOf({ role, fields }: NodeState, core: RaftNodeState["core"], isClosed: boolean): MemberState {
+function memberOf(
+  { role, fields }: NodeState<WalStreamFields & RaftFields>,
+  core: RaftNodeState["core"],
+  isClosed: boolean,
+): MemberState {
   const numberOf = (value: unknown): number | undefined => (typeof value === "number" ? value : undefined);
   if (core === undefined) {
-    const commit = numberOf(fields["published"] ?? fields["applied"] ?? fields["commit"]);
-    return { role, term: numberOf(fields["epoch"]), vote: undefined, voters: undefined, isClosed, commit };
+    const commit = numberOf(fields.published ?? fields.applied ?? fields.commit);
+    return { role, term: numberOf(fields.epoch), vote: undefined, voters: undefined, isClosed, commit };
   }
   const vote = core.vote === undefined ? undefined : hostOf(core.vote);
   const voters = core.configuration.configuration.voters.length;

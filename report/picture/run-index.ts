@@ -1,3 +1,4 @@
+import { isEvent, asDeclared, eventField, type EventField, type EventOf } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { NodeState } from "../../topologies/topology.ts";
 import { FileHistory } from "./file-history.ts";
@@ -71,7 +72,7 @@ export class RunIndex {
     const { records, states } = this.run;
     for (const { host, rank, state } of this.unread.of(states)) this.states.of(host).set(this.startOfStep(rank), state);
     for (const record of this.unread.of(records)) {
-      if (record.data.kind === "message-sent") this.takeRefusal(record);
+      if (isEvent(record.data, "message-sent")) this.takeRefusal(record);
       if (record.data.kind.startsWith("message-")) continue;
       this.takeMachine(record);
       this.takeEngine(record);
@@ -87,10 +88,10 @@ export class RunIndex {
     return first;
   }
 
-  private takeRefusal({ host, index, data: { outcome, to, detail } }: TraceRecord): void {
-    const client = String(to);
+  private takeRefusal({ host, index, data }: TraceRecord): void {
+    const { outcome, to: client, detail } = data as EventOf<"message-sent">;
     if (outcome !== "refused" || !this.run.machines.clients.includes(client)) return;
-    this.refusals.of(linkName(host, client)).set(index, { client, code: String(detail ?? "") });
+    this.refusals.of(linkName(host, client)).set(index, { client, code: detail ?? "" });
   }
 
   private takeMachine(record: TraceRecord): void {
@@ -100,29 +101,30 @@ export class RunIndex {
       this.power.of(host).set(this.startOfStep(index), power);
       if (!isRunning(power)) this.endReading(host, index);
     }
-    if (data.kind === "fault-began" || data.kind === "fault-ended") {
+    if (isEvent(data, "fault-began", "fault-ended")) {
       const faults = [...(this.faults.of(host).at(index) ?? [])];
-      const fault = String(data["fault"]);
-      if (data.kind === "fault-began") faults.push(fault);
+      const fault = data.fault;
+      if (isEvent(data, "fault-began")) faults.push(fault);
       else if (faults.includes(fault)) faults.splice(faults.indexOf(fault), 1);
       this.faults.of(host).set(this.startOfStep(index), faults);
     }
-    if (data.kind.startsWith("lock-")) {
-      this.locks.of(String(data["path"])).set(index, data.kind === "lock-taken" ? host : undefined);
+    if (isEvent(data, "lock-taken", "lock-released", "lock-lost")) {
+      this.locks.of(String(eventField(data, "path"))).set(index, isEvent(data, "lock-taken") ? host : undefined);
     }
     let files = this.files.get(host);
     if (files === undefined) this.files.set(host, (files = new FileHistory()));
     files.take(record);
   }
 
-  private takeEngine({ host, index, data }: TraceRecord): void {
-    const store = storeName(host, data["group"]);
+  private takeEngine({ host, index, data: traced }: TraceRecord): void {
+    const data = asDeclared(traced);
+    const store = storeName(host, data.group);
     switch (data.kind) {
       case "flush-started":
-        return void this.flushes.add(`${store} ${String(data["file"])}`);
+        return void this.flushes.add(`${store} ${String(data.file)}`);
       case "compaction-started": {
-        const inputs = String(data["inputs"]).split(",").map(Number);
-        return this.compactions.of(store).set(index, { level: Number(data["outputLevel"]), inputs });
+        const inputs = String(eventField(data, "inputs")).split(",").map(Number);
+        return this.compactions.of(store).set(index, { level: Number(eventField(data, "outputLevel")), inputs });
       }
       case "compaction-finished":
       case "recovery-started":
@@ -131,7 +133,7 @@ export class RunIndex {
       case "table-missing":
         // A primary opens tables for its flushes and compactions, too.
         if (this.states.get(host)?.at(index)?.role !== "replica") return;
-        return this.reading.of(host).set(index, `${String(data["database"])}/${String(data["file"])}`);
+        return this.reading.of(host).set(index, `${String(data.database)}/${data.file}`);
       case "get-began":
       case "get-served":
         return this.endReading(host, index);
@@ -146,9 +148,10 @@ export class RunIndex {
 
   private takeOperation({ host, index, data }: TraceRecord): void {
     if (!data.kind.startsWith("client-")) return;
-    const text = (field: string): string | undefined => (data[field] === undefined ? undefined : String(data[field]));
+    const text = (field: EventField): string | undefined =>
+      data[field] === undefined ? undefined : String(data[field]);
     const caller = `${host} ${text("process")}`;
-    if (data.kind === "client-invoked") {
+    if (isEvent(data, "client-invoked")) {
       const [op = "", key = "", value] = [text("op"), text("key"), text("value")];
       const open = { outcome: "waiting", code: undefined, node: undefined, answered: undefined } as const;
       const operation = { host, op, key, value, reads: isRead(op), invoked: index, ...open };
@@ -158,13 +161,13 @@ export class RunIndex {
       return;
     }
     const begun = this.waiting.get(caller);
-    if (begun === undefined || (data.kind !== "client-answered" && data.kind !== "client-refused")) return;
+    if (begun === undefined || !isEvent(data, "client-answered", "client-refused")) return;
     // A read that has failed stays in the picture until its client has heard of it.
-    if (data["node"] !== undefined) this.endReading(String(data["node"]), index + 0.5);
-    const isOk = data.kind === "client-answered";
+    if (data.node !== undefined) this.endReading(data.node, index + 0.5);
+    const isOk = isEvent(data, "client-answered");
     const end: Partial<OperationScene> = {
       value: isOk && !isWrite(begun) ? text("value") : begun.value,
-      outcome: isOk ? "ok" : data["outcome"] === "failed" ? "failed" : "unknown",
+      outcome: isOk ? "ok" : data.outcome === "failed" ? "failed" : "unknown",
       code: text("code"),
       node: text("node"),
       answered: index,

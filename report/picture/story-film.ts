@@ -1,4 +1,5 @@
 import { NOTHING } from "../../runs/describe-stored.ts";
+import { isEvent, eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { StoryStep } from "../story/story.ts";
 import { Film } from "./film.ts";
@@ -24,17 +25,23 @@ export class StoryFilm extends Film {
     const { story, steps, operations, write } = focus;
     const all = run.machines.nodes;
     const named = all.filter((node) => story.machines.includes(node));
-    const stored = run.records.filter(({ data }) => data.kind === "key-stored");
+    const stored = run.records.filter(({ data }) => isEvent(data, "key-stored"));
     // A user's design may keep the write under a key of its own, such as a place in its log.
     const told = stored.filter(({ index }) => steps.some(({ record }) => record === index));
     const keys = [
-      ...new Set([...story.keys, ...(write ? [write.key] : []), ...told.map(({ data }) => String(data["key"]))]),
+      ...new Set([
+        ...story.keys,
+        ...(write ? [write.key] : []),
+        ...told.map(({ data }) => String(eventField(data, "key"))),
+      ]),
     ];
     super(run, { machines: all.length <= MAX_NODES || named.length === 0 ? all : named, keys, operations });
     this.focus = focus;
-    this.stored = stored.filter(({ data }) => keys.includes(String(data["key"])));
-    this.wipes = run.records.filter(({ data }) => data.kind === "disk-wiped");
-    const copied = this.stored.filter(({ data }) => write !== undefined && data["value"] === resultOf(write));
+    this.stored = stored.filter(({ data }) => keys.includes(String(eventField(data, "key"))));
+    this.wipes = run.records.filter(({ data }) => isEvent(data, "disk-wiped"));
+    const copied = this.stored.filter(
+      ({ data }) => write !== undefined && eventField(data, "value") === resultOf(write),
+    );
     const moments = [...steps.map(({ record }) => record), ...copied.map(({ index }) => index)];
     const isLost = steps.length > 0 && story.harm?.harm === "lost-writes";
     this.sightings = isLost ? moments.map((moment) => [moment, super.stillAt(moment)]) : [];
@@ -70,7 +77,7 @@ export class StoryFilm extends Film {
     // A story about the nodes' own state, such as two leaders in a term, needs their whole logs.
     if (this.keys.length === 0 && operations.length === 0) return scene;
     const tables = steps.flatMap(tablesIn);
-    const groups = new Set(this.stored.map(({ data }) => data["group"]));
+    const groups = new Set(this.stored.map(({ data }) => eventField(data, "group")));
     return {
       ...scene,
       nodes: scene.nodes.map((whole) => {
@@ -109,7 +116,10 @@ export class StoryFilm extends Film {
     // In a user's design, a node that never stores a key may well have its value in another form.
     const canLack = (key: string): boolean =>
       index.run.hasUnrelatedLogs !== true ||
-      this.stored.some((each) => each.host === host && each.data["key"] === key && each.data["value"] !== NOTHING);
+      this.stored.some(
+        (each) =>
+          each.host === host && eventField(each.data, "key") === key && eventField(each.data, "value") !== NOTHING,
+      );
     const gone = store.tables.flatMap(({ state, answers }) => (state === "missing" && !isDown ? answers : []));
     const copies = values
       .filter(({ key }) => !gone.some((each) => each.key === key))

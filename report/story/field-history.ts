@@ -1,5 +1,14 @@
 import type { TraceValue } from "../../host/trace.ts";
+import type { CoreInspection } from "../../topologies/raft/core/inspection.ts";
+import type { RaftFields } from "../../topologies/raft/events.ts";
 import type { NodeState } from "../../topologies/topology.ts";
+import type { WalStreamFields } from "../../topologies/wal-stream/events.ts";
+
+/** A path that code names. Most paths are only shown, and may lead to anything that a user's design reports. */
+export type StatePath =
+  | keyof NodeState
+  | `fields.${keyof (RaftFields & WalStreamFields)}`
+  | `core.${keyof CoreInspection}${"" | `.${string}`}`;
 
 /** One field of a node's state has changed. */
 export interface FieldChange {

@@ -130,7 +130,9 @@ async function explainDivergence(
   // If the change was lost in a failover, what is wrong is that somebody still has it.
   const keepers = lineage.heldAt(at.index).filter(({ version }) => includes(version, change));
   const params = { ...why?.params, keepers: keepers.map((each) => each.host).join(", ") };
-  const began = recordsIn(run, 0, at.time).findLast(({ data }) => data.kind === "epoch-began" && data.epoch > 1);
+  const began = recordsIn(run, 0, at.time).findLast(
+    ({ data }) => data.kind === "epoch-began" && Number(data.epoch) > 1,
+  );
   const isKept = why !== undefined && /left-behind|deposed-writer/.test(why.id);
   const rejoined = recordsIn(run, 0, at.time).findLast(
     (record) =>

@@ -4,8 +4,8 @@ import type { TraceValue } from "../../host/trace.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { isHandshake, isRoutineMessage, nameMessageOf } from "../timeline/message-name.ts";
 import { clueAt, eventAt, listOf, readsTheSame, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
-import { isDown, isTakeover, type StoryRecord } from "./events.ts";
-import type { FieldChange } from "./field-history.ts";
+import { isDown, isTakeover, beginsWith, type StoryRecord } from "./events.ts";
+import type { FieldChange, StatePath } from "./field-history.ts";
 import { latestKinds } from "./state-events.ts";
 import { lastRecord, messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
 
@@ -28,8 +28,20 @@ const UNANSWERED = 50_000_000;
 const FAILURE = /(failed|refused)$/;
 
 /** The events after which a node does not go on as before. */
-const TURNS =
-  /failed$|crashed$|unusable|refused$|^membership-changed|^node-removed|^disk-(full|was-lost|stalled)|^reservation-taken|^epoch-(claimed|sealed)|^promotion-began|^became-|^epoch-began/;
+const TURNS = [
+  "membership-changed",
+  "node-removed",
+  "disk-full",
+  "disk-was-lost",
+  "disk-stalled",
+  "reservation-taken",
+  "epoch-claimed",
+  "epoch-sealed",
+  "promotion-began",
+  "became-",
+  "epoch-began",
+] as const;
+const BAD_TURN = /failed$|crashed$|unusable|refused$/;
 
 /**
  * Explains why a cluster made no progress: who refused the clients and with which code, what the nodes kept trying, and the
@@ -53,7 +65,9 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     if (!nodes.includes(host)) return data.kind === "operator-refused";
     if (data.kind === "message-sent")
       return data.aboutType !== undefined && nodes.includes(data.to) && !isRoutineMessage(record);
-    return incarnation > 0 && !isOfEngine(data) && !/^(applied|get-|mark-reached|replication-lag)/.test(data.kind);
+    return (
+      incarnation > 0 && !isOfEngine(data) && !beginsWith(record, "applied", "get-", "mark-reached", "replication-lag")
+    );
   };
   const repeated = repetitionsIn(
     stalled.filter((record) => isOfNodes(record) && record.time < finding.time - UNANSWERED),
@@ -80,7 +94,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
       (record) =>
         nodes.includes(record.host) &&
         !isOvercome(record) &&
-        TURNS.test(record.data.kind) &&
+        (beginsWith(record, ...TURNS) || BAD_TURN.test(record.data.kind)) &&
         (record.incarnation > 0 || isDown(record)),
     ),
     3,
@@ -181,21 +195,23 @@ function loopOf(run: ToldRun, repetition: Repetition): Message | undefined {
   return storyMessage("asks", { ...params, answerRecord: answer.index }, { name, answer: nameMessageOf(answer.data) });
 }
 
-function fieldOf(fields: readonly FieldChange[], host: string, path: string): TraceValue {
+function fieldOf(fields: readonly FieldChange[], host: string, path: StatePath): TraceValue {
   return fields.findLast((each) => each.host === host && each.path === path)?.after;
 }
 
 /** Says what role a node has, and in which term or epoch. */
 function standingOf(fields: readonly FieldChange[], host: string): Message {
-  const [role, inRaft, term, epoch, last, failed, voters] = [
-    "role",
-    "core.role",
-    "fields.term",
-    "fields.epoch",
-    "core.lastIndex",
-    "fields.failed",
-    "core.configuration.configuration.voters",
-  ].map((path) => fieldOf(fields, host, path));
+  const [role, inRaft, term, epoch, last, failed, voters] = (
+    [
+      "role",
+      "core.role",
+      "fields.term",
+      "fields.epoch",
+      "core.lastIndex",
+      "fields.failed",
+      "core.configuration.configuration.voters",
+    ] as const
+  ).map((path) => fieldOf(fields, host, path));
   if (role === undefined || failed === true || role === "none")
     return storyMessage(role === undefined ? "is-down" : failed === true ? "has-failed" : "has-no-role", { host });
   const params = {

@@ -6,6 +6,7 @@ import { placeOf } from "../../topologies/position.ts";
 import { causesOf } from "./behind-steps.ts";
 import { clueAt, eventAt, lostMessage, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { is, isTakeover, type StoryRecord } from "./events.ts";
+import type { StatePath } from "./field-history.ts";
 import { stillLeads } from "./leaders.ts";
 import { type Lineage, ancestorsOf, includes, isOn, replicaOf, type Holding, type Version } from "./lineage.ts";
 import type { Miss, StoredMiss } from "./miss.ts";
@@ -108,7 +109,9 @@ async function explainUncommitted(
 ): Promise<Message | undefined> {
   if (position === undefined || completed === Infinity) return undefined;
   const fields = await run.fieldsUntil(recordsIn(run, 0, completed).at(-1)?.event ?? 0);
-  const commit = fields.findLast(({ host, path }) => host === node && path === "fields.commit")?.after;
+  const commit = fields.findLast(
+    ({ host, path }) => host === node && path === ("fields.commit" satisfies StatePath),
+  )?.after;
   const entry = placeOf(position);
   return typeof commit === "number" && commit < entry
     ? storyMessage("why-not-committed", { ...params, writer: node, entry, commit })

@@ -1,12 +1,13 @@
 import { clueAt, storyMessage, Weight, type Trail } from "./clues.ts";
 import { isDown, type StoryRecord } from "./events.ts";
+import type { StatePath } from "./field-history.ts";
 import { isOn, replicaOf, type Replica } from "./lineage.ts";
 import { shownValue } from "./observations.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 
 /** Returns the field in which a replica reports the last entry that it has applied. */
 export function appliedPath(group: number | undefined): string {
-  return `${group === undefined ? "" : `groups.${group}.`}fields.applied`;
+  return `${group === undefined ? "" : `groups.${group}.`}${"fields.applied" satisfies StatePath}`;
 }
 
 /** Finds a restart after which the data of a replica contained more entries of its log than it knew to have applied. */

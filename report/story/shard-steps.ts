@@ -30,7 +30,7 @@ export function arrivalsOf(commands: readonly StoryRecord[], key: string): Story
   const token = String(named.data.tokens).split(" ")[String(named.data.keys).split(" ").indexOf(key)] ?? "";
   const arrivals = commands.filter(
     ({ data: { kind, group, owner, from, to } }) =>
-      kind === "shard-hand-over" && group === owner && contains({ from, to }, token),
+      kind === "shard-hand-over" && group === owner && from !== undefined && contains({ from, to }, token),
   );
   // A coordinator may repeat the step.
   return arrivals.filter(({ data }, at) => data.procedure !== arrivals[at - 1]?.data.procedure);

@@ -1,6 +1,6 @@
 import { isOfEngine } from "../../engine/base/events.ts";
 import { Weight, type Clue } from "./clues.ts";
-import type { StoryRecord } from "./events.ts";
+import { beginsWith, type StoryRecord } from "./events.ts";
 import { commandsIn, isCommand } from "./shard-steps.ts";
 import { messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
 import type { Subject } from "./state-steps.ts";
@@ -8,21 +8,41 @@ import type { Subject } from "./state-steps.ts";
 /** Chooses the events that bear on a finding about the state of nodes. */
 
 /** The events in which a node loses data, or gets other data than are on the disk. */
-const SETBACKS =
-  /^(bit-rotted|damage-read|write-lost|write-misdirected|sync-lied|write-back-lost|stale-\w+|log-truncated|rewound|full-sync-installed)$/;
+const SETBACKS = [
+  "bit-rotted",
+  "damage-read",
+  "write-lost",
+  "write-misdirected",
+  "sync-lied",
+  "write-back-lost",
+  "stale-",
+  "log-truncated",
+  "rewound",
+  "full-sync-installed",
+] as const;
 
 /** Returns the last losses of the nodes concerned, and of the node whose message they were reacting to. */
 export function setbackClues(run: ToldRun, { at, group }: Subject, hosts: readonly string[]): Clue[] {
   const sender = messageBehind(run, at)?.data.from;
   const past = recordsIn(run, 0, at.time).filter(({ data }) => [group, undefined].includes(data.group));
   const own = past.filter(({ host }) => hosts.includes(host) || host === sender);
-  const setbacks = own.filter(({ data }) => SETBACKS.test(data.kind) && data.lsn !== 0);
+  const setbacks = own.filter((record) => beginsWith(record, ...SETBACKS) && record.data.lsn !== 0);
   return latestKinds(setbacks, 2).map((record) => ({ record, weight: Weight.IMPORTANT }));
 }
 
 /** Events that a node traces with every request or entry. */
-const ROUTINE =
-  /^(applied|get-|mark-reached|replication-lag|change-noticed|notice-sent|node-ready|client-|message-dropped|cluster-founded)/;
+const ROUTINE = [
+  "applied",
+  "get-",
+  "mark-reached",
+  "replication-lag",
+  "change-noticed",
+  "notice-sent",
+  "node-ready",
+  "client-",
+  "message-dropped",
+  "cluster-founded",
+] as const;
 
 /** Returns what the nodes traced about the things that a finding names, and else what they traced last. The latest is first. */
 export function eventClues(run: ToldRun, { params, hosts, group, at }: Subject): Clue[] {
@@ -35,7 +55,10 @@ export function eventClues(run: ToldRun, { params, hosts, group, at }: Subject):
     .filter(([name]) => ["key", "keys", "change", "command", "table", "now"].includes(name))
     .flatMap(([, value]) => String(value).split(" "));
   const mentions = ({ data }: StoryRecord): boolean =>
-    (procedure !== undefined && data.procedure === procedure && !/^shard-(track|expect)$/.test(data.kind)) ||
+    (procedure !== undefined &&
+      data.procedure === procedure &&
+      data.kind !== "shard-track" &&
+      data.kind !== "shard-expect") ||
     (["keys", "change", "file", "tables", "files", "removed"] as const).some((field) =>
       String(data[field] ?? "")
         .split(/[ ,]/)
@@ -47,7 +70,7 @@ export function eventClues(run: ToldRun, { params, hosts, group, at }: Subject):
     const isInGroup = data.group === undefined || group === undefined || data.group === group;
     return incarnation > 0 && isInGroup && (hosts.length === 0 ? run.machines.nodes : hosts).includes(host);
   };
-  const isOfDesign = (record: StoryRecord): boolean => !isOfEngine(record.data) && !ROUTINE.test(record.data.kind);
+  const isOfDesign = (record: StoryRecord): boolean => !isOfEngine(record.data) && !beginsWith(record, ...ROUTINE);
   const isRetry = ({ data }: StoryRecord): boolean => data.kind === "shard-refused" && data.procedure === undefined;
   const related = [
     ...commands.filter((command) => mentions(command) && !isRetry(command)),

@@ -1,3 +1,4 @@
+import { asDeclared, type EventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { faultName, render, wordFor, type Language } from "../messages/render.ts";
 import { messageName } from "./message-name.ts";
@@ -10,11 +11,11 @@ import { messageOf } from "./record-message.ts";
  */
 export function glyphLabel(begin: TraceRecord, language: Language, end = begin): string {
   const { host, data } = begin;
-  const field = (name: string): string => {
+  const field = (name: EventField): string => {
     const value = data[name];
     return value === undefined ? "" : String(value);
   };
-  switch (data.kind) {
+  switch (asDeclared(data).kind) {
     case "client-invoked":
       return render(messageOf(end.data.kind === "client-answered" ? end.data : data), language);
     case "message-sent":

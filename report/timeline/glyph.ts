@@ -1,3 +1,5 @@
+import type { TraceKind } from "../../runs/events.ts";
+
 /** The kinds of marks on the timeline. Each has its own shape, so that readers need not rely on colour. */
 export const GLYPH_KINDS = [
   "fault",
@@ -44,7 +46,7 @@ export interface Sign {
 
 const sign = (kind: GlyphKind, place: EventLane, weight: number = Weight.ROUTINE): Sign => ({ kind, place, weight });
 
-const SIGNS: ReadonlyMap<string, Sign> = new Map([
+const SIGNS: ReadonlyMap<string, Sign> = new Map<TraceKind | `${"open" | "stat" | "readdir" | "mkdir"}-failed`, Sign>([
   ["host-started", sign("life", "node", Weight.NOTABLE)],
   ["host-wiped", sign("failure", "node", Weight.WRONG)],
   ["node-ready", sign("life", "node")],

@@ -1,3 +1,4 @@
+import { eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 
 /** An operation on a key, as its client saw it. */
@@ -11,13 +12,13 @@ export interface KeyOperation {
  * list if the record concerns no single key.
  */
 export function keyHistory(records: readonly TraceRecord[], at: TraceRecord, max: number): KeyOperation[] {
-  const key = at.data["key"];
+  const key = eventField(at.data, "key");
   if (typeof key !== "string" || key === "" || key.includes(" ")) return [];
   const open = new Map<unknown, TraceRecord>();
   const found: KeyOperation[] = [];
   for (const record of records) {
     const { kind, process } = record.data;
-    if (record.data["key"] !== key) continue;
+    if (eventField(record.data, "key") !== key) continue;
     if (kind === "client-invoked") open.set(process, record);
     if (kind !== "client-answered" && kind !== "client-refused") continue;
     const called = open.get(process);

@@ -1,5 +1,7 @@
 import type { Duration } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import type { RaftFields } from "../../topologies/raft/events.ts";
+import type { SharedDiskFields } from "../../topologies/shared-disk/events.ts";
 import type { NodeState } from "../../topologies/topology.ts";
 import { countUpTo } from "../picture/history.ts";
 import type { StateChange } from "./state-change.ts";
@@ -59,8 +61,8 @@ export function lagsOf(records: readonly TraceRecord[], states: readonly StateCh
 }
 
 /** Returns a node's position in the order of writes, if its design reports one. Replicas of a shared disk read whole versions. */
-function positionOf({ fields }: NodeState): number | undefined {
-  const position = fields["applied"] ?? fields["version"];
+function positionOf({ fields }: NodeState<SharedDiskFields>): number | undefined {
+  const position = fields.applied ?? fields.version;
   return typeof position === "number" ? position : undefined;
 }
 
@@ -71,9 +73,11 @@ class Front {
   private reign = -1;
 
   /** @returns whether the state is that of the node that accepts writes, and not of one that was replaced without noticing */
-  take({ role, fields }: NodeState, position: number, time: number): boolean {
+  take({ role, fields }: NodeState<RaftFields>, position: number, time: number): boolean {
     if (role !== "primary" && role !== "leader") return false;
-    const reign = Number(fields["epoch"] ?? fields["term"] ?? 0);
+    // A user's design may report its epoch as text.
+    const reported: unknown = fields.epoch ?? fields.term ?? 0;
+    const reign = Number(reported);
     if (reign < this.reign) return false;
     this.reign = reign;
     // A new primary may lack the last writes of the former one: then nobody is behind for want of these.

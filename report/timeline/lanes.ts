@@ -1,3 +1,4 @@
+import { isEvent, eventField, type TraceKind, type EventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { LaneBuilder, type Glyphs } from "./glyphs.ts";
 import { routineDecisionsOf } from "./routine-decisions.ts";
@@ -39,7 +40,7 @@ const FILES_ROW = 2;
 /** A kind of mark that lasts from one event to another: the events that end it, and the fields that both must share. */
 interface Span {
   readonly ends: ReadonlySet<string>;
-  readonly same: readonly string[];
+  readonly same: readonly EventField[];
   readonly kind: GlyphKind;
 }
 
@@ -68,14 +69,14 @@ const ENDS: ReadonlyMap<string, Span> = new Map(
 );
 
 /** Events after which a host is down until it starts again. */
-const FALLS: ReadonlySet<string> = new Set(["host-killed", "host-lost-power", "host-crashed"]);
+const FALLS: ReadonlySet<string> = new Set<TraceKind>(["host-killed", "host-lost-power", "host-crashed"]);
 
 /** Events that only begin or end a longer mark and get no mark of their own. */
 const SPANNED: ReadonlySet<string> = new Set([...FALLS, "host-paused", "host-resumed"]);
 
 /** Events after which a node accepts writes, and events after which it no longer does. */
-const RISES: ReadonlySet<string> = new Set(["became-primary", "became-leader"]);
-const STEPS_DOWN: ReadonlySet<string> = new Set(["stepped-down", "deposed", "became-replica"]);
+const RISES: ReadonlySet<string> = new Set<TraceKind>(["became-primary", "became-leader"]);
+const STEPS_DOWN: ReadonlySet<string> = new Set<TraceKind>(["stepped-down", "deposed", "became-replica"]);
 
 /**
  * Sorts a trace into lanes: faults, clients, each node with its LSM tree below it, separate disks, and the network.
@@ -195,22 +196,22 @@ class Sorter {
       this.led.delete(host);
       this.end(`down ${host}`, record);
       this.begin(own, record, "down", 0, `down ${host}`, Weight.WRONG);
-    } else if (data.kind === "host-started") {
+    } else if (isEvent(data, "host-started")) {
       this.end(`down ${host}`, record);
-    } else if (data.kind === "host-paused") {
+    } else if (isEvent(data, "host-paused")) {
       this.begin(own, record, "paused", 0, `paused ${host}`, Weight.NOTABLE);
-    } else if (data.kind === "host-resumed") {
+    } else if (isEvent(data, "host-resumed")) {
       this.end(`paused ${host}`, record);
     } else if (RISES.has(data.kind)) {
       const led = this.led.get(host) ?? new Set();
-      this.led.set(host, led.add(data["group"]));
+      this.led.set(host, led.add(eventField(data, "group")));
       if (led.size > 1) return;
       this.end(`leads ${host}`, record);
       this.begin(own, record, "leads", 0, `leads ${host}`);
-    } else if (STEPS_DOWN.has(data.kind) || (data.kind === "role-changed" && data["role"] !== "leader")) {
+    } else if (STEPS_DOWN.has(data.kind) || (isEvent(data, "role-changed") && data.role !== "leader")) {
       // The node accepts writes as long as it leads any group.
       const led = this.led.get(host);
-      if (led?.delete(data["group"]) === true && led.size === 0) this.end(`leads ${host}`, record);
+      if (led?.delete(data.group) === true && led.size === 0) this.end(`leads ${host}`, record);
     }
   }
 
@@ -240,7 +241,7 @@ class Sorter {
   private beginOperation(record: TraceRecord): void {
     const draft = this.ownOf(record.host);
     if (draft === undefined) return;
-    this.begin(draft, record, isRead(record.data["op"]) ? "read" : "change", 0, operationKey(record));
+    this.begin(draft, record, isRead(eventField(record.data, "op")) ? "read" : "change", 0, operationKey(record));
   }
 
   private endOperation(record: TraceRecord): void {
@@ -248,7 +249,7 @@ class Sorter {
     const now = this.open.get(key)?.[0];
     if (now === undefined) return;
     // A compare-and-set that found another value has been answered: that is no failure.
-    if (record.data.kind === "client-refused" && record.data["code"] !== "mismatch") {
+    if (isEvent(record.data, "client-refused") && record.data.code !== "mismatch") {
       now.draft.builder.raise(now.mark, Weight.WRONG);
     }
     this.end(key, record);
@@ -312,9 +313,9 @@ function keyOf(host: string, { kind, same }: Span, { data }: TraceRecord): strin
 }
 
 function faultKey({ data, host }: TraceRecord): string {
-  return `fault ${String(data["fault"])} ${host}`;
+  return `fault ${String(eventField(data, "fault"))} ${host}`;
 }
 
 function operationKey({ host, data }: TraceRecord): string {
-  return `operation ${host} ${String(data["process"])}`;
+  return `operation ${host} ${String(eventField(data, "process"))}`;
 }

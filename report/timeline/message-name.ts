@@ -1,4 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
+import { eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isMessageId } from "../messages/english.ts";
 import { render, type Language } from "../messages/render.ts";
@@ -24,12 +25,15 @@ export function messageName(record: Pick<TraceRecord, "data">, language: Languag
 
 /** Returns whether a record is about a routine message; see {@link NamedMessage.routine}. */
 export function isRoutineMessage({ data }: Pick<TraceRecord, "data">): boolean {
-  return data.kind.startsWith("message-") && (data["routine"] === true || HANDSHAKE.has(data["packet"]));
+  return (
+    data.kind.startsWith("message-") &&
+    (eventField(data, "routine") === true || HANDSHAKE.has(eventField(data, "packet")))
+  );
 }
 
 /** Returns whether an event is about a packet that opens or closes a connection. */
 export function isHandshake(event: TraceRecord["data"]): boolean {
-  return event.kind.startsWith("message-") && HANDSHAKE.has(event["packet"]);
+  return event.kind.startsWith("message-") && HANDSHAKE.has(eventField(event, "packet"));
 }
 
 /** Leaves out the fields that repeat a message's name as data. People read the name, and older builds trace only that. */

@@ -1,4 +1,5 @@
 import { isDecision } from "../../host/trace.ts";
+import { eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 
 /** An outcome that a node reaches more often than this in a run is its routine, such as committing an entry. */
@@ -14,5 +15,5 @@ export function routineDecisionsOf(records: readonly TraceRecord[]): (record: Tr
 }
 
 function nameOf({ host, data }: TraceRecord): string {
-  return `${host} ${data["decision"]} ${data["outcome"]} ${data["command"]}`;
+  return `${host} ${eventField(data, "decision")} ${eventField(data, "outcome")} ${eventField(data, "command")}`;
 }

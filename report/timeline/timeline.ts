@@ -1,5 +1,6 @@
 import type { Duration } from "../../host/time.ts";
 import { isDecision, type TraceEvent } from "../../host/trace.ts";
+import { isEvent, type TraceKind } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Message } from "../../host/text/message.ts";
 import type { Story } from "../story/story.ts";
@@ -43,7 +44,7 @@ export interface Timeline {
 }
 
 /** Bookkeeping, and events whose result has an event of its own. */
-const IMPLIED: ReadonlySet<string> = new Set([
+const IMPLIED: ReadonlySet<string> = new Set<TraceKind>([
   "connection-closed",
   "connection-opened",
   "database-closed",
@@ -58,7 +59,7 @@ const IMPLIED: ReadonlySet<string> = new Set([
 ]);
 
 /** Disk events that repeat what the node itself reports. Show them only in the lane of a separate disk. */
-const DISKS_OWN: ReadonlySet<string> = new Set(["file-created", "file-unlinked", "file-renamed"]);
+const DISKS_OWN: ReadonlySet<string> = new Set<TraceKind>(["file-created", "file-unlinked", "file-renamed"]);
 
 /** Frequent events, and one that the next line says more clearly. They hide what leads up to a moment. */
 const ROUTINE: ReadonlySet<string> = new Set([
@@ -106,8 +107,8 @@ export function timeline(records: readonly TraceRecord[], options: TimelineOptio
 
 function isImplied({ host, data }: TraceRecord, hosts: ReadonlySet<string>, disks: ReadonlySet<string>): boolean {
   if (DISKS_OWN.has(data.kind)) return !disks.has(host);
-  if (data.kind === "message-delivered" && hosts.has(String(data["from"]))) return true;
-  return IMPLIED.has(data.kind) || (isHandshake(data) && data.kind !== "message-dropped");
+  if (isEvent(data, "message-delivered") && hosts.has(data.from)) return true;
+  return IMPLIED.has(data.kind) || (isHandshake(data) && !isEvent(data, "message-dropped"));
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { TraceEvent, TraceValue } from "../../host/trace.ts";
 import type { Act } from "./acts.ts";
+import { findClockFields } from "./clock-fields.ts";
 
 /** The acts of one run, each with its counterpart in the other. */
 export interface AlignedRun {
@@ -16,12 +17,13 @@ export interface AlignedRun {
 export function align(one: readonly Act[], other: readonly Act[]): [AlignedRun, AlignedRun] {
   const [ours, theirs] = [vocabularyOf(one), vocabularyOf(other)];
   const changing = new Set([...changingFields(one), ...changingFields(other)]);
+  const clocks = findClockFields([...one, ...other]);
   const numbers = new Map<string, number>();
   const identify = (acts: readonly Act[], known: ReadonlySet<string>) => {
     const exact = acts.map((act) => labelOf(act, known));
     const counts = acts.map(
       ({ type, data: { kind } }, at) =>
-        exact[at] !== undefined && (type !== "state" || (changing.has(kind) && !CLOCK.test(kind))),
+        exact[at] !== undefined && (type !== "state" || (changing.has(kind) && !clocks.has(kind))),
     );
     const repeats = new Map<string, number>();
     const ids: number[] = [];
@@ -42,8 +44,6 @@ export function align(one: readonly Act[], other: readonly Act[]): [AlignedRun, 
   return [matched(left, right), matched(right, left)];
 }
 
-/** Fields of a state that hold the time. */
-const CLOCK = /(^|\.)(now|ticked|traced|\w+At|longestSilence)$/;
 /** Durations and clock readings in nanoseconds, random names, and the size of a packet. */
 const INCIDENTAL = /(?<=Ns=)[\d.-]+|\d{7,}(\.\d+)?|(?<=\|bytes=)\d+(?=\|.*packet=)/g;
 /** The simulator numbers packets and ports in the order of time. */

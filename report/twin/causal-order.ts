@@ -1,3 +1,4 @@
+import { isEvent, eventField } from "../../runs/events.ts";
 import type { Act } from "./acts.ts";
 
 /** One act can influence another if the later steps of machines and the messages between them lead from it to the other. */
@@ -8,8 +9,8 @@ export function pastOf(acts: readonly Act[], hosts: readonly string[], time: num
   const received = new Set<unknown>();
   for (const { host, time: at, data } of acts.toReversed()) {
     if (at > time) continue;
-    if (data.kind === "message-delivered" && until.has(host)) received.add(data["number"]);
-    if (data.kind === "message-sent" && received.has(data["number"]) && !until.has(host)) until.set(host, at);
+    if (isEvent(data, "message-delivered") && until.has(host)) received.add(data.number);
+    if (isEvent(data, "message-sent") && received.has(data.number) && !until.has(host)) until.set(host, at);
   }
   return until;
 }
@@ -20,8 +21,8 @@ export function futureOf(acts: readonly Act[], origin: string, time: number): Ma
   const sent = new Set<unknown>();
   for (const { host, time: at, data } of acts) {
     if (at < time) continue;
-    if (data.kind === "message-sent" && from.has(host)) sent.add(data["number"]);
-    if (data.kind === "message-delivered" && sent.has(data["number"]) && !from.has(host)) from.set(host, at);
+    if (isEvent(data, "message-sent") && from.has(host)) sent.add(data.number);
+    if (isEvent(data, "message-delivered") && sent.has(data.number) && !from.has(host)) from.set(host, at);
   }
   return from;
 }
@@ -38,8 +39,8 @@ export function leadingTo(acts: readonly Act[], records: readonly number[]): Set
       const { step, parent, data } = act;
       steps.add(step);
       const isItsSending = (each: Act): boolean =>
-        each.data.kind === "message-sent" && each.data["number"] === data["number"];
-      act = data.kind === "message-delivered" ? acts.find(isItsSending) : acts[parent];
+        isEvent(each.data, "message-sent") && each.data.number === eventField(data, "number");
+      act = isEvent(data, "message-delivered") ? acts.find(isItsSending) : acts[parent];
     }
   }
   return new Set(acts.flatMap(({ step }, at) => (steps.has(step) ? at : [])));

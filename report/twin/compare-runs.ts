@@ -1,4 +1,5 @@
 import { isDecision } from "../../host/trace.ts";
+import { isEvent, eventField } from "../../runs/events.ts";
 import { MAX_RARE } from "../timeline/routine-decisions.ts";
 import type { Act } from "./acts.ts";
 import { align } from "./align.ts";
@@ -138,7 +139,7 @@ function skipStartUp(
   steps: readonly number[],
 ): FoundDifference | undefined {
   const { acts } = runs[0];
-  const firstRequest = acts.find(({ data }) => data.kind === "client-invoked")?.time ?? 0;
+  const firstRequest = acts.find(({ data }) => isEvent(data, "client-invoked"))?.time ?? 0;
   if (differences[0] === undefined || timeOf(runs, differences[0]) >= firstRequest) return undefined;
   const leading = leadingTo(acts, steps);
   return differences.find((found) =>
@@ -220,8 +221,9 @@ function contrastOfDecision(
     const sent = sentAfter(one, act);
     const hasSameResult = (each: Act): boolean => {
       const [own, other] = [sent?.data, sentAfter(twin, each)?.data];
-      const isToAnother = own?.["name"] === other?.["name"] && own?.["to"] !== other?.["to"];
-      return each.data["outcome"] === act.data["outcome"] && !isToAnother;
+      const isToAnother =
+        eventField(own, "name") === eventField(other, "name") && eventField(own, "to") !== eventField(other, "to");
+      return eventField(each.data, "outcome") === eventField(act.data, "outcome") && !isToAnother;
     };
     // Requests of several nodes may only have arrived in another order.
     if (theirs.some(hasSameResult)) continue;
@@ -236,7 +238,7 @@ function contrastOfDecision(
 /** Returns the first message that a machine sends after a decision, in the same step. */
 function sentAfter(acts: readonly Act[], { host, step, record }: Act): Act | undefined {
   return acts.find(
-    (act) => act.step === step && act.host === host && act.record > record && act.data.kind === "message-sent",
+    (act) => act.step === step && act.host === host && act.record > record && isEvent(act.data, "message-sent"),
   );
 }
 

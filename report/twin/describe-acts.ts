@@ -1,5 +1,6 @@
 import type { Message } from "../../host/text/message.ts";
 import type { TraceValue } from "../../host/trace.ts";
+import { eventField } from "../../runs/events.ts";
 import { checkedMessage } from "../messages/english.ts";
 import { render, say, type Language } from "../messages/render.ts";
 import { printable } from "../printable.ts";
@@ -34,7 +35,7 @@ export function lineOf(act: Act, alike?: Act): Line {
     if (value === undefined || shown.has(name) || PLACES.has(name) || message.id === AS_TRACED) return false;
     if (alike !== undefined) return alike.data[name] !== value;
     // The sentence of a decision has all its values, in a part of its own.
-    return type === "event" && data["decision"] === undefined && !sentence.includes(`${name}=`);
+    return type === "event" && eventField(data, "decision") === undefined && !sentence.includes(`${name}=`);
   };
   const values = Object.entries(data).filter(isLeftOut);
   return { time, host, record, message, values: values.map(([name, value]) => `${name}=${textOf(value)}`).join(" ") };

@@ -1,3 +1,4 @@
+import { isEvent, eventField } from "../../runs/events.ts";
 import { VERIFIER } from "../../runs/machine-names.ts";
 import { isRoutineMessage } from "../timeline/message-name.ts";
 import type { Act } from "./acts.ts";
@@ -27,10 +28,10 @@ export function contrastOfOperation(
   const refusal = one.find(
     (act) =>
       end !== undefined &&
-      act.data.kind === "client-refused" &&
+      isEvent(act.data, "client-refused") &&
       act.record > end.record &&
-      act.data["node"] === end.host &&
-      act.data["key"] === end.data["key"],
+      act.data.node === end.host &&
+      act.data.key === eventField(end.data, "key"),
   );
   const answers = one.filter((act) => isAnswer(act) && (records.includes(act.record) || act === refusal));
   // The verifier only finds out that a change is gone, with which such a story begins.
@@ -43,7 +44,10 @@ export function contrastOfOperation(
   const [mine, theirs] = [handlingOf(one, answer), handlingOf(twin, counterpart)];
   const sorts = [mine, theirs].map((acts) => acts.map(sortOf).join());
   const [last] = mine.slice(-1);
-  if (last === undefined || (sorts[0] === sorts[1] && answer.data["value"] === counterpart.data["value"]))
+  if (
+    last === undefined ||
+    (sorts[0] === sorts[1] && eventField(answer.data, "value") === eventField(counterpart.data, "value"))
+  )
     return undefined;
   const conductOf = (acts: readonly Act[], end: Act): Conduct => {
     const { time, record } = acts.at(-1) ?? end;
@@ -98,7 +102,7 @@ export function contrastOfChange(
   const told = one.filter(({ type, record }) => type !== "state" && records.includes(record));
   const last = told.findLast(isAnswer);
   // If the story ends with an answer, that answer says more.
-  if (last?.data["op"] !== "write" || last.data.kind !== "client-answered") return undefined;
+  if (last === undefined || !isEvent(last.data, "client-answered") || last.data.op !== "write") return undefined;
   const stores = ({ data }: Act): boolean =>
     /^key-(stored|replayed)$/.test(data.kind) && ["key", "value"].every((name) => data[name] === last.data[name]);
   const holders = new Set(one.filter(stores).map(({ host }) => host));
@@ -126,17 +130,17 @@ export function contrastOfChange(
 function handlingOf(acts: readonly Act[], answer: Act): Act[] {
   const { host, data, time } = answer;
   const asked = acts.findLast(
-    (act) => act.host === host && act.data.kind === "client-invoked" && act.record < answer.record,
+    (act) => act.host === host && isEvent(act.data, "client-invoked") && act.record < answer.record,
   );
   const isDuring = (act: Act): boolean =>
-    act.host === data["node"] && act.time >= (asked?.time ?? time) && act.type !== "state";
+    act.host === eventField(data, "node") && act.time >= (asked?.time ?? time) && act.type !== "state";
   const steps = leadingTo(acts, [answer.record]);
   const led = acts.filter(
     (act, at) =>
-      steps.has(at) || (act.data.kind === "message-delivered" && act.data["from"] === host && act.time <= time),
+      steps.has(at) || (isEvent(act.data, "message-delivered") && act.data.from === host && act.time <= time),
   );
   // One step may answer several clients.
-  const isOfOthers = ({ data: { key } }: Act): boolean => key !== undefined && key !== data["key"];
+  const isOfOthers = ({ data: { key } }: Act): boolean => key !== undefined && key !== eventField(data, "key");
   return led.filter((act) => isDuring(act) && !isRoutineMessage(act) && !isOfOthers(act));
 }
 

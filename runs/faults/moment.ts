@@ -1,6 +1,7 @@
+import type { TraceKind } from "../events.ts";
 import type { Step } from "./trigger.ts";
 
-const events = (...kinds: string[]): Step[] => kinds.map((event) => ({ event }));
+const events = (...kinds: TraceKind[]): Step[] => kinds.map((event) => ({ event }));
 
 /**
  * The moments in a node's work at which a fault does the most harm, each with the steps that show it.

@@ -1,5 +1,6 @@
 import type { TraceRecord } from "../../sim/trace.ts";
 import { epochOf } from "../../topologies/position.ts";
+import { isEvent } from "../events.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingOf } from "./findings.ts";
@@ -37,8 +38,8 @@ function termsIn(observed: readonly TraceRecord[]): Term[] {
   const terms: Term[] = [];
   const current = new Map<string, Term>();
   for (const { host, time, data } of observed) {
+    if (!isEvent(data, ...CHANGES_OF_PRIMARY)) continue;
     const { kind, epoch, group = "" } = data;
-    if (kind !== "became-primary" && kind !== "became-replica") continue;
     // A host can have nodes of several groups.
     const node = `${host} ${String(group)}`;
     const before = current.get(node);

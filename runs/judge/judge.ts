@@ -10,6 +10,7 @@ import { describeError } from "../../sim/failure.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
+import { isEvent, type TraceKind } from "../events.ts";
 import type { Finding } from "../scenario.ts";
 import type { PromiseCount } from "../tested.ts";
 import { betweenRollbacks, lossesBeyondBound } from "./bounded-loss.ts";
@@ -33,16 +34,10 @@ import { blindSpotOf } from "./untested-data.ts";
 import { boundsAsked, epochsBegun, epochsOf, keptPromises, withReads } from "./views.ts";
 
 /** What a node traces when it replaces its data by a copy from the others. */
-const GIVING_UP: readonly string[] = [
-  "data-damaged",
-  "damaged-data-kept",
-  "disk-was-lost",
-  "copy-unusable",
-  "digest-mismatch",
-];
+const GIVING_UP = ["data-damaged", "damaged-data-kept", "disk-was-lost", "copy-unusable", "digest-mismatch"] as const;
 
 /** The kinds of trace events that judging needs; a run that keeps no trace keeps at least these. */
-export const OBSERVED_KINDS: readonly string[] = [
+export const OBSERVED_KINDS: readonly TraceKind[] = [
   "version-installed",
   "get-failed",
   "epoch-began",
@@ -259,8 +254,9 @@ function describeStale({ read, overwrittenBy, age }: StaleRead): Record<string, 
 function durableVersions(observed: readonly TraceRecord[]): DurableVersion[] {
   const versions: DurableVersion[] = [];
   for (const { time, data } of observed) {
-    const { kind, version, flushed } = data;
-    if (kind !== "version-installed" || typeof version !== "number" || typeof flushed !== "number") continue;
+    if (!isEvent(data, "version-installed")) continue;
+    const { version, flushed } = data;
+    if (typeof version !== "number" || typeof flushed !== "number") continue;
     versions.push({ version, position: flushed, time });
   }
   return versions;
@@ -271,10 +267,13 @@ function durableVersions(observed: readonly TraceRecord[]): DurableVersion[] {
  * bug that spoiled the data.
  */
 function givenUpData({ observed, damageFrom }: Evidence): Finding[] {
-  const found = observed.find(({ time, data }) => GIVING_UP.includes(data.kind) && time < damageFrom);
-  if (found === undefined) return [];
-  const { host, time, data } = found;
-  return [findingAt("sound-data-given-up", host, time, { host, reason: String(data["reason"] ?? data.kind) })];
+  for (const { host, time, data } of observed) {
+    if (!isEvent(data, ...GIVING_UP) || time >= damageFrom) continue;
+    // A user's design may give any value as the reason.
+    const reason: unknown = data.reason ?? data.kind;
+    return [findingAt("sound-data-given-up", host, time, { host, reason: String(reason) })];
+  }
+  return [];
 }
 
 /** Finds what a cluster did not clean up in time although nobody used it any more. */
@@ -296,10 +295,10 @@ function neverCleanedUp(within: Duration, { healing, time, finished }: Evidence,
 function untruePositions({ operations, observed }: Evidence): Finding[] {
   const starts = new Map<number, number>();
   for (const { data } of observed) {
-    const { kind, epoch, after, follows } = data;
+    if (!isEvent(data, "epoch-began")) continue;
+    const { epoch, after, follows } = data;
     // In other designs, epochs have no common numbers for their entries.
-    if (kind !== "epoch-began" || typeof epoch !== "number" || typeof after !== "number" || follows === undefined)
-      continue;
+    if (typeof epoch !== "number" || typeof after !== "number" || follows === undefined) continue;
     // An epoch that was lost with its disk can begin again, elsewhere.
     starts.set(epoch, Math.min(starts.get(epoch) ?? Infinity, after));
   }

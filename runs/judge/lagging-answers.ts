@@ -1,4 +1,5 @@
 import { epochOf, placeOf } from "../../topologies/position.ts";
+import { isEvent } from "../events.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { Finding, FindingKind } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
@@ -85,7 +86,7 @@ function firstLag(
 
 /** An epoch that was lost with its primary's disk can begin again, with other writes at the same positions. */
 function reusedEpochs(observed: Evidence["observed"]): ReadonlySet<unknown> {
-  const epochs = observed.flatMap(({ data }) => (data.kind === "epoch-began" ? [data["epoch"]] : []));
+  const epochs = observed.flatMap(({ data }) => (isEvent(data, "epoch-began") ? [data.epoch] : []));
   return new Set(epochs.filter((epoch, at) => epochs.indexOf(epoch) < at));
 }
 

@@ -1,6 +1,7 @@
 import type { HistoryValue } from "../../checkers/history.ts";
 import { partitionPoint } from "../../host/partition-point.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { isEvent } from "../events.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 
 /** Finds the trace records of an operation: those of its client, and those of the node that answered. */
@@ -32,7 +33,7 @@ export function traceOfRead<Traced extends TraceRecord>(
     const record = records[at] as Traced;
     const { host, time, event, data } = record;
     if (time < read.invoked) return undefined;
-    if (data.kind !== kind || host !== read.node || data["key"] !== keys) continue;
+    if (!isEvent(data, kind) || host !== read.node || data.key !== keys) continue;
     if (among === undefined || among.has(event)) return record;
   }
   return undefined;
@@ -49,7 +50,7 @@ export function traceOfCall<Traced extends TraceRecord>(
   records: readonly Traced[],
 ): Traced | undefined {
   return records.find(
-    ({ time, data }) => time === invoked && data.kind === "client-invoked" && data["process"] === process,
+    ({ time, data }) => time === invoked && isEvent(data, "client-invoked") && data.process === process,
   );
 }
 
@@ -60,9 +61,7 @@ export function traceOfAnswer<Traced extends TraceRecord>(
 ): Traced | undefined {
   return records.find(
     ({ time, data }) =>
-      time === completed &&
-      (data.kind === "client-answered" || data.kind === "client-refused") &&
-      data["process"] === process,
+      time === completed && isEvent(data, "client-answered", "client-refused") && data.process === process,
   );
 }
 

@@ -1,4 +1,5 @@
 import type { ModePromise } from "../../topologies/promises.ts";
+import { isEvent } from "../events.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { PromiseCount, PromiseStatus } from "../tested.ts";
 import { testsLossBound } from "./bounded-loss.ts";
@@ -59,7 +60,7 @@ function statusOf(promise: ModePromise, evidence: Evidence): PromiseStatus {
       return judgedIf(succeeded(isRegisterRead));
     case "version-current":
     case "acknowledged-readable":
-      return judgedIf(succeeded(isRegisterRead) && observed.some(({ data }) => data.kind === "version-installed"));
+      return judgedIf(succeeded(isRegisterRead) && observed.some(({ data }) => isEvent(data, "version-installed")));
     case "linearizable":
       return judgedIf(succeeded((operation) => showsOrder(operation, promise)));
     case "durable":

@@ -1,4 +1,5 @@
 import type { TraceRecord } from "../../sim/trace.ts";
+import { isEvent, type EventOf } from "../events.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
@@ -26,14 +27,14 @@ export function refusedRead(read: RecordedOperation, { operations, observed }: E
 /** Whether a version edit had removed the missing table, so that the engine was allowed to delete its file. */
 function wasCompacted(read: RecordedOperation, observed: readonly TraceRecord[]): boolean {
   const failure = traceOfRead(read, observed);
-  const file = failure?.data["file"];
+  const file = (failure?.data as EventOf<"get-failed"> | undefined)?.file;
   if (failure === undefined || typeof file !== "string") return false;
   const number = String(Number.parseInt(file, 10));
   return observed.some(
     ({ time, data }) =>
-      data.kind === "version-installed" &&
+      isEvent(data, "version-installed") &&
       time <= failure.time &&
-      typeof data["removed"] === "string" &&
-      data["removed"].split(",").includes(number),
+      typeof data.removed === "string" &&
+      data.removed.split(",").includes(number),
   );
 }

@@ -1,5 +1,6 @@
 import { SECOND, type Duration } from "../../host/time.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import { isEvent, type TraceKind, type EventOf } from "../events.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
 import { OPERATOR } from "../machine-names.ts";
 import type { Plan } from "../plan.ts";
@@ -8,9 +9,9 @@ import type { Evidence } from "./evidence.ts";
 import { findingAt } from "./findings.ts";
 
 /** The events by which the person on call reports each step. */
-const STEPS: readonly string[] = ["operator-begins", "operator-step"];
+const STEPS = ["operator-begins", "operator-step"] as const;
 /** These, and the events by which other operators report their results. */
-export const OPERATORS_EVENTS: readonly string[] = ["operator-done", "operator-refused", ...STEPS];
+export const OPERATORS_EVENTS: readonly TraceKind[] = ["operator-done", "operator-refused", ...STEPS];
 
 /** The time after which a cluster has dealt with an operator's step, such as a new leader. */
 const REST: Duration = 2 * SECOND;
@@ -51,16 +52,14 @@ export function undisturbedSteps(faults: readonly FaultReport[]): UndisturbedSte
  * on call acts too, their steps may exclude each other.
  */
 export function refusedSteps({ topology, observed, steps = [] }: Evidence): Finding[] {
-  const onCall = observed.find(({ host, data }) => host === OPERATOR && STEPS.includes(data.kind))?.time ?? Infinity;
+  const onCall = observed.find(({ host, data }) => host === OPERATOR && isEvent(data, ...STEPS))?.time ?? Infinity;
   return steps.flatMap(({ action, from, until }) => {
     const refusals = topology.actions.find(({ name }) => name === action)?.refusals;
     const refused = observed.find(
-      ({ time, data }) => data.kind === "operator-refused" && time >= from && time <= Math.min(until, onCall),
+      ({ time, data }) => isEvent(data, "operator-refused") && time >= from && time <= Math.min(until, onCall),
     );
     if (refusals === undefined || refused === undefined) return [];
-    const { subject, code, reason } = refused.data as unknown as Readonly<
-      Record<"subject" | "code" | "reason", string>
-    >;
+    const { subject, code, reason } = refused.data as EventOf<"operator-refused">;
     if (refusals.includes(code)) return [];
     return [findingAt("step-refused-when-calm", subject, refused.time, { action, subject, code, reason })];
   });
@@ -89,7 +88,7 @@ export function incompleteSteps({ completions, observed, steps = [], time: end }
     const due = until + COMPLETION;
     if (completedBy === undefined || Math.min(next, end) < due) return [];
     const meanwhile = observed.filter(({ time }) => time >= from && time <= due);
-    const isBegun = meanwhile.some(({ data }) => data.kind === "operator-done");
+    const isBegun = meanwhile.some(({ data }) => isEvent(data, "operator-done"));
     if (!isBegun || meanwhile.some(({ host, data }) => host === subject && data.kind === completedBy)) return [];
     const message = { id: "finding-step-incomplete", params: { action, subject, within: COMPLETION } };
     return [{ ...findingAt("step-refused-when-calm", subject, due, {}), message }];

@@ -1,4 +1,5 @@
 import type { Duration } from "../../host/time.ts";
+import { isEvent } from "../events.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
@@ -23,7 +24,7 @@ const LAGGING: ReadonlySet<string | undefined> = new Set(["too-stale", "behind"]
 /** Whether a replica refused a read because its data was too old, after the limit of the log had left it behind. */
 function isLeftBehind({ node, error, completed }: RecordedOperation, observed: Evidence["observed"]): boolean {
   if (!LAGGING.has(error)) return false;
-  return observed.some(({ time, data }) => data.kind === LEFT_BEHIND && data["replica"] === node && time <= completed);
+  return observed.some(({ time, data }) => isEvent(data, LEFT_BEHIND) && data.replica === node && time <= completed);
 }
 
 /**

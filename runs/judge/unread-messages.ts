@@ -1,5 +1,6 @@
 import type { TraceEvent } from "../../host/trace.ts";
 import { decodeOperation } from "../../topologies/decode-operation.ts";
+import { isEvent, type EventOf } from "../events.ts";
 import { isOrdinaryOperation } from "../plan-schema.ts";
 import { toClientOperation, type Plan } from "../plan.ts";
 import type { Finding } from "../scenario.ts";
@@ -12,10 +13,10 @@ export const UNREADABLE = ["control-refused", "frame-dropped", "frame-refused", 
 /** The reasons of "message-dropped" that mean this. The network drops messages too, and Raft those that come too late. */
 const UNDECODED: ReadonlySet<unknown> = new Set(["malformed", "newer-version", "unknown-kind", "other-cluster"]);
 
-function isUnreadable({ kind, reason, fault }: TraceEvent): boolean {
+function isUnreadable(event: TraceEvent): boolean {
   // WAL streaming also refuses frames that it can read, but has no use for.
-  if (kind === "frame-refused") return fault !== "out-of-place";
-  return kind === "message-dropped" ? UNDECODED.has(reason) : UNREADABLE.some((each) => each === kind);
+  if (isEvent(event, "frame-refused")) return event.fault !== "out-of-place";
+  return isEvent(event, "message-dropped") ? UNDECODED.has(event.reason) : isEvent(event, ...UNREADABLE);
 }
 
 /**
@@ -25,8 +26,9 @@ function isUnreadable({ kind, reason, fault }: TraceEvent): boolean {
 export function unreadMessages({ observed, nonsenseFrom }: Evidence): Finding[] {
   const found = observed.find(({ data }) => isUnreadable(data));
   if (found === undefined || found.time >= (nonsenseFrom?.() ?? Infinity)) return [];
-  const { host, time, data } = found;
-  const reason = String(data["detail"] ?? data["reason"] ?? data["fault"]);
+  const { host, time } = found;
+  const data = found.data as EventOf<(typeof UNREADABLE)[number]>;
+  const reason = String(data.detail ?? data.reason ?? data.fault);
   return [findingAt("message-not-understood", host, time, { host, reason })];
 }
 

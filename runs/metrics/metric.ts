@@ -2,6 +2,7 @@ import type { Operation } from "../../checkers/history.ts";
 import type { Duration } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Complexity } from "../../topologies/topology.ts";
+import type { TraceKind } from "../events.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { StrikeReport } from "../faults/fault-report.ts";
 import type { FullLoad } from "../load/load.ts";
@@ -61,7 +62,7 @@ export interface MeasuredRun {
 export interface MetricGroup {
   readonly metrics: readonly Metric[];
   /** The kinds of trace events that it needs. */
-  readonly observes?: readonly string[];
+  readonly observes?: readonly TraceKind[];
   /** Adds each value: a whole number of the metric's unit, from 0. Must not change anything. */
   measure(run: MeasuredRun, add: (metric: string, value: number) => void): void;
 }

@@ -1,4 +1,5 @@
 import type { TraceRecord } from "../../sim/trace.ts";
+import { isEvent, asDeclared } from "../events.ts";
 import { BEGINNINGS, beginningOf, SHARD_CHANGES } from "../shard-changes.ts";
 import type { MetricGroup } from "./metric.ts";
 
@@ -64,11 +65,12 @@ function changesOf(observed: readonly TraceRecord[], end: number): Change[] {
   const changes: Change[] = [];
   const givenUp = new Set<unknown>();
   let hasCoordinator = false;
-  for (const { time, data } of observed) {
+  for (const { time, data: traced } of observed) {
+    const data = asDeclared(traced);
     const what = beginningOf(data);
     // Several events report the same beginning: a new coordinator, too, takes up the procedures that it finds.
-    if (what !== undefined && !begun.has(data["procedure"]))
-      begun.set(data["procedure"], { what, from: time, to: end });
+    if (isEvent(traced, ...BEGINNINGS) && what !== undefined && !begun.has(traced.procedure))
+      begun.set(traced.procedure, { what, from: time, to: end });
     switch (data.kind) {
       case "shard-map-changed": {
         const { procedure, phase } = data;
@@ -80,13 +82,14 @@ function changesOf(observed: readonly TraceRecord[], end: number): Change[] {
         break;
       }
       case "membership-changed":
-        if (data["group"] !== undefined) changes.push({ what: "membership", from: time, to: time });
+        if (data.group !== undefined) changes.push({ what: "membership", from: time, to: time });
         break;
       case "became-leader":
-        if (data["group"] !== 0) break;
+        if (data.group !== 0) break;
         if (hasCoordinator) changes.push({ what: "failover", from: time, to: time });
         hasCoordinator = true;
         break;
+      default:
     }
   }
   return [...begun.values(), ...changes];

@@ -2,12 +2,13 @@ import { isChange, leftBy } from "../../checkers/registers.ts";
 import { identityOf } from "../../checkers/identity.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { isEvent, asDeclared, type TraceKind, type EventOf } from "../events.ts";
 import { traceOfRead } from "../judge/operation-trace.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { MeasuredRun, MetricGroup } from "./metric.ts";
 
 /** Events of an engine's background work that create or delete a file. */
-const CHANGES: ReadonlySet<string> = new Set([
+const CHANGES: ReadonlySet<TraceKind> = new Set<TraceKind>([
   "flush-finished",
   "compaction-finished",
   "wal-created",
@@ -43,7 +44,7 @@ export const sharedFiles: MetricGroup = {
     "get-served",
   ],
   measure(run, add) {
-    const readers = new Set(run.observed.flatMap(({ host, data }) => (data.kind === "manifest-read" ? [host] : [])));
+    const readers = new Set(run.observed.flatMap(({ host, data }) => (isEvent(data, "manifest-read") ? [host] : [])));
     changesOf(run, readers, add);
     add("reads-before-flush", readsBeforeFlush(run));
     if (readers.size > 0) opensOf(run.observed, readers, add);
@@ -52,7 +53,7 @@ export const sharedFiles: MetricGroup = {
 
 function changesOf({ observed, operations }: MeasuredRun, readers: ReadonlySet<string>, add: Add): void {
   const reads = operations.filter(({ role, readOnly }) => role === "replica" && readOnly);
-  const changes = observed.filter(({ data }) => CHANGES.has(data.kind));
+  const changes = observed.filter(({ data }) => CHANGES.has(asDeclared(data).kind));
   const under = changes.filter(({ time }) =>
     reads.some(({ invoked, completed }) => invoked <= time && time <= completed),
   );
@@ -71,14 +72,14 @@ function readsBeforeFlush({ registers, observed, all }: MeasuredRun): number {
   }
   const flushed = new Map<unknown, number>();
   for (const { data } of observed) {
-    if (data.kind === "version-installed") flushed.set(data["version"], Number(data["flushed"]));
+    if (isEvent(data, "version-installed")) flushed.set(data.version, data.flushed);
   }
   return registers.filter((read) => {
     const { f, outcome, index, key, value = null } = read;
     const operation = all[index] as RecordedOperation;
     if (f !== "read" || outcome !== "ok" || value === null || operation.role !== "replica") return false;
     const position = positions.get(nameOf(key, value));
-    const version = traceOfRead({ ...operation, key }, observed)?.data["version"];
+    const version = (traceOfRead({ ...operation, key }, observed)?.data as EventOf<"get-served"> | undefined)?.version;
     return position !== undefined && position > (flushed.get(version) ?? Infinity);
   }).length;
 }
@@ -91,16 +92,16 @@ function opensOf(observed: readonly TraceRecord[], readers: ReadonlySet<string>,
   const givenUp = new Map<number, number>();
   const deleted = new Map<number, number>();
   for (const { time, data } of observed) {
-    if (data.kind === "file-delete-started") deleted.set(numberOf(data["file"]), time);
-    if (data.kind !== "version-installed") continue;
-    const added = new Set(numbersOf(data["added"]));
+    if (isEvent(data, "file-delete-started")) deleted.set(numberOf(data.file), time);
+    if (!isEvent(data, "version-installed")) continue;
+    const added = new Set(numbersOf(data.added));
     // A table in both lists only moved to another level.
-    for (const file of numbersOf(data["removed"])) if (!added.has(file)) givenUp.set(file, time);
+    for (const file of numbersOf(data.removed)) if (!added.has(file)) givenUp.set(file, time);
   }
   let [before, beforeFailed, afterFailed] = [0, 0, 0];
   for (const { host, time, data } of observed) {
+    if (!readers.has(host) || !isEvent(data, "table-opened", "table-missing")) continue;
     const { kind, file } = data;
-    if (!readers.has(host) || (kind !== "table-opened" && kind !== "table-missing")) continue;
     if (time < (givenUp.get(numberOf(file)) ?? Infinity)) continue;
     const early = time < (deleted.get(numberOf(file)) ?? Infinity);
     if (early) before++;

@@ -1,16 +1,22 @@
+import type { TraceKind, EventOf } from "../events.ts";
 import type { Metric, MetricGroup } from "./metric.ts";
 
 /** A metric whose values are traced by nodes, or by the people who operate them. */
-interface TracedMetric extends Metric {
+interface TracedMetric<Kind extends TraceKind> extends Metric {
   /** The kinds of the events. */
-  readonly events: readonly string[];
+  readonly events: readonly Kind[];
   /** The field of the event that has the value. Without it, the events are counted: one value for each run. */
-  readonly field?: string;
+  readonly field?: keyof EventOf<Kind>;
   /** Events with this value in this field are left out. */
-  readonly unless?: { readonly field: string; readonly is: string };
+  readonly unless?: { readonly field: keyof EventOf<Kind>; readonly is: string };
 }
 
-const TRACED: readonly TracedMetric[] = [
+/** A metric can name only a field of its own events. */
+type AnyTracedMetric =
+  | { [Kind in TraceKind]: TracedMetric<Kind> }[TraceKind]
+  | TracedMetric<"operator-done" | "operator-step">;
+
+const TRACED: readonly AnyTracedMetric[] = [
   {
     name: "operator-steps",
     unit: "count",
@@ -42,7 +48,11 @@ export const traced: MetricGroup = {
     const counts = new Map(TRACED.filter(({ field }) => field === undefined).map(({ name }) => [name, 0]));
     for (const { data } of observed) {
       for (const { name, events, field, unless } of TRACED) {
-        if (!events.includes(data.kind) || (unless !== undefined && data[unless.field] === unless.is)) continue;
+        if (
+          !(events as readonly string[]).includes(data.kind) ||
+          (unless !== undefined && data[unless.field] === unless.is)
+        )
+          continue;
         const value = field === undefined ? undefined : data[field];
         if (field === undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
         else if (typeof value === "number") add(name, value);

@@ -1,3 +1,4 @@
+import { isEvent } from "../events.ts";
 import type { MetricGroup } from "./metric.ts";
 
 /** Measures how long it took to move a cluster to another protocol. */
@@ -9,7 +10,7 @@ export const upgrades: MetricGroup = {
   observes: ["operator-step"],
   measure({ observed }, add) {
     const when = (step: string): number | undefined =>
-      observed.find(({ data }) => data.kind === "operator-step" && data["step"] === step)?.time;
+      observed.find(({ data }) => isEvent(data, "operator-step") && data.step === step)?.time;
     const [begun, done] = [when("freeze"), when("upgraded")];
     if (begun !== undefined && done !== undefined) add("upgrade-time", done - begun);
   },

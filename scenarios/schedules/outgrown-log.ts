@@ -1,3 +1,4 @@
+import type { TraceKind } from "../../runs/events.ts";
 import { MILLISECOND, SECOND, type ClientPlan, type Duration, type RandomStream } from "../kit.ts";
 import { anyOf, PRIMARY, strike, type Schedule, type Scheduled } from "./schedule.ts";
 
@@ -54,7 +55,7 @@ function lateAcknowledgements(random: RandomStream): Scheduled {
       strike(BEGINS + lasts, SECOND / 2, replica, { kind: "disk-slow", factor: 100 }),
       {
         ...strike(BEGINS, 700 * MILLISECOND, replica, { kind: "held-messages", message: "InstallSnapshot" }),
-        trigger: { step: { event: "full-sync-received" }, nth: 1 },
+        trigger: { step: { event: "full-sync-received" satisfies TraceKind }, nth: 1 },
       },
     ],
   };

@@ -1,3 +1,4 @@
+import type { TraceKind } from "../../runs/events.ts";
 import { ALL_NODES, MILLISECOND, SECOND, type Duration, type PlannedFault, type RandomStream } from "../kit.ts";
 import { begin, strike, type Schedule, type ScheduleContext } from "./schedule.ts";
 
@@ -49,7 +50,7 @@ export const stretchedProcedure: Schedule = (random, stage) => {
       // Neither the start of a procedure nor the election of the next coordinator has a fixed time.
       const takenUp = (nth: number, delay: Duration): Partial<PlannedFault> => ({
         on: ALL_NODES,
-        trigger: { step: { event: "shard-change-began" }, nth, delay, there: true },
+        trigger: { step: { event: "shard-change-began" satisfies TraceKind }, nth, delay, there: true },
       });
       const stopped = REPLACEMENT + random.below(lasts / 4);
       faults.push(

@@ -1,3 +1,4 @@
+import { isEvent, eventField } from "../../runs/events.ts";
 import { defineScenario, MILLISECOND, reader, writer, type Shown } from "../kit.ts";
 import type { RetainedTrace } from "../../sim/trace.ts";
 import { expectFinding } from "./expectations.ts";
@@ -64,14 +65,14 @@ export const printedTimeline = defineScenario({
 /** Finds the first step T4 that came before T5, as in the document, so that the table still existed. */
 function illustrateAsWritten({ records }: RetainedTrace): Shown | undefined {
   for (const record of records) {
-    if (record.data.kind !== "table-opened") continue;
+    if (!isEvent(record.data, "table-opened")) continue;
     const steps = findStepsAsWritten(records, record);
     if (steps === undefined || steps.deleted.time < record.time) continue;
     const { opened, installed, deleted } = steps;
     const params = {
       host: opened.host,
-      file: String(opened.data["file"]),
-      version: Number(installed.data["version"]),
+      file: String(eventField(opened.data, "file")),
+      version: Number(eventField(installed.data, "version")),
       since: opened.time - installed.time,
       until: deleted.time - opened.time,
     };

@@ -1,3 +1,4 @@
+import { isEvent, eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 
 /** The document's five steps in which a replica opens a table that a newer version no longer contains. */
@@ -23,14 +24,14 @@ export interface StepsAsWritten {
  * manifest
  */
 export function findStepsAsWritten(records: readonly TraceRecord[], opened: TraceRecord): StepsAsWritten | undefined {
-  const file = String(opened.data["file"]);
+  const file = String(eventField(opened.data, "file"));
   const number = String(Number.parseInt(file, 10));
   const installed = records.find(
-    ({ data }) => data.kind === "version-installed" && lists(data["removed"], number) && !lists(data["added"], number),
+    ({ data }) => isEvent(data, "version-installed") && lists(data.removed, number) && !lists(data.added, number),
   );
   if (installed === undefined || installed.time > opened.time) return undefined;
   const compaction = records.findLast(
-    ({ index, data }) => index < installed.index && data.kind === "compaction-started" && lists(data["inputs"], number),
+    ({ index, data }) => index < installed.index && isEvent(data, "compaction-started") && lists(data.inputs, number),
   );
   // The replica's mount answered from an outdated cache.
   const manifest = records.findLast(
@@ -38,12 +39,10 @@ export function findStepsAsWritten(records: readonly TraceRecord[], opened: Trac
       index < opened.index &&
       time >= installed.time &&
       host === opened.host &&
-      data.kind === "stale-attributes" &&
-      String(data["path"]).includes("MANIFEST"),
+      isEvent(data, "stale-attributes") &&
+      data.path.includes("MANIFEST"),
   );
-  const deleted = records.find(
-    ({ data }) => data.kind === "file-unlinked" && String(data["path"]).endsWith(`/${file}`),
-  );
+  const deleted = records.find(({ data }) => isEvent(data, "file-unlinked") && data.path.endsWith(`/${file}`));
   if (compaction === undefined || manifest === undefined || deleted === undefined) return undefined;
   return { compaction, installed, manifest, opened, deleted };
 }

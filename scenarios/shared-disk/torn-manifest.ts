@@ -1,3 +1,4 @@
+import { isEvent, type TraceKind, type EventOf } from "../../runs/events.ts";
 import { defineScenario, hold, machines, MILLISECOND, reader, SECOND, writer } from "../kit.ts";
 import type { Fault, FaultSubject, Shown, TimedFault } from "../kit.ts";
 import type { RetainedTrace, TraceRecord } from "../../sim/trace.ts";
@@ -66,24 +67,21 @@ function during(on: FaultSubject, fault: Fault): TimedFault {
  * meanwhile, and when the edit was complete.
  */
 function tornEdit({ records }: RetainedTrace): Shown | undefined {
-  const torn = records.find(({ data }) => data.kind === "manifest-incomplete");
+  const torn = records.find(({ data }) => isEvent(data, "manifest-incomplete"));
   if (torn === undefined) return undefined;
-  const { manifest, offset, version } = torn.data;
+  const { manifest, offset, version } = torn.data as EventOf<"manifest-incomplete">;
   const taken = records.findLast(
     ({ index, data }) =>
-      index < torn.index &&
-      data.kind === "transfer-short" &&
-      data["call"] === "pwrite" &&
-      endsWith(data["path"], manifest),
+      index < torn.index && isEvent(data, "transfer-short") && data.call === "pwrite" && endsWith(data.path, manifest),
   );
-  const after = (kind: string): TraceRecord | undefined =>
+  const after = (kind: TraceKind): TraceRecord | undefined =>
     records.find(({ host, index, data }) => index > torn.index && host === torn.host && data.kind === kind);
   const whole = after("manifest-read");
   const params = {
     host: torn.host,
-    manifest: String(manifest),
-    offset: Number(offset),
-    version: Number(version),
+    manifest,
+    offset,
+    version,
     wait: (whole ?? torn).time - torn.time,
   };
   return {

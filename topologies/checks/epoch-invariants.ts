@@ -11,7 +11,7 @@ export const onePrimaryAnEpoch = limitedRight({
   held({ role, fields }) {
     const { cluster = "", group = "", epoch } = fields as CommonFields;
     if (role !== "primary" || typeof epoch !== "number") return undefined;
-    return [{ what: `${String(cluster)}/${String(group)}/${epoch}`, epoch }];
+    return [{ what: `${String(cluster)}/${group}/${epoch}`, epoch }];
   },
   describeOverlap: ({ host: other }, { host, holding: { epoch } }) => ({
     kind: "invariant-two-primaries",

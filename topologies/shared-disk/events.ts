@@ -18,7 +18,7 @@ export type SharedDiskEvent = Events<{
   "fence-unanswered": { code: string; reason: string };
   "lease-refused": { epoch: number; code: string };
   "lease-too-late": { epoch: number; tables: string };
-  "notice-sent": { epoch: number; version: number };
+  "notice-sent": { epoch: number; version: number; sequence: number };
   "change-noticed": { file: string | undefined };
   "watch-failed": { code: string; path: string };
   "refresh-failed": { code: string; reason: string };

@@ -102,7 +102,7 @@ function request(t: Evidence): StoryRecord {
 /** Requires that the event which repeats is a failure, or a request that is refused more than once. */
 function keepsFailing(t: Evidence): void {
   const { host, data } = t.named("loop.eventRecord", { kind: /^message-sent$|(failed|refused)$/ });
-  const refusals = { host: data.to, kind: "message-sent", to: host, outcome: "refused" };
+  const refusals = { host: data.to, kind: "message-sent", to: host, outcome: "refused" } as const;
   t.that(data.kind !== "message-sent" || t.all(refusals, t.number("loop.firstRecord")).length > 1);
 }
 

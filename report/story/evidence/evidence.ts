@@ -1,15 +1,19 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { TraceValue } from "../../../host/trace.ts";
+import type { TraceKind, EventField, RunEvent } from "../../../runs/events.ts";
 import { countUntil } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import { nestedIn } from "../../messages/render.ts";
 import { statesTheSame } from "../../messages/shown-values.ts";
-import type { Field, StoryRecord } from "../events.ts";
+import type { StoryRecord } from "../events.ts";
 import type { FieldChange } from "../field-history.ts";
 import type { ToldRun } from "../told-run.ts";
 
 /** What a record must have: its `host`, and fields of its event. */
-export type Pattern = Partial<Record<Field | "host", TraceValue | RegExp | ((value: TraceValue) => boolean)>>;
+export type Pattern = Partial<
+  Record<Exclude<EventField, "kind"> | "host", Wanted<TraceValue>> & { kind: Wanted<RunEvent["kind"]> }
+>;
+type Wanted<Value> = Value | RegExp | ((value: TraceValue) => boolean);
 
 /** Looks up in a run everything that one sentence states. It ends at the first thing that the run does not show. */
 export type Proof = (evidence: Evidence) => void;
@@ -132,5 +136,10 @@ export function fits({ host, data }: StoryRecord, pattern: Pattern): boolean {
   return true;
 }
 
+/** Lets a pattern accept several kinds of events. */
+export function anyOf(...kinds: TraceKind[]): (kind: TraceValue) => boolean {
+  return (kind) => kinds.includes(kind as TraceKind);
+}
+
 export const DOWN = /^host-(killed|lost-power|wiped|crashed)$/;
-export const TAKEOVER: Pattern = { kind: /^(became-leader|epoch-began)$/, part: undefined };
+export const TAKEOVER: Pattern = { kind: anyOf("became-leader", "epoch-began"), part: undefined };

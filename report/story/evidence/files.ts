@@ -13,7 +13,7 @@ export const FILE_PROOFS: Proofs = {
   "story-in-table": (t) => t.cite(t.at, flushOf(t)),
   "story-why-table-skipped": (t) => {
     const answer = t.named("answerRecord");
-    const pattern = { host: t.text("host"), kind: "table-missing", file: t.text("file") };
+    const pattern = { host: t.text("host"), kind: "table-missing", file: t.text("file") } as const;
     const missing = t.find(pattern, readsFiles(t), answer.index);
     t.that(t.sources.trace.causalPast(answer.event).has(missing.event));
   },
@@ -55,7 +55,7 @@ export const FILE_PROOFS: Proofs = {
   "story-title-table-vanished": deletedByOther,
   "story-title-table-stale": deletedByOther,
   "explain-table-vanished": (t) => {
-    const own = { host: t.text("host"), kind: "manifest-read", version: t.number("version") };
+    const own = { host: t.text("host"), kind: "manifest-read", version: t.number("version") } as const;
     t.that(vanished(t).time - t.find(own, 0, t.at.index).time === t.number("held"));
   },
   "explain-table-stale": (t) => {

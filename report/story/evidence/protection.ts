@@ -42,7 +42,7 @@ export const PROTECTION_PROOFS: Proofs = {
     const stored = t.find(storeOf(t, t.text("value"), { host }), 0, index);
     const flush = t.find({ host, kind: "version-installed", added: table(t), removed: "" }, stored.index, index);
     t.that(Number(flush.data.flushed) >= Number(stored.data.sequence) && dropsTable(data, table(t)));
-    const deletion = { host, kind: "file-delete-started", file: t.text("file"), database: data.database };
+    const deletion = { host, kind: "file-delete-started", file: t.text("file"), database: data.database } as const;
     t.none(deletion, flush.index, index);
     readAfter(t, t.cite(t.all(deletion, index)[0]));
   },

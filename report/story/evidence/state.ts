@@ -1,7 +1,7 @@
 import type { TraceValue } from "../../../host/trace.ts";
 import { printable } from "../../printable.ts";
 import { nameMessageOf } from "../../timeline/message-name.ts";
-import type { FieldChange } from "../field-history.ts";
+import type { FieldChange, StatePath } from "../field-history.ts";
 import { shortPath, textOf } from "../state-steps.ts";
 import { messageBehind } from "../told-run.ts";
 import { joins } from "./events.ts";
@@ -56,7 +56,7 @@ export const STATE_PROOFS: Proofs = {
 };
 
 /** Returns a field of the sentence's host at the time of its step. */
-function now(t: Evidence, path: string): TraceValue {
+function now(t: Evidence, path: StatePath): TraceValue {
   const { event } = t.some(t.sources.trace.records[t.indexAt(t.at.time)]);
   return t.field(t.text("host"), path, event);
 }

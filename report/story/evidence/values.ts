@@ -2,10 +2,11 @@ import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import { placeOf } from "../../../topologies/position.ts";
 import type { StoryRecord } from "../events.ts";
+import type { StatePath } from "../field-history.ts";
 import { effectsOf, observationsOf } from "../observations.ts";
 import { appliedPath } from "../position-behind-data.ts";
 import { joins } from "./events.ts";
-import { DOWN, TAKEOVER, type Evidence, type Pattern, type Proofs } from "./evidence.ts";
+import { DOWN, TAKEOVER, anyOf, type Evidence, type Pattern, type Proofs } from "./evidence.ts";
 import {
   answered,
   applied,
@@ -66,7 +67,10 @@ export const VALUE_PROOFS: Proofs = {
     const { node = "", position = 0, completed } = unapplied(t, t.indexAt(answered(t).invoked));
     const { event } = t.some(t.sources.trace.records[t.indexAt(completed)]);
     t.that(node === t.text("writer") && placeOf(position) === t.number("entry"));
-    t.that(t.field(node, "fields.commit", event) === t.number("commit") && t.number("commit") < t.number("entry"));
+    t.that(
+      t.field(node, "fields.commit" satisfies StatePath, event) === t.number("commit") &&
+        t.number("commit") < t.number("entry"),
+    );
   },
   "story-why-acknowledged-early": (t) => {
     const [change, read, stored] = [changeOf(t), answered(t), firstStore(t)];
@@ -98,7 +102,7 @@ export const VALUE_PROOFS: Proofs = {
     for (const keeper of t.text("keepers").split(", ")) t.cite(applied(t, keeper, t.at.index));
   },
   "story-why-undone-recovered": (t) => undone(t, { kind: "database-opened" }),
-  "story-why-undone-copied": (t) => undone(t, { kind: /^(database-opened|full-sync-installed|key-stored)$/ }),
+  "story-why-undone-copied": (t) => undone(t, { kind: anyOf("database-opened", "full-sync-installed", "key-stored") }),
   "story-why-undone-computed": (t) => undone(t, storeOf(t, t.text("old"))),
   "story-why-undone-restored": (t) => {
     undone(t, storeOf(t, t.text("old")));

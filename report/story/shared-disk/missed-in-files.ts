@@ -1,4 +1,5 @@
 import type { Message } from "../../../host/text/message.ts";
+import type { TraceKind } from "../../../runs/events.ts";
 import type { IdAfter } from "../../messages/english.ts";
 import { clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
 import { is, type StoryRecord } from "../events.ts";
@@ -6,8 +7,13 @@ import type { StoredMiss } from "../miss.ts";
 import { recordsIn } from "../told-run.ts";
 
 /** The events in which a replica of a shared disk looks at the primary's files. */
-const LOOKS: ReadonlySet<string> = new Set(["manifest-read", "epoch-followed"]);
-const MISLED: ReadonlySet<string> = new Set(["stale-read", "stale-attributes", "stale-listing", "table-missing"]);
+const LOOKS: ReadonlySet<string> = new Set<TraceKind>(["manifest-read", "epoch-followed"]);
+const MISLED: ReadonlySet<string> = new Set<TraceKind>([
+  "stale-read",
+  "stale-attributes",
+  "stale-listing",
+  "table-missing",
+]);
 
 /** A replica of a shared disk stores nothing: what matters is when it last looked, and at what. */
 export function fromFiles(
@@ -42,7 +48,7 @@ export function fromFiles(
       data.kind === "message-delivered" && run.machines.disks.includes(data.from) && time > first.time,
   );
   if (!hasLooked) return trail("why-not-looked", checked);
-  if (began !== undefined && began.host !== host && (followed?.data.epoch ?? 1) < Number(began.data.epoch))
+  if (began !== undefined && began.host !== host && Number(followed?.data.epoch ?? 1) < Number(began.data.epoch))
     return trail("why-old-epoch", clueAt(followed, Weight.ESSENTIAL), clueAt(began, Weight.ESSENTIAL));
   if (misled !== undefined) return trail("why-cached", clueAt(misled, Weight.ESSENTIAL));
   if ((asked?.time ?? 0) < first.time) return trail("why-not-looked", checked);

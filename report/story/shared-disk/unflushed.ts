@@ -1,3 +1,4 @@
+import type { TraceKind } from "../../../runs/events.ts";
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import type { Finding, Telling } from "../../../runs/scenario.ts";
@@ -5,7 +6,7 @@ import { checkedMessage, type MessageId } from "../../messages/english.ts";
 import type { StoryRecord } from "../events.ts";
 
 /** Events in which a machine's cache answered with outdated data of a shared disk. */
-const FROM_MEMORY: ReadonlySet<string> = new Set(["stale-read", "stale-attributes", "stale-listing"]);
+const FROM_MEMORY: ReadonlySet<string> = new Set<TraceKind>(["stale-read", "stale-attributes", "stale-listing"]);
 
 /**
  * Explains why a replica's read missed an acknowledged write that no table held. Either the replica does not read the

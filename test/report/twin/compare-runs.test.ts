@@ -173,3 +173,13 @@ test("another duration before the violation is preferred to another step after i
 test("a run does not differ from itself", () => {
   expect(compareRuns(careful, careful, atClient)).toEqual({ after: [] });
 });
+
+test("a clock in a node's state is found by its declaration or its values, and not by the form of its name", () => {
+  const counts = (path: string, before: number, after: number): boolean | undefined => {
+    const acts = run([], [{ event: 1, time: 10, host: "a", path, before, after }]);
+    return align(acts, acts)[0].counts[0];
+  };
+  expect(counts("groups.2.core.peers.b.heardAt", 3, 4)).toBe(false);
+  expect(counts("fields.lastHeartbeat", 50_000_000, 100_000_000)).toBe(false);
+  expect(counts("fields.truncatedAt", 3, 4)).toBe(true);
+});

@@ -70,7 +70,7 @@ export const readsReleaseTables: StepInvariant = {
   watch: () => ({
     check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
       for (const [host, { fields }] of nodes) {
-        const versions = Number((fields as SharedDiskFields).forgotten ?? 0);
+        const versions = (fields as SharedDiskFields).forgotten ?? 0;
         if (versions > 0) return { kind: "invariant-tables-held", host, versions };
       }
       return undefined;

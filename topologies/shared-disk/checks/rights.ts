@@ -23,7 +23,7 @@ export const tableLeases = limitedRight<TableLease, State>({
   name: "leased-tables-stay",
   held: ({ lease, fields }) => (lease === undefined ? undefined : [{ ...lease, replica: fields }]),
   promised({ writer, fields }, { tables, replica }): MonotonicTime | undefined {
-    const [own, theirs] = [Number(fields.epoch ?? 0), Number(replica.epoch ?? 0)];
+    const [own, theirs] = [fields.epoch ?? 0, replica.epoch ?? 0];
     if (writer === undefined || fields.group !== replica.group || theirs > own) return undefined;
     return Math.min(...tables.map((table) => writer.keptUntil(theirs, table)));
   },

@@ -195,8 +195,8 @@ export const promisesAreKept: StepInvariant = {
           const { copy, epoch, promised, branch = 0 } = fields as WalStreamFields;
           if (typeof copy !== "number" || typeof epoch !== "number" || typeof promised !== "number") continue;
           // It has removed what it had acknowledged to earlier primaries, or is about to.
-          if (Number(branch) > promised) {
-            return { kind: "invariant-promise-broken", host, before: Number(branch), now: promised };
+          if (branch > promised) {
+            return { kind: "invariant-promise-broken", host, before: branch, now: promised };
           }
           const before = made.get(host);
           const kept = before?.copy === copy ? before.promised : 0;

@@ -12,9 +12,7 @@ export function beginsToLead(
   const names = nodeNames(config);
   let before: ReadonlyMap<string, number> | undefined;
   return (nodes) => {
-    const known = new Map(
-      [...nodes].map(([host, { fields }]) => [host, Number((fields as WalStreamFields).epoch ?? 0)]),
-    );
+    const known = new Map([...nodes].map(([host, { fields }]) => [host, (fields as WalStreamFields).epoch ?? 0]));
     // Others may lead a later epoch of which neither the node nor the operator can know.
     const former = (before ??= known);
     return [...known].some(

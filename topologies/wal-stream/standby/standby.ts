@@ -49,12 +49,8 @@ function electorates(nodes: ReadonlyMap<string, NodeState>): string[][] {
   const latest = Math.max(...[...nodes.values()].map((state) => rolesOf(state)?.history.last ?? 0));
   const [primary, state] =
     [...nodes].find(([, { role, fields }]) => role === "primary" && (fields as WalStreamFields).epoch === latest) ?? [];
-  const needed =
-    primary === undefined
-      ? NODES
-      : (state?.fields as WalStreamFields | undefined)?.standby === "synchronous"
-        ? []
-        : [primary];
+  const { standby }: WalStreamFields = state?.fields ?? {};
+  const needed = primary === undefined ? NODES : standby === "synchronous" ? [] : [primary];
   return [[...NODES, "person on call"], ...needed.map((node) => [node])];
 }
 

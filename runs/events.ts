@@ -1,0 +1,90 @@
+import type { EngineEvent } from "../engine/base/events.ts";
+import type { TraceEvent, TraceValue, Events } from "../host/trace.ts";
+import type { DiskEvent } from "../sim/fs/disk-events.ts";
+import type { MachineEvent } from "../sim/machine.ts";
+import type { NetworkTraceEvent } from "../sim/network/network-events.ts";
+import type { CommonEvent } from "../topologies/events.ts";
+import type { RaftEvent } from "../topologies/raft/events.ts";
+import type { ReplicationEvent } from "../topologies/replication/events.ts";
+import type { ScopeLabel } from "../topologies/scoped-host.ts";
+import type { CommandEvent, ShardedEvent } from "../topologies/sharded/events.ts";
+import type { SharedDiskEvent } from "../topologies/shared-disk/events.ts";
+import type { StoredKind } from "../topologies/stored-values.ts";
+import type { UpgradeEvent } from "../topologies/upgrade/events.ts";
+import type { WalStreamEvent } from "../topologies/wal-stream/events.ts";
+
+type Call = Readonly<{ process: number; op: string; key: string | undefined }>;
+type Stored = Readonly<{ space: StoredKind; key: string; value: string; sequence: number; synced?: boolean }>;
+
+/** The events of what a run puts around a design: clients, faults, operators, services and the recorder. */
+export type HarnessEvent = Events<{
+  "client-invoked": Call & { value: TraceValue };
+  "client-answered": Call & { value: TraceValue; node: string | undefined };
+  "client-refused": Call & { outcome: string; code: string; node: string | undefined };
+  "fault-began": { fault: string };
+  "fault-ended": { fault: string };
+  "operator-done": { subject: string };
+  "operator-refused": { subject: string; code: string; reason: string };
+  "node-session-expired": { node: string };
+  "mark-reached": { mark: string };
+  "key-stored": Stored & { caller?: string | undefined };
+  "key-replayed": Stored;
+  /** A decision may have any reasons. These are the ones that stories and pictures read. */
+  decided: { decision: string; outcome: string; command?: string; index?: number; keys?: string; grants?: string };
+}>;
+
+type DesignEvent =
+  | CommonEvent
+  | ReplicationEvent
+  | SharedDiskEvent
+  | WalStreamEvent
+  | RaftEvent
+  | ShardedEvent
+  | CommandEvent
+  | UpgradeEvent;
+
+/** A node adds to its events which of its databases, groups or parts they come from. */
+type WithOrigin<Event> = Event extends unknown
+  ? Event & Omit<ScopeLabel & { readonly database?: string }, keyof Event>
+  : never;
+
+/**
+ * Every declared event. A user's design may trace other kinds, or these kinds with other fields, so a judge still
+ * checks the type of a value before it computes with it.
+ */
+export type RunEvent = WithOrigin<
+  DesignEvent | EngineEvent | MachineEvent | DiskEvent | NetworkTraceEvent | HarnessEvent
+>;
+
+/** A failed disk call has any kind that ends in "-failed", which would make a misspelt kind with that ending valid. */
+type NamedEvent = Exclude<RunEvent, { readonly injected: boolean }>;
+type FieldOf<Event> = Event extends unknown ? keyof Event : never;
+type OfKind<Event extends TraceEvent, Kind> = Event extends unknown
+  ? Kind extends Event["kind"]
+    ? Event & { readonly kind: Kind }
+    : never
+  : never;
+
+/** Gives each event of a union the fields of the others as undefined, so that they can be read without a check. */
+export type Padded<Event, All = Event> = Event extends unknown
+  ? Event & Partial<Record<Exclude<FieldOf<All>, keyof Event>, undefined>>
+  : never;
+
+export type TraceKind = NamedEvent["kind"];
+export type EventField = FieldOf<RunEvent>;
+export type EventOf<Kind extends TraceKind> = Padded<OfKind<NamedEvent, Kind>>;
+
+/** Whether an event has one of these kinds. After the check, only the fields of these kinds can be read. */
+export function isEvent<Kind extends TraceKind>(event: TraceEvent, ...kinds: readonly Kind[]): event is EventOf<Kind> {
+  return kinds.includes(event.kind as Kind);
+}
+
+/** Returns an event as the union of the declared ones, for a `switch` over its kind. Allow for other kinds there. */
+export function asDeclared(event: TraceEvent): NamedEvent {
+  return event as NamedEvent;
+}
+
+/** Reads a field that events of many kinds have, such as `key`. If the kind is known, prefer {@link isEvent}. */
+export function eventField(event: TraceEvent | undefined, field: EventField): TraceValue {
+  return event?.[field];
+}
