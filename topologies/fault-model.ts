@@ -1,6 +1,9 @@
 /**
  * The kinds of faults by name, in the order in which they are drawn. A design declares which of them it tolerates, so
  * the names are here; runs/faults/fault-table.ts says what each does.
+ *
+ * Scenarios draw from COMMON, DISK and SHARED_DISK as a whole, so a new name in one of these lists would change the
+ * plans of existing seeds. A new kind belongs in ADDED_COMMON or ON_REQUEST.
  */
 
 const COMMON = [
@@ -27,8 +30,11 @@ const COMMON = [
 const LATE = ["late-packets"] as const;
 const FOREIGN = ["foreign-messages"] as const;
 
-/** Never among the common faults, because no design that relies on a lease can tolerate it. */
-const STOPPED_CLOCK = ["suspend"] as const;
+/** The built-in designs tolerate these kinds too. scenarios/added-faults.ts gives each of them its own scenario. */
+export const ADDED_COMMON = [] as const;
+
+/** Drawn only by scenarios that name them. No design that relies on a lease can tolerate "suspend", for example. */
+const ON_REQUEST = ["suspend"] as const;
 
 const DISK = [
   "disk-error",
@@ -50,7 +56,8 @@ export type DrawnKind = (
   | typeof COMMON
   | typeof LATE
   | typeof FOREIGN
-  | typeof STOPPED_CLOCK
+  | typeof ADDED_COMMON
+  | typeof ON_REQUEST
   | typeof DISK
   | typeof SHARED_DISK
 )[number];
@@ -62,7 +69,8 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   ...COMMON,
   ...LATE,
   ...FOREIGN,
-  ...STOPPED_CLOCK,
+  ...ADDED_COMMON,
+  ...ON_REQUEST,
   ...DISK,
   ...SHARED_DISK,
   "held-messages",
@@ -79,9 +87,10 @@ export const COMMON_FAULTS: readonly DrawnKind[] = COMMON;
 
 /**
  * The same with messages from foreign hosts. A design tolerates them if its nodes check each request before they use
- * it. Designs of users may rely on their own nodes alone, so each must name this kind.
+ * it. Designs of users may rely on their own nodes alone, so each must name this kind. The same holds for the kinds
+ * of ADDED_COMMON: a new version of Faultline must not widen what a user's design promises.
  */
-export const COMMON_AND_FOREIGN: readonly DrawnKind[] = [...COMMON, ...FOREIGN];
+export const COMMON_AND_FOREIGN: readonly DrawnKind[] = [...COMMON, ...FOREIGN, ...ADDED_COMMON];
 
 /** Faults of a broken disk. */
 export const DISK_FAULTS: readonly DrawnKind[] = DISK;

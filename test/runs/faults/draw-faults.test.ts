@@ -1,11 +1,20 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
+import { createFailoverWith } from "../../../scenarios/added-faults.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { drawChaos, drawFaults } from "../../../runs/faults/draw-faults.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
-import { COMMON_FAULTS, DISK_FAULTS, SHARED_DISK_FAULTS, type DrawnKind } from "../../../topologies/fault-model.ts";
+import { failover } from "../../../scenarios/failover.ts";
+import { suites } from "../../../scenarios/suites.ts";
+import {
+  COMMON_FAULTS,
+  DISK_FAULTS,
+  FAULT_KINDS,
+  SHARED_DISK_FAULTS,
+  type DrawnKind,
+} from "../../../topologies/fault-model.ts";
 import type { DrawnPlan, Scenario } from "../../../runs/scenario.ts";
 import { NamedStream } from "../../../sim/random.ts";
 
@@ -116,6 +125,35 @@ describe("drawn faults", () => {
         if (JSON.stringify(shifted) !== JSON.stringify(usual)) expect.fail(`${scenario.name} ${seed}`);
       }
     }
+  });
+});
+
+describe("a new kind of fault", () => {
+  test("is not in the lists from which existing plans are drawn", () => {
+    const lengths = [COMMON_FAULTS, DISK_FAULTS, SHARED_DISK_FAULTS].map(({ length }) => length);
+    expect(lengths, "a new kind belongs in ADDED_COMMON or ON_REQUEST of fault-model.ts").toEqual([17, 10, 2]);
+  });
+
+  test("is drawn from its own stream, so that the rest of the plan stays the same", () => {
+    const added = Array.from({ length: 10 }, (_, seed) => {
+      const plan = drawPlan({ ...createFailoverWith("suspend"), name: failover.name }, "single", seed);
+      const faults = plan.faults.filter(({ fault }) => fault.kind !== "suspend");
+      expect({ ...plan, faults }).toEqual(drawPlan(failover, "single", seed));
+      return plan.faults.length - faults.length;
+    });
+    expect(Math.max(...added)).toBeGreaterThan(0);
+  });
+
+  test("must occur in a plan of some suite", { tags: ["slow"] }, () => {
+    // No suite draws "lost-locks". Only the random plans of test/topologies/faults.test.ts do.
+    const missing = new Set<string>(FAULT_KINDS.filter((kind) => kind !== "lost-locks"));
+    const names = new Set([...suites.values()].flatMap(({ entries }) => entries.map(({ scenario }) => scenario)));
+    for (let seed = 1; seed <= 20 && missing.size > 0; seed++) {
+      for (const name of names) {
+        for (const { fault } of drawPlan(scenarios.get(name)!, "single", seed).faults) missing.delete(fault.kind);
+      }
+    }
+    expect([...missing]).toEqual([]);
   });
 });
 

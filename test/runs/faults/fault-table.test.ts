@@ -8,7 +8,7 @@ import type { FaultFate } from "../../../runs/faults/fault-report.ts";
 import { FAULTS } from "../../../runs/faults/fault-table.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { single } from "../../../topologies/single/single.ts";
-import type { FaultKind } from "../../../topologies/fault-model.ts";
+import { FAULT_KINDS, type FaultKind } from "../../../topologies/fault-model.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { planned, StruckCluster } from "../support/struck-cluster.ts";
 
@@ -88,6 +88,14 @@ async function fateOf(topology: Topology, role: "primary" | "disk", fault: Fault
 
 describe("every kind of fault", () => {
   const definitions = Object.entries<FaultDefinition>(FAULTS);
+
+  test("strikes a cluster in the tests below, except for the steps of operator.test.ts", () => {
+    const tested = [...Object.values(ON_SINGLE).map(({ fault }) => fault.kind), "operator"];
+    expect(
+      FAULT_KINDS.filter((kind) => !tested.includes(kind)),
+      "missing in ON_SINGLE",
+    ).toEqual([]);
+  });
 
   test("can be read from a plan with every value that is drawn or that shrinking tries", () => {
     for (const [kind, { settings = {} }] of definitions) {
