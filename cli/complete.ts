@@ -1,6 +1,7 @@
 import { COLUMN_IDS } from "../report/comparison/columns.ts";
-import { scenarioSummary, suiteSummary, topologySummary } from "../report/messages/catalogue.ts";
+import { scenarioSummary, topologySummary } from "../report/messages/catalogue.ts";
 import { languages, type Language } from "../report/messages/render.ts";
+import { suiteSummary } from "../report/messages/suites.ts";
 import { FINDING_KINDS } from "../runs/scenario.ts";
 import { scenarios, topologies } from "../scenarios/catalogue.ts";
 import { suites } from "../scenarios/suites.ts";

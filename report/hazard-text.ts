@@ -43,11 +43,12 @@ export function groupRemark({ group }: HazardRow, language: Language): string | 
   return group === "own" || group === "single" ? undefined : say(language, `hazard-remark-${group}`);
 }
 
-/** Returns the titles above the columns, each with the number of columns that it spans. */
+/** Returns the titles above the columns, each with the number of neighbouring columns that it spans. */
 export function columnGroups({ hazards }: HazardTable, language: Language): { title: string; span: number }[] {
-  return [...new Set(hazards.map(({ reads }) => reads))].map((reads) => ({
+  const starts = [...hazards.entries()].filter(([at, { reads }]) => reads !== hazards[at - 1]?.reads);
+  return starts.map(([at, { reads }], group) => ({
     title: say(language, `hazard-reads-${reads}`),
-    span: hazards.filter((hazard) => hazard.reads === reads).length,
+    span: (starts[group + 1]?.[0] ?? hazards.length) - at,
   }));
 }
 

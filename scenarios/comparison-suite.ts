@@ -1,6 +1,6 @@
 import type { Scenario } from "../runs/scenario.ts";
 import type { Suite } from "../runs/suite.ts";
-import { HAZARDS } from "./hazards/all.ts";
+import { HAZARD_COUNT, HAZARDS } from "./hazards/all.ts";
 import { primaryCrash } from "./hazards/primary-reads.ts";
 import { suiteCases } from "./kept-cases.ts";
 
@@ -27,7 +27,7 @@ const columns: ReadonlySet<Scenario> = new Set([primaryCrash, ...HAZARDS.map(({ 
 /** Runs the cells of the table, and the saved cases. The other modes meet only the crash. */
 export const comparison: Suite = {
   name: "comparison",
-  summary: "every design under the five hazards: what npm start compares",
+  summary: `every design under the ${HAZARD_COUNT.en} hazards: what npm start compares`,
   entries: [
     ...[...columns].map(({ name }) => ({ scenario: name, topologies: compared, seeds: SEEDS_PER_CELL })),
     ...others.map(([topology, { kind }]) => ({

@@ -1,6 +1,7 @@
-import { scenarioSummary, suiteSummary, topologySummary } from "../../report/messages/catalogue.ts";
+import { scenarioSummary, topologySummary } from "../../report/messages/catalogue.ts";
 import type { MessageId } from "../../report/messages/english.ts";
 import type { Language } from "../../report/messages/render.ts";
+import { suiteSummary } from "../../report/messages/suites.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../runs/suite.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";

@@ -33,12 +33,12 @@ export function HazardTable({ table, chosen }: { readonly table: Table; readonly
   const rank = ({ group }: HazardRow): number => (group === "own" ? -1 : group === "single" ? 1 : 0);
   const rows = [...table.rows].sort((one, other) => rank(one) - rank(other));
   return (
-    <table class="hazards" aria-label={page.say("data-title")}>
+    <table class="hazards" style={{ "--hazards": table.hazards.length }} aria-label={page.say("data-title")}>
       <thead>
         <tr class="hazards-groups">
           <td rowSpan={2} />
-          {columnGroups(table, language).map(({ title, span }) => (
-            <th key={title} scope="colgroup" colSpan={span} style={{ gridColumn: `span ${span}` }}>
+          {columnGroups(table, language).map(({ title, span }, at) => (
+            <th key={at} scope="colgroup" colSpan={span} style={{ gridColumn: `span ${span}` }}>
               <div>{title}</div>
             </th>
           ))}

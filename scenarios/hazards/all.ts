@@ -4,7 +4,7 @@ import { crashHazard, diskLostHazard, partitionHazard } from "./lost-primary.ts"
 import { manifestHazard } from "./manifest.ts";
 import { primaryCrash, primaryDiskLost, primaryPartition } from "./primary-reads.ts";
 
-export type HazardId = "compaction" | "manifest" | "partition" | "crash" | "disk-lost";
+export type HazardId = (typeof LISTED)[number]["id"];
 
 /** A kind of trouble that every design must face, as scenarios with the same plans for all of them. */
 export interface Hazard {
@@ -17,14 +17,22 @@ export interface Hazard {
   readonly hunt: Scenario;
 }
 
-/** In the order of the table's columns. */
-export const HAZARDS: readonly Hazard[] = [
+const LISTED = [
   { id: "compaction", reads: "replica", column: compactionHazard, hunt: compactionHazard },
   { id: "manifest", reads: "replica", column: manifestHazard, hunt: manifestHazard },
   { id: "partition", reads: "primary", column: primaryPartition, hunt: partitionHazard },
   { id: "crash", reads: "primary", column: primaryCrash, hunt: crashHazard },
   { id: "disk-lost", reads: "primary", column: primaryDiskLost, hunt: diskLostHazard },
-];
+] as const;
+
+/** The columns of the table. Add a new hazard last, so that the cells keep their addresses. */
+export const HAZARDS: readonly Hazard[] = LISTED;
+
+/** The number of hazards as sentences write it, by language. */
+export const HAZARD_COUNT = {
+  en: "zero one two three four five six seven eight nine ten".split(" ")[HAZARDS.length] ?? `${HAZARDS.length}`,
+  "zh-CN": "零一两三四五六七八九十"[HAZARDS.length] ?? `${HAZARDS.length}`,
+} as const;
 
 export const HAZARD_SCENARIOS: readonly Scenario[] = [
   ...new Set(HAZARDS.flatMap(({ column, hunt }) => [hunt, column])),

@@ -12,7 +12,9 @@ export class Drawn {
   readonly data: string;
   readonly childNodes: Drawn[] = [];
   readonly attributes = new Map<string, string>();
-  readonly style: Record<string, string> = {};
+  readonly style: Record<string, unknown> = {
+    setProperty: (name: string, value: string) => (this.style[name] = value),
+  };
   parentNode: Drawn | undefined;
 
   constructor(localName: string, data = "") {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { models } from "../../../checkers/catalogue.ts";
-import { modelSummary, scenarioSummary, suiteSummary, topologySummary } from "../../../report/messages/catalogue.ts";
+import { modelSummary, scenarioSummary, topologySummary } from "../../../report/messages/catalogue.ts";
+import { suiteSummary } from "../../../report/messages/suites.ts";
 import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
 import { suites } from "../../../scenarios/suites.ts";
 

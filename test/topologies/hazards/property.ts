@@ -1,5 +1,5 @@
 /**
- * One property, four designs, five hazards: whatever plan is drawn, the design keeps its promises. fast-check shrinks a plan that
+ * One property, four designs, all hazards: whatever plan is drawn, the design keeps its promises. fast-check shrinks a plan that
  * breaks one, and prints its story with the command that replays it. Each design has a file, so that they run side by side.
  *
  *     FAULTLINE_PLANS=1000 FAULTLINE_PROPERTY_SEED=random npx vitest run test/topologies/hazards

@@ -1,0 +1,27 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { columnLetter } from "../../../report/hazard-table.ts";
+import { HAZARD_COUNT, HAZARDS } from "../../../scenarios/hazards/all.ts";
+
+/** Returns the letters of the columns with such reads: "A and B", "C to E" or "A, B and F". */
+function nameColumns(reads: string): string {
+  const columns = HAZARDS.flatMap((hazard, at) => (hazard.reads === reads ? at : []));
+  const letters = columns.map(columnLetter);
+  const isRange = columns.length > 2 && Math.max(...columns) - Math.min(...columns) === columns.length - 1;
+  return isRange ? `${letters[0]} to ${letters.at(-1)}` : new Intl.ListFormat("en-GB").format(letters);
+}
+
+test.each<readonly [string, string, RegExp]>([
+  ["README.md", HAZARD_COUNT.en, /(?<=under )\w+(?= hazards)/g],
+  ["README.zh-CN.md", HAZARD_COUNT["zh-CN"], /.(?=种险情)/g],
+  ["docs/running.md", HAZARD_COUNT.en, /\w+(?= scenarios, the \*\*hazards)/g],
+  ["docs/running.md", `${nameColumns("replica")}; ${nameColumns("primary")}`, /\b([A-Z], )*[A-Z] (and|to) [A-Z]\b/g],
+  [
+    "docs/running.md",
+    HAZARDS.map(({ column }, at) => `${columnLetter(at)}, \`${column.name}\``).join("; "),
+    /\b[A-Z], `[\w-]+`/g,
+  ],
+])("%s agrees with the list of hazards: %s", (page, expected, pattern) => {
+  const text = readFileSync(page, "utf8").replaceAll(/\s+/g, " ");
+  expect([...new Set(text.match(pattern))].join("; ")).toBe(expected);
+});
