@@ -79,8 +79,27 @@ test("the first bad commit is found in a merged branch, and one that does not lo
   });
 });
 
-test("a twin that fails too is no explanation, least of all with other packages than its own", SLOW, () => {
-  const { commit, write, replay } = project();
+test(
+  "if the named commit fails too, the search goes back, even if the design is newer than the repository",
+  SLOW,
+  () => {
+    const { git, commit, against } = project();
+    git("rm", "--quiet", "store/design.mjs");
+    git("commit", "--quiet", "--amend", "--no-edit");
+    const good = commit("Add the design", { "store/design.mjs": DESIGN });
+    const bad = commit("Skip the sync", syncs(false));
+    for (const name of ["a", "b", "c"]) commit(`Explain ${name}`, { [`${name}.md`]: "A chain.\n" });
+    expect(against("HEAD~1")).toMatchObject({
+      result: "fails",
+      search: { firstBad: bad, comparedWith: good },
+      changedFiles: ["shared/options.mjs"],
+    });
+  },
+);
+
+test("a twin that has always failed is no explanation, least of all with other packages than its own", SLOW, () => {
+  const { git, commit, write, replay } = project();
+  git("checkout", "--quiet", "--orphan", "only");
   commit("Skip the sync", { ...syncs(false), "package-lock.json": "{}\n" });
   write("package-lock.json", '{ "version": "2" }\n');
   const { stdout } = replay("HEAD --lang zh-CN");
