@@ -45,6 +45,8 @@ export function describeHarm(found: JudgedHarm & { readonly count?: number }, la
   const id: MessageId = count === undefined ? `harm-${harm}` : `harm-${harm}-${count === 1 ? "one" : "many"}`;
   const params = { harm: say(language, id, { count: count ?? 0 }) };
   if (found.beyondModel) return say(language, "data-harm-beyond", params);
+  // No default promise forbids this harm, so the author of a design must learn which one does.
+  if (allowed && harm === "failed-reads") return say(language, "data-harm-unpromised", params);
   // The count includes the instances that a promise allows, such as stale reads within a bound.
   const forbidden = (count ?? 1) > 1 ? "data-harm-forbidden-some" : "data-harm-forbidden";
   return say(language, allowed ? "data-harm-allowed" : forbidden, params);

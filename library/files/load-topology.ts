@@ -203,7 +203,7 @@ const oneOf = (...values: readonly string[]): v.GenericSchema => v.optional(v.pi
 
 /** The fields of each promise. With a mistyped value or without its duration, a promise would be weaker than it reads. */
 const FIELDS: Readonly<Record<ModePromise["property"], v.ObjectEntries>> = {
-  "reads-answered": {},
+  "reads-answered": { unless: oneOf("faults") },
   "values-written": {},
   linearizable: { of: oneOf("all", "primary"), between: oneOf("failovers"), unless: oneOf("async") },
   durable: { except: oneOf("unreplicated-tail"), sync: v.optional(syncMode) },

@@ -13,7 +13,8 @@ import type { Finding } from "../scenario.ts";
  * - `lost-writes`: an acknowledged change is missing when everything is read at the end.
  * - `diverged-replicas`: two nodes hold different data at the same position, or still answer differently in the end.
  * - `wrong-answers`: a value that nobody wrote or that was taken back, or answers that no order explains.
- * - `failed-reads`: a read failed because a file was missing or damaged. A timeout is no harm to data.
+ * - `failed-reads`: a read failed on a missing or damaged file, or a working node failed it although no fault explains
+ *   that. A timeout is no harm to data.
  * - `offline`: a key could not be written for as long as one machine was out, which was five seconds or more.
  * - `stale-reads`: a read missed a change that had been acknowledged, or that another read had returned.
  */

@@ -25,9 +25,11 @@ export function findingOf(
   claim?: string,
 ): Finding {
   const operation = operations[about.index] as RecordedOperation;
-  const { node: host = "", completed, index } = operation;
+  const { node: host = "", completed, returned, index } = operation;
+  // An operation of unknown outcome never completes, although its client has had an answer.
+  const time = returned?.time ?? completed;
   const named = { f: operation.f, ...params, host, key: about.key ?? tracedKeys(operation) };
-  return { kind, claim, host, time: completed, operation: index, message: { id: `finding-${kind}`, params: named } };
+  return { kind, claim, host, time, operation: index, message: { id: `finding-${kind}`, params: named } };
 }
 
 /** Converts a checker's violation into a finding about the first of the operations that prove it. */

@@ -9,6 +9,7 @@ import type { Finding, FindingKind } from "../scenario.ts";
 import { allowedRollbacks } from "./bounded-loss.ts";
 import { HARMS, type FoundHarm, type Harm } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
+import { findFailedReads } from "./failed-reads.ts";
 import { findingOf } from "./findings.ts";
 import { divergedReplicas, lostChanges, undoneReads } from "./healed-cluster.ts";
 import { findOfflineKeys } from "./offline.ts";
@@ -127,9 +128,11 @@ function shownByReads(evidence: Evidence, registers: readonly Operation[]): Inst
     "lost-writes": lost,
     "diverged-replicas": divergedReplicas(evidence).map((finding) => instanceOf(finding, operations)),
     "wrong-answers": [...foreign.map(ofFlaw), ...undone],
-    "failed-reads": operations
-      .filter(({ readOnly, outcome, error = "" }) => readOnly && outcome !== "ok" && MISSING_DATA.has(error))
-      .map((read) => ({ read: read.index, key: read.key, finding: () => refusedRead(read, evidence) })),
+    "failed-reads": findFailedReads(evidence).map((read) => ({
+      read: read.index,
+      key: read.key,
+      finding: () => refusedRead(read, evidence),
+    })),
     offline: findOfflineKeys(evidence).map((finding) => instanceOf(finding, operations)),
     "stale-reads": stale.sort((a, b) => ageOf(b) - ageOf(a)).map(ofFlaw),
   };

@@ -160,7 +160,7 @@ function brokenPromise(
     findingOf("stale-read", stale.read, operations, describeStale(stale));
   switch (promise.property) {
     case "reads-answered":
-      return refusedReads(evidence);
+      return refusedReads(promise.unless, evidence);
     case "values-written":
       return firstOfEach(foreignValues(doubtful(registers))).map(({ read }) =>
         findingOf("foreign-value", read, operations, { value: describeValue(read.value) }),

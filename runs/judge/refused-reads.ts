@@ -3,13 +3,21 @@ import { isEvent, type EventOf } from "../events.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
+import { findFailedReads, NOT_SERVING } from "./failed-reads.ts";
 import { findingOf } from "./findings.ts";
 import { traceOfRead } from "./operation-trace.ts";
 
-/** Finds reads that a node answered with an error. A read that nobody answered counts against availability instead. */
-export function refusedReads(evidence: Evidence): Finding[] {
+/**
+ * Finds the reads that break the promise `reads-answered`. A read that nobody answered counts against availability instead.
+ *
+ * @param unless with "faults", only the failed reads that are harm count
+ */
+export function refusedReads(unless: "faults" | undefined, evidence: Evidence): Finding[] {
+  const harmed = new Set(findFailedReads(evidence));
+  const isError = ({ outcome, node, readOnly, error }: RecordedOperation): boolean =>
+    readOnly && outcome === "fail" && node !== undefined && !NOT_SERVING.has(error);
   return evidence.operations
-    .filter(({ outcome, node, readOnly }) => readOnly && outcome === "fail" && node !== undefined)
+    .filter((read) => harmed.has(read) || (unless === undefined && isError(read)))
     .map((read) => refusedRead(read, evidence));
 }
 

@@ -46,7 +46,7 @@ describe("the state of a run", () => {
 
   test("is broken without harm if the promise is not about data", async () => {
     const refusing: Script = (operation, node) =>
-      operation.op === "read" ? failed("busy", "") : registers(operation, node);
+      operation.op === "read" ? failed("timeout", "") : registers(operation, node);
     expect((await runOn(scripted(refusing), planOf(CLIENTS))).data).toEqual({ state: "broken", harms: [] });
   });
 
@@ -83,7 +83,7 @@ describe("the state of a run", () => {
   test("is untested if the data cannot be read at the end, even without a promise of durability", async () => {
     let reads = 0;
     const tiring: Script = (operation, node) =>
-      operation.op === "read" && ++reads > 1 ? failed("busy", "") : registers(operation, node);
+      operation.op === "read" && ++reads > 1 ? failed("unavailable", "") : registers(operation, node);
     const { data } = await runOn(scripted(tiring, LAX), planOf(CLIENTS, { healing: { after: SECOND, core: 0 } }));
     expect(data).toMatchObject({ state: "untested", reason: "no-final-reads" });
   });

@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { HistoryEntry } from "../../../checkers/history.ts";
+import { SECOND } from "../../../host/time.ts";
 import { render } from "../../../report/messages/render.ts";
 import type { FoundHarm } from "../../../runs/judge/data-outcome.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
@@ -212,6 +213,47 @@ test("a read that fails for want of a file is harm, and one that times out is no
   expect(harmsOf(failing("table-missing"))).toMatchObject([{ harm: "failed-reads", allowed: true }]);
   expect(harmsOf(failing("table-missing"), [{ property: "reads-answered" }])).toMatchObject([{ allowed: false }]);
   expect(harmsOf(failing("timeout"), [{ property: "reads-answered" }])).toEqual([]);
+});
+
+describe("a read that fails with a design's own code", () => {
+  const failing = (rest: Partial<Step> = {}, before: Step[] = []): RecordedOperation[] =>
+    historyOf([write(0, "a"), ...before, read(20, null, { type: "fail", error: "oops", ...rest })], {
+      role: "primary",
+    });
+  const struck = (kind: "partition" | "slow-link"): Partial<Evidence> => ({
+    strikes: [{ kind, hosts: ["other"], from: 5, to: 8 }],
+  });
+  const failover = { topology: { ...single, promises: [], failover: true } };
+
+  test.each<[string, RecordedOperation[], Partial<Evidence>]>([
+    ["nothing has happened", failing(), {}],
+    ["the node calls its outcome unknown", failing({ type: "info" }), {}],
+    ["a link was only slow", failing(), struck("slow-link")],
+    [
+      "a slow node fails its first read sooner than it answers another",
+      failing({ node: "other", to: SECOND }, [read(30, null, { node: "other", key: "y", to: 2 * SECOND })]),
+      { isSlowed: true },
+    ],
+    ["the node has served since the last fault", failing({}, [read(10, "a")]), struck("partition")],
+    ["the design answers null for a missing key", failing({ key: "x" }, [read(10, null, { key: "y" })]), {}],
+  ])("is harm if %s", (_, operations, rest) => {
+    expect(harmsOf(operations, [], rest)).toMatchObject([{ harm: "failed-reads", allowed: true }]);
+    for (const setting of [{}, { unless: "faults" } as const])
+      expect(harmsOf(operations, [{ property: "reads-answered", ...setting }], rest)).toMatchObject([
+        { allowed: false },
+      ]);
+  });
+
+  test.each<[string, RecordedOperation[], Partial<Evidence>]>([
+    ["the node has never served", failing({ node: "other" }), {}],
+    ["the node may be recovering", failing(), struck("partition")],
+    ["an election may follow a fault", failing({}, [read(10, "a")]), { ...struck("partition"), ...failover }],
+    ["the node says that it is unavailable", failing({ error: "unavailable" }), {}],
+    ["the key may be missing", failing({ key: "x" }), {}],
+    ["it waited long for slow machines", failing({ to: SECOND }), { isSlowed: true }],
+  ])("is no harm if %s", (_, operations, rest) => {
+    expect(harmsOf(operations, [], rest)).toEqual([]);
+  });
 });
 
 test("a mode that promises order on its primary allows a stale replica, but no stale primary", () => {

@@ -142,6 +142,16 @@ describe("a scan", () => {
   });
 });
 
+test("reads-answered allows a node to be unavailable, and other errors during a fault only if it says so", () => {
+  const count = (error: string, setting: { unless?: "faults" } = {}): number => {
+    const history = [entry(10, "invoke", {}), entry(20, "fail", { error, node: "primary" })];
+    const strikes = [{ kind: "partition", hosts: ["primary"], from: 5, to: 30 }] as const;
+    return judged(history, [], { ...single, promises: [{ property: "reads-answered", ...setting }] }, { strikes })
+      .length;
+  };
+  expect([count("unavailable"), count("oops"), count("oops", { unless: "faults" })]).toEqual([0, 1, 0]);
+});
+
 test("a refused transaction is a finding only if it just reads", () => {
   const refusedTransaction = (steps: HistoryEntry["value"]): HistoryEntry[] => [
     entry(10, "invoke", { f: "txn", key: undefined, value: steps }),

@@ -1,0 +1,108 @@
+/** Tells the reads that a working node failed from those that a node had a reason to refuse. */
+
+import { MISSING_DATA } from "../../checkers/register-flaws.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import type { FaultKind } from "../../topologies/fault-model.ts";
+import { NOT_PRIMARY } from "../../topologies/routed-client.ts";
+import type { RecordedOperation } from "../operation-log.ts";
+import type { Evidence } from "./evidence.ts";
+import { IMPOSSIBLE } from "./service.ts";
+
+/** The codes with which a node says that it is starting, electing, recovering or not the primary. */
+export const NOT_SERVING: ReadonlySet<string | undefined> = new Set([NOT_PRIMARY, "not-ready", "unavailable"]);
+/** The other codes of the built-in designs that say nothing against a node's ability to read its data. */
+const DECLINED: ReadonlySet<string | undefined> = new Set([
+  ...IMPOSSIBLE,
+  "timeout",
+  "not-owner",
+  "not-fresh",
+  "too-stale",
+  "behind",
+  "not-consistent",
+]);
+
+const SLOWING: ReadonlySet<FaultKind> = new Set(["slow-link", "disk-slow"]);
+const STALLING: ReadonlySet<FaultKind> = new Set(["pause", "clog", "disk-stall"]);
+/** We assume that no timeout of a design is shorter, so that a shorter delay explains no error. */
+const SHORTEST_TIMEOUT: Duration = 100 * MILLISECOND;
+/** How long an election may go on before a new primary reports itself, or after the fault that caused it. */
+const ELECTION: Duration = 5 * SECOND;
+
+interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * Finds the failed reads that are harm. Missing or damaged files always are. The meaning of a design's own error code is
+ * unknown, so such a read counts only if its node was known to be up, and nothing has happened to the cluster since.
+ */
+export function findFailedReads(evidence: Evidence): RecordedOperation[] {
+  const unanswered = evidence.operations.filter(({ readOnly, error }) => readOnly && error !== undefined);
+  // A read that asks for a certain freshness must be refused by a node that lags.
+  const suspects = unanswered.filter(
+    ({ node, error, fresh }) =>
+      node !== undefined && fresh === undefined && !NOT_SERVING.has(error) && !DECLINED.has(error),
+  );
+  const unexplained = new Set(suspects.length === 0 ? [] : keepUnexplained(suspects, evidence));
+  return unanswered.filter((read) => MISSING_DATA.has(read.error ?? "") || unexplained.has(read));
+}
+
+/** @param reads in order of invocation */
+function keepUnexplained(reads: readonly RecordedOperation[], evidence: Evidence): RecordedOperation[] {
+  const { topology, operations, strikes = [], isSlowed = false, time } = evidence;
+  const disturbances = listDisturbances(evidence);
+  const successes = operations.filter(({ outcome }) => outcome === "ok").sort((a, b) => b.completed - a.completed);
+  // A design that never answers with null may report a missing key as an error.
+  const answersNull = successes.some(({ op, value }) => op === "read" && value === null);
+  const deleted = new Set(operations.filter(({ op }) => op === "delete").map(({ key }) => key));
+  const longestRead = successes
+    .filter(({ readOnly, invoked, completed }) => readOnly && !overlaps(disturbances, invoked, completed))
+    .reduce((longest, { invoked, completed }) => Math.max(longest, completed - invoked), 0);
+  const services = new Set(successes.map(nameService));
+  const lastServed = new Map<string, number>();
+  const keysOnNodes = new Set<string>();
+  return reads.filter((read) => {
+    const { node, key, outcome, invoked, returned, request } = read;
+    while ((successes.at(-1)?.completed ?? Infinity) <= invoked) {
+      const success = successes.pop() as RecordedOperation;
+      lastServed.set(nameService(success), success.invoked);
+      keysOnNodes.add(`${success.node} ${success.key}`);
+    }
+    const ended = returned?.time ?? time;
+    const hasWaited = ended - invoked >= SHORTEST_TIMEOUT;
+    // No timeout has ended a read if another read has taken longer and succeeded.
+    const mayBeTimeout = hasWaited && (outcome !== "fail" || ended - invoked >= longestRead);
+    // A measuring load may ask more than any cluster can do.
+    if (mayBeTimeout && (isSlowed || request !== undefined || overlaps(strikes, invoked, ended))) return false;
+    // A node that is starting refuses at once, so one that has worked on a read for long is past its start.
+    const hasStarted = hasWaited && !mayBeTimeout && topology.failover !== true && services.has(nameService(read));
+    const upSince = lastServed.get(nameService(read)) ?? (hasStarted ? 0 : undefined);
+    if (upSince === undefined || overlaps(disturbances, upSince, ended)) return false;
+    return answersNull || key === undefined || (keysOnNodes.has(`${node} ${key}`) && !deleted.has(key));
+  });
+}
+
+/** A node that serves as a replica may still refuse what is meant for the primary, so the two count separately. */
+function nameService({ node, readOnly, role }: RecordedOperation): string {
+  return `${node} ${readOnly ? role : "primary"}`;
+}
+
+/** Lists the periods after which any node may have to recover, or may have another role. */
+function listDisturbances({ topology, strikes = [], crashes, observed, damageFrom }: Evidence): Period[] {
+  const aftermath = topology.failover === true ? ELECTION : 0;
+  const faults = strikes.filter(
+    ({ kind, from, to }) => !SLOWING.has(kind) && !(STALLING.has(kind) && to - from < SHORTEST_TIMEOUT),
+  );
+  const failovers = observed.filter(({ data }) => data.kind === "epoch-began").slice(1);
+  return [
+    ...faults.map(({ from, to }) => ({ from, to: to + aftermath })),
+    ...crashes.map(({ time }) => ({ from: time, to: Infinity })),
+    ...failovers.map(({ time }) => ({ from: time - aftermath, to: time + aftermath })),
+    { from: damageFrom, to: Infinity },
+  ];
+}
+
+function overlaps(periods: readonly Period[], from: number, to: number): boolean {
+  return periods.some((period) => period.from <= to && period.to >= from);
+}
