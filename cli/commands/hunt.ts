@@ -80,7 +80,9 @@ export const hunt = defineCommand({
     if (json) given.out.write(`${huntJson(outcome, given.namedLanguage ?? "en")}\n`);
     else printHunt(out, outcome);
     const report = huntReport(outcome, startedAt);
-    const errors = reporters?.end(report, await extrasFor(report, reporters, context)) ?? [];
+    // Recording a run for the page takes seconds, so only the finding is recorded, or else the allowed harms.
+    const entries = report.entries.filter(({ data }) => data?.state === (outcome.found ? "broken" : "allowed"));
+    const errors = reporters?.end(report, await extrasFor({ ...report, entries }, reporters, context)) ?? [];
     if (outcome.found?.file instanceof OutputError) errors.push(outcome.found.file);
     return conclude(errors, exitCodeOf(report), context);
   },
@@ -118,6 +120,13 @@ async function huntOnThreads(settings: Settings, { err, interrupted }: CommandCo
   const idle: SeedThread[] = [];
   const progress = new ProgressLine(err);
   const begun = performance.now();
+  let runs = 0;
+  let describe = (): string => {
+    const time = roughly((performance.now() - begun) / 1000);
+    return err.say("hunt-progress", { runs: counted("run", runs, err.language), time });
+  };
+  // A timer draws the line, so that it also moves while a run is slow or hangs.
+  const timer = setInterval(() => progress.show(describe), 200);
   try {
     return await huntDesign({
       ...settings,
@@ -138,17 +147,18 @@ async function huntOnThreads(settings: Settings, { err, interrupted }: CommandCo
         return result;
       },
       onCounted(attempt, { stalled, decisive }) {
-        const time = roughly((performance.now() - begun) / 1000);
-        progress.show(() => err.say("hunt-progress", { runs: counted("run", attempt.number, err.language), time }));
+        runs = attempt.number;
         if (attempt.run.verdict !== "violated" || (attempt !== stalled && attempt !== decisive)) return;
         progress.clear();
         const found = describeAttempt(err, attempt);
         printWrapped(err, `  ${err.say(attempt === stalled ? "hunt-goes-on" : "hunt-shrinking", { found })}`, "  ");
       },
-      onTry: (tries, size) =>
-        progress.show(() => err.say("shrink-progress", { tries: counted("try", tries, err.language), size })),
+      onTry(tries, size) {
+        describe = () => err.say("shrink-progress", { tries: counted("try", tries, err.language), size });
+      },
     });
   } finally {
+    clearInterval(timer);
     progress.clear();
     ended.abort();
     await Promise.all(idle.map((thread) => thread.end()));

@@ -61,10 +61,10 @@ export interface HuntOutcome extends SearchSummary {
 /** Searches for a run that breaks a promise, shrinks it, saves it and tells its story. */
 export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const { design, seed, workers, run, onCounted } = request;
-  const isTimeUp = startTimer(request.search.seconds);
   const search = new Search();
   const schedule = await scheduleFor(request, search);
   if (schedule !== undefined && schedule.tried.length > 0) {
+    const isTimeUp = startTimer(request.search.seconds);
     const planAt = (index: number): Plan => {
       const turn = schedule.runAt(index, seed);
       return drawPlan(turn.scenario, design.id, turn.seed);
@@ -134,7 +134,11 @@ async function reduceToCase(attempt: Attempt, search: Search, request: HuntReque
   }
   // The case is saved before the story is told, because the story needs further runs.
   const file = saveCase(request, shrunk.plan, finding, report.fingerprint);
-  return { ...shrunk, report, finding, file, story: interrupted?.aborted === true ? undefined : await tell() };
+  const story = await tell(() => interrupted?.throwIfAborted()).catch((error: unknown) => {
+    if (interrupted?.aborted !== true) throw error;
+    return undefined;
+  });
+  return { ...shrunk, report, finding, file, story: interrupted?.aborted === true ? undefined : story };
 }
 
 function saveCase({ cases, word }: HuntRequest, plan: Plan, finding: Finding, fingerprint: string): FoundCase["file"] {

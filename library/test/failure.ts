@@ -40,19 +40,24 @@ export function runQuickly(design: Topology, plan: Plan, maxEvents?: number): Pr
   return runPlanOn(design, plan, { ...runner, unmeasured: true, ...(maxEvents === undefined ? {} : { maxEvents }) });
 }
 
-/** Runs a plan with a trace, and looks for a finding of a kind. `tell` needs further runs. */
+/** Tells a story. That needs further runs, whose events call `onEvent`. */
+type TellStory = (onEvent?: () => void) => Promise<Story | undefined>;
+
+/** Runs a plan with a trace, and looks for a finding of a kind. */
 export async function runTraced(
   topology: Topology,
   plan: Plan,
   { kind }: Finding,
-): Promise<{ report: RunReport; finding: Finding | undefined; tell: () => Promise<Story | undefined> }> {
+): Promise<{ report: RunReport; finding: Finding | undefined; tell: TellStory }> {
   const trace = new RetainedTrace();
   const crashes: NodeCrash[] = [];
   const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
   const report = await runPlanOn(topology, plan, { ...runner, unmeasured: true, trace, onEnd });
   const finding = report.findings.find((each) => each.kind === kind);
   const thrownAt = placeOfCrash(crashes, finding);
-  return { report, finding, tell: () => storyOfRun({ topology, plan, report, trace, thrownAt }, finding, runner) };
+  const tell: TellStory = (onEvent) =>
+    storyOfRun({ topology, plan, report, trace, thrownAt }, finding, { ...runner, ...(onEvent && { onEvent }) });
+  return { report, finding, tell };
 }
 
 /**
