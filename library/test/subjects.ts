@@ -58,6 +58,9 @@ export function scenarioAtOnce(given: string | ScenarioFile): Scenario {
 
 /** The arguments of a call are on at most this many lines. */
 const CALL_LINES = 6;
+/** Matches a design as an option or as an argument. Only the first match counts: a later one belongs to another call. */
+const DESIGN_IN_CALL =
+  /[{,]\s*(topology|design)\s*(?::\s*([\w$]+)\s*)?[,}]|(?:planArbitrary\([^,]*,|\bhunt\()\s*(?:([\w$]+)\s*[,)])?/;
 
 /**
  * Finds the file of a design, which an object does not know: the test's call names a variable, and the test imports that as
@@ -76,8 +79,8 @@ function importedAtCall(stack: string): string | undefined {
     .split("\n")
     .slice(caller.line - 1, caller.line - 1 + CALL_LINES)
     .join("\n");
-  const [, option, variable] = /[{,]\s*(topology|design)\s*(?::\s*([\w$]+)\s*)?[,}]/.exec(call) ?? [];
-  const name = variable ?? option ?? /(?:planArbitrary\([^,]*,|\bhunt\()\s*([\w$]+)\s*[,)]/.exec(call)?.[1];
+  const [, option, variable, argument] = DESIGN_IN_CALL.exec(call) ?? [];
+  const name = variable ?? option ?? argument;
   const imports = [...source.matchAll(/^import\s+([\w$]+)\b[^"']*["'](\.[^"']*)["']/gm)];
   const [, , specifier] = imports.find(([, imported]) => imported === name) ?? [];
   const file = specifier === undefined ? undefined : resolve(dirname(caller.file), specifier);
