@@ -9,6 +9,8 @@ import { clientsByMachine, WORKLOAD_KINDS, type ClientPlan, type Plan } from "./
 export const VERIFIER = "verifier";
 /** The machine of the person on call. */
 export const OPERATOR = "operator";
+/** The machine that sends requests again. */
+export const PROXY = "proxy";
 
 /** Names the machines that a timeline has lanes for: the nodes, the services, then the shared disk. */
 export function lanesOf(topology: Topology, plan: Plan): string[] {
@@ -22,12 +24,13 @@ export function disksOf(topology: Topology, plan: Plan): string[] {
   return sharedDisk === undefined ? [] : [sharedDisk];
 }
 
-/** Names the machines that are neither nodes nor disks: the clients, the verifier and the person on call. */
+/** Names the machines that are neither nodes nor disks: the clients, the verifier, the person on call and the proxy. */
 export function clientsOf(plan: Plan): string[] {
   return [
     ...(plan.load === undefined ? clientsByMachine(plan).keys() : LOAD_CLIENTS),
     ...(plan.healing === undefined ? [] : [VERIFIER]),
     ...(plan.onCall === undefined ? [] : [OPERATOR]),
+    ...(plan.resentRequests === undefined ? [] : [PROXY]),
   ];
 }
 

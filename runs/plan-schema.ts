@@ -215,6 +215,7 @@ export const planSchema = v.strictObject({
   chanceSeed: v.exactOptional(natural),
   salt: v.exactOptional(natural),
   priorities: v.exactOptional(v.boolean()),
+  resentRequests: v.exactOptional(v.strictObject({ copies: v.pipe(natural, v.maxValue(100)), within: duration })),
   branch: v.exactOptional(v.strictObject({ at: duration, salt: natural })),
   limit: duration,
 });

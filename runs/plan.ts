@@ -125,6 +125,8 @@ export interface Plan extends ClusterMachines {
   readonly salt?: number;
   /** Lets priorities decide what is late, instead of chance alone. Default false. */
   readonly priorities?: boolean;
+  /** Sends copies of each request that the design calls idempotent, at most `within` after its answer. Default none. */
+  readonly resentRequests?: { readonly copies: number; readonly within: Duration };
   /** From this true time on, chance decides differently, while everything before stays the same; see cause.ts. */
   readonly branch?: { readonly at: Duration; readonly salt: number };
   /** True time after which the run is given up. */

@@ -139,6 +139,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   leftovers: 0,
   idlePackets: 0,
   nameMessage: 0,
+  isIdempotent: 0,
 };
 
 const ACTION_FIELDS: Readonly<Record<keyof OperatorAction, 0>> = {
@@ -279,6 +280,7 @@ const topologySchema = v.partial(
       startNode: method,
       connect: method,
       nameMessage: method,
+      isIdempotent: method,
     },
     required("topology-object"),
   ),

@@ -7,6 +7,7 @@
  */
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
+import { isIdempotentInRaft } from "../idempotent-requests.ts";
 import { contentsAgree } from "../checks/contents-agree.ts";
 import { withLeases } from "../fault-model.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks, surveyed } from "../replication/local-disks.ts";
@@ -85,6 +86,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
     ordersAllWrites: true,
     tracesChanges: true,
     nameMessage: nameRaftMessage,
+    isIdempotent: isIdempotentInRaft,
     invariants: [...raftInvariants, contentsAgree],
     actions: raftActions,
     place: (config) => onLocalDisks(nodeNames(config)),

@@ -6,6 +6,7 @@
  * This file defines the modes with their promises and invariants. README.md is a guide to the folder.
  */
 import { SECOND } from "../../host/time.ts";
+import { isIdempotentInShards } from "../idempotent-requests.ts";
 import { contentsAgree } from "../checks/contents-agree.ts";
 import { withLeases } from "../fault-model.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks } from "../replication/local-disks.ts";
@@ -102,6 +103,7 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     ],
     tracesChanges: true,
     nameMessage: nameShardedMessage,
+    isIdempotent: isIdempotentInShards,
     invariants: [
       ...[...raftInvariants, contentsAgree].map(inEachGroup),
       ...mapInvariants,

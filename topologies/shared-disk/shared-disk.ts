@@ -9,6 +9,7 @@
 import type { Host } from "../../host/host.ts";
 import { fieldsOf, typedName, type MessageName, type SentMessage } from "../../host/message-name.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
+import { isIdempotentOnSharedDisk } from "../idempotent-requests.ts";
 import { NodeCaller } from "../cluster-client.ts";
 import { acknowledgedIsKept, onePrimaryAnEpoch } from "../checks/epoch-invariants.ts";
 import { tolerates, withLeases, COMMON_AND_FOREIGN, SHARED_DISK_FAULTS, type FaultModel } from "../fault-model.ts";
@@ -133,6 +134,7 @@ export function sharedDisk(
     ],
     tracesChanges: true,
     nameMessage: nameSharedDiskMessage,
+    isIdempotent: isIdempotentOnSharedDisk,
     invariants: [
       ...(switches.epochs
         ? [positionsRiseWithinEpoch, onePrimaryAnEpoch, successorsArePromoted, replicasAreFresh]

@@ -1,5 +1,6 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
+import { isIdempotentInUpgrade } from "../idempotent-requests.ts";
 import { COMMON_AND_FOREIGN, tolerates } from "../fault-model.ts";
 import type { ClientOperation } from "../operation.ts";
 import { RaftClient } from "../raft/raft-client.ts";
@@ -135,6 +136,7 @@ export const raftToSharded: Topology = {
   roles: shardedReadIndex.roles,
   tracesChanges: true,
   nameMessage: nameShardedMessage,
+  isIdempotent: isIdempotentInUpgrade,
   invariants: [...shardedReadIndex.invariants, ...shardingInvariants],
   actions: [
     {

@@ -1,6 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
+import { isIdempotentInStreaming } from "../idempotent-requests.ts";
 import { tolerates, COMMON_AND_FOREIGN } from "../fault-model.ts";
 import { askNode } from "../replication/control-messages.ts";
 import { nodeNames } from "../replication/local-disks.ts";
@@ -91,6 +92,7 @@ export const singleToWalStream: Topology = {
   faultModel: tolerates(...COMMON_AND_FOREIGN, "suspend"),
   invariants: [...walStreamSemi.invariants, adoptionKeepsWrites],
   nameMessage: (message) => nameGrowthRequest(message) ?? walStreamSemi.nameMessage?.(message),
+  isIdempotent: (request, _reply, port) => port === GROWTH_PORT || isIdempotentInStreaming(request),
   actions: [
     ...walStreamSemi.actions.map((action) => alsoRefused(action, ...(REFUSALS_BEFORE.get(action.name) ?? []))),
     {

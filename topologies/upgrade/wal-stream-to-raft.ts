@@ -1,6 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
+import { isIdempotentInUpgrade } from "../idempotent-requests.ts";
 import { limitedRight } from "../checks/limited-right.ts";
 import { withLeases } from "../fault-model.ts";
 import { LAST_EPOCH, positionOf } from "../position.ts";
@@ -107,6 +108,7 @@ export function walStreamToRaft({ id, summary, sync, begins, parts = defaultUpgr
     // Each invariant uses fields that the nodes of one protocol report, or those of both.
     tracesChanges: true,
     nameMessage: (message) => nameStreamMessage(message) ?? nameRaftMessage(message),
+    isIdempotent: isIdempotentInUpgrade,
     invariants: [...begins.invariants, ...raftInvariants, oneProtocolTakesChanges, ...bootstrapInvariants],
     actions: [
       ...begins.actions.map((action) => alsoRefused(action, ...(REFUSALS_BY_RAFT.get(action.name) ?? []))),

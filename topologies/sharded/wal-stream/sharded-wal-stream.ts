@@ -5,6 +5,7 @@
  */
 import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
+import { isIdempotentInRaft, isIdempotentInStreaming } from "../../idempotent-requests.ts";
 import { holding } from "../../roles.ts";
 import { ScopedHost } from "../../scoped-host.ts";
 import { nameStreamMessage } from "../../wal-stream/message-names.ts";
@@ -82,6 +83,7 @@ export const shardedWalStream: Topology = {
   ordersAllWrites: false,
   tracesChanges: true,
   nameMessage: nameStreamMessage,
+  isIdempotent: (request, reply) => isIdempotentInStreaming(request) || isIdempotentInRaft(request, reply),
   invariants: walStreamSupervised.invariants.map(inEachGroup),
   actions: streamActions,
   complexity: complexity(),

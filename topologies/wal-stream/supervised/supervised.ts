@@ -1,4 +1,5 @@
 import { SECOND, type Duration } from "../../../host/time.ts";
+import { isIdempotentInRaft, isIdempotentInStreaming } from "../../idempotent-requests.ts";
 import { withLeases } from "../../fault-model.ts";
 import { complexityOf as complexityOfRaft } from "../../raft/checks/complexity.ts";
 import type { ModePromise } from "../../promises.ts";
@@ -67,6 +68,7 @@ export function supervised(id: string, parts?: SupervisorParts): Topology {
     // The lease is read and renewed all the time.
     idlePackets: () => undefined,
     nameMessage: (message) => design.nameMessage?.(message) ?? nameRaftMessage(message),
+    isIdempotent: (request, reply) => isIdempotentInStreaming(request) || isIdempotentInRaft(request, reply),
     startNode: (host, config) =>
       new SupervisedNode(host, config, SETTINGS, new AutomaticFailover(host, config, SETTINGS.sync), parts),
   };
