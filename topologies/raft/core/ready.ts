@@ -60,7 +60,9 @@ export interface SnapshotInstall {
  * 4. applies `committed` in order, after `install`, and reports that to {@link RaftCore.advance}.
  *
  * Within a batch, `hardState` and `entries` may become durable in any order, but `install` must be durable first:
- * otherwise a crash could leave a gap before the entries.
+ * otherwise a crash could leave a gap before the entries. `truncateAfter` must be durable before the `hardState` of
+ * this or any later batch: otherwise a crash could leave a commit index that covers the entries that were to be
+ * overwritten, and the node would apply them.
  */
 export interface Ready {
   /** The number of the batch, starting at 1 for each core. */
