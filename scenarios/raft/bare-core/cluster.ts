@@ -10,6 +10,7 @@ import { type CoreParts, defaultCoreParts } from "../../../topologies/raft/core/
 import { RaftCore } from "../../../topologies/raft/core/raft-core.ts";
 import type { Ready } from "../../../topologies/raft/core/ready.ts";
 import { BareNode } from "./node.ts";
+import { StepRules } from "./step-rules.ts";
 import { SeededStream } from "./stream.ts";
 
 /** A planted bug: a variant of the core that breaks a rule. */
@@ -37,12 +38,12 @@ export interface Happening {
   readonly seed: number;
 }
 
-interface Packet {
+export interface Packet {
   readonly message: Message;
   readonly data: readonly Entry[] | undefined;
 }
 
-/** An invariant was violated. */
+/** An invariant or a step rule was violated. */
 export class Violation extends Error {}
 
 export const ELECTION_TICKS = 6;
@@ -51,18 +52,19 @@ const IDS = ["a", "b", "c", "d", "e", "f"];
 
 /**
  * A cluster of cores with slow disks and a network that loses, duplicates and reorders messages. All clocks run at the
- * same rate. Every invariant is checked after every step, and every read is checked too.
+ * same rate. Every invariant and step rule is checked after every step, and every read is checked too.
  */
 export class RandomCluster {
   readonly nodes: BareNode[];
   steps = 0;
   commits = 0;
   answered = 0;
-  private readonly random: SeededStream;
-  private packets: Packet[] = [];
+  protected readonly random: SeededStream;
+  protected readonly packets: Packet[] = [];
   /** The links that drop all messages, as "a>b". */
   private readonly cuts = new Set<string>();
   private readonly watches: CoreWatch[];
+  private readonly rules = new Map<BareNode, StepRules>();
   private readonly cores = new Map<string, CoreInspection>();
   /** The commit index at the start of each read, by node and context. */
   private readonly reads = new Map<string, number>();
@@ -74,6 +76,7 @@ export class RandomCluster {
     seed: number,
     options: Partial<CoreOptions>,
     { Core, parts, countsStarts = true }: Plant,
+    size = IDS.length,
   ) {
     this.random = new SeededStream(seed);
     const build = {
@@ -87,7 +90,7 @@ export class RandomCluster {
       send: (message: Message, data: readonly Entry[] | undefined) => void this.packets.push({ message, data }),
       ready: (node: BareNode, ready: Ready) => this.checkReads(node, ready),
     };
-    this.nodes = IDS.map((id) => new BareNode(id, initial.includes(id) ? initial : [], build, output));
+    this.nodes = IDS.slice(0, size).map((id) => new BareNode(id, initial.includes(id) ? initial : [], build, output));
     this.watches = [...coreInvariants, commitsDurably].map((invariant) => invariant.watch());
     for (const node of this.nodes) this.start(node);
   }
@@ -113,11 +116,9 @@ export class RandomCluster {
           core?.propose(new Uint8Array([++this.proposals & 0xff, this.proposals >> 8]));
         }
         break;
-      case "crash": {
-        const torn = { hardState: random.chance(1, 2), entries: random.below(3) };
-        node.crash(random.below(node.queue.length + 1), torn, random.below(3));
+      case "crash":
+        this.crash(node, random);
         break;
-      }
       case "restart":
         for (const each of this.nodes) if (each.core === undefined && random.chance(1, 2)) this.start(each);
         break;
@@ -175,9 +176,28 @@ export class RandomCluster {
     return members.every(({ applied }) => applied >= this.commits - this.nodes.length);
   }
 
-  private start(node: BareNode): void {
-    node.start(new SeededStream(this.random.uint32()));
+  protected start(node: BareNode): void {
+    this.rules.set(node, new StepRules(node.start(new SeededStream(this.random.uint32()))));
     this.after(node);
+  }
+
+  protected crash(node: BareNode, random: SeededStream): void {
+        const torn = { hardState: random.chance(1, 2), entries: random.below(3) };
+        node.crash(random.below(node.queue.length + 1), torn, random.below(3));
+    this.rules.delete(node);
+  }
+
+  protected receive(node: BareNode, { message, data }: Packet): void {
+    const broken = this.rules.get(node)?.check(message, () => node.receive(message, data));
+    if (broken !== undefined) throw new Violation(`after ${message.kind} from ${message.from}, node ${node.id} breaks ${broken}`);
+  }
+
+  /** Makes the oldest batch of a node durable. @returns false if there was none */
+  protected persist(node: BareNode): boolean {
+    if (node.queue.length === 0) return false;
+    const broken = this.rules.get(node)?.check(undefined, () => node.persist());
+    if (broken !== undefined) throw new Violation(`after a sync, node ${node.id} breaks ${broken}`);
+    return true;
   }
 
   /** Cuts the links between a node and some others, in one or both directions. */
@@ -194,7 +214,7 @@ export class RandomCluster {
     for (const other of this.nodes) this.cuts.add(`${other.id}>${id}`);
   }
 
-  private change(core: RaftCore | undefined, member: string, random: SeededStream): void {
+  protected change(core: RaftCore | undefined, member: string, random: SeededStream): void {
     if (core === undefined) return;
     const { configuration } = core;
     if (isVoter(configuration, member) && configuration.voters.length > 2)
@@ -217,7 +237,7 @@ export class RandomCluster {
         this.tickNext();
       } else if (step === 1) {
         this.deliver(random);
-      } else if (step === 2 ? slow[at] !== true && node.persist() : step === 3 ? node.apply() : node.sendSnapshot()) {
+      } else if (step === 2 ? slow[at] !== true && this.persist(node) : step === 3 ? node.apply() : node.sendSnapshot()) {
         this.after(node);
       }
     }
@@ -233,7 +253,7 @@ export class RandomCluster {
     for (const _ of this.nodes) this.tickNext();
     for (let i = 0; i < 300; i++) {
       for (const node of this.nodes) {
-        while (node !== stalled && node.persist()) this.after(node);
+        while (node !== stalled && this.persist(node)) this.after(node);
         while (node.apply()) this.after(node);
         if (node.sendSnapshot()) this.after(node);
       }
@@ -264,11 +284,11 @@ export class RandomCluster {
       return;
     }
     const node = this.nodes.find(({ id }) => id === to) as BareNode;
-    node.receive(packet.message, packet.data);
+    this.receive(node, packet);
     this.after(node);
   }
 
-  private read(node: BareNode): void {
+  protected read(node: BareNode): void {
     const { core } = node;
     if (core === undefined) return;
     const context = core.readIndex();
@@ -284,7 +304,7 @@ export class RandomCluster {
     }
   }
 
-  private after(node: BareNode): void {
+  protected after(node: BareNode): void {
     this.steps++;
     node.pump();
     const { id, core, incarnation } = node;
