@@ -34,6 +34,7 @@ export function canRun(scenario: Scenario, design: Topology): boolean {
   for (const plan of firstPlans(scenario, design.id)) {
     // A load measures, and needs a way to fill the database that a design may lack without saying so.
     if (plan.load !== undefined) return false;
+    if (plan.resentRequests !== undefined && design.isIdempotent === undefined) return false;
     hasOperations ||= missingOperations(plan, design).length === 0;
     hasFaults ||= plan.faults.length > 0;
     canStrike ||= plan.faults.some(isPossible);

@@ -1,5 +1,6 @@
 import type { Suite, SuiteEntry } from "../runs/suite.ts";
 import { scenarios } from "./catalogue.ts";
+import { RESENT_SCENARIOS } from "./resent.ts";
 
 /** The seeds of the whole suite. */
 const SEEDS = 100_000;
@@ -58,6 +59,7 @@ const LONG = [
   ...["expired-sessions", "shard-chaos", "lost-answers", "cut-transfers", "wide-reads"],
   ...["interrupted-rewind", "undone-change", "rival-promotions", "alternating-outages"],
   ...["long-fork", "moving-accounts", "add-replicas-struck", "upgrade-to-raft-struck", "upgrade-to-shards-struck"],
+  ...RESENT_SCENARIOS,
 ];
 
 /** Returns an entry for each careful mode that should keep its promises in a scenario. Its seeds are only a proportion. */

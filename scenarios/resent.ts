@@ -1,21 +1,31 @@
 import { defineScenario, SECOND, type Scenario } from "./kit.ts";
 
-/** Between them, these scenarios cause the requests that the designs call idempotent. */
-const ORIGINALS: ReadonlySet<string> = new Set([
-  ...["failover", "double-failover", "membership", "shard-chaos", "failing-coordinator", "divided-members"],
-  ...["add-replicas-struck", "upgrade-chaos", "upgrade-to-shards-struck"],
+/** The scenarios that cause the idempotent requests of each design, with the beginnings of those designs' ids. */
+const ORIGINALS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["failover", ["shared-disk:", "wal-stream:"]],
+  ["double-failover", ["wal-stream:"]],
+  ["membership", ["raft:"]],
+  ["shard-chaos", ["sharded:"]],
+  ["failing-coordinator", ["sharded:"]],
+  ["add-replicas-struck", ["upgrade:"]],
+  ["upgrade-chaos", ["upgrade:"]],
+  ["upgrade-to-shards-struck", ["upgrade:"]],
 ]);
+
+export const RESENT_SCENARIOS: readonly string[] = [...ORIGINALS.keys()].map((name) => `resent-${name}`);
 
 /** Returns the variant of a scenario in which idempotent requests arrive again, if it has one. */
 export function resentVariantsOf(scenario: Scenario): Scenario[] {
   const { name, expectations } = scenario;
-  if (!ORIGINALS.has(name)) return [];
+  const designs = ORIGINALS.get(name);
+  if (designs === undefined) return [];
   return [
     defineScenario({
       name: `resent-${name}`,
       summary: `like ${name}, but idempotent requests arrive again, up to seconds later`,
-      // A single node has no idempotent requests.
-      expectations: [...expectations].filter(([design, { kind }]) => kind === "holds" && design !== "single"),
+      expectations: [...expectations].filter(
+        ([id, { kind }]) => kind === "holds" && designs.some((design) => id.startsWith(design)),
+      ),
       plan: (random) => ({ ...scenario.plan(random), resentRequests: { copies: 2, within: 8 * SECOND } }),
     }),
   ];

@@ -11,6 +11,7 @@ import { shardedClaims } from "./claims/sharded.ts";
 import { walStreamClaims } from "./claims/wal-stream.ts";
 import { HAZARDS } from "./hazards/all.ts";
 import { suiteCases } from "./kept-cases.ts";
+import { RESENT_SCENARIOS } from "./resent.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { CAREFUL_MODES, sweepSuite } from "./sweep/suite.ts";
 import { shardBalance } from "./sharded/shard-balance.ts";
@@ -108,6 +109,7 @@ const ci: Suite = {
     { scenario: "add-replicas", seeds: 2 },
     { scenario: "upgrade-to-shards-struck", seeds: 1 },
     ...HAZARDS.map(({ hunt }) => ({ scenario: hunt.name, seeds: 1 })),
+    ...RESENT_SCENARIOS.map((scenario) => ({ scenario, seeds: 2 })),
   ]),
   cases,
   exploresEngine: true,

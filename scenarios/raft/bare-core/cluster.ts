@@ -182,14 +182,15 @@ export class RandomCluster {
   }
 
   protected crash(node: BareNode, random: SeededStream): void {
-        const torn = { hardState: random.chance(1, 2), entries: random.below(3) };
-        node.crash(random.below(node.queue.length + 1), torn, random.below(3));
+    const torn = { hardState: random.chance(1, 2), entries: random.below(3) };
+    node.crash(random.below(node.queue.length + 1), torn, random.below(3));
     this.rules.delete(node);
   }
 
   protected receive(node: BareNode, { message, data }: Packet): void {
     const broken = this.rules.get(node)?.check(message, () => node.receive(message, data));
-    if (broken !== undefined) throw new Violation(`after ${message.kind} from ${message.from}, node ${node.id} breaks ${broken}`);
+    if (broken !== undefined)
+      throw new Violation(`after ${message.kind} from ${message.from}, node ${node.id} breaks ${broken}`);
   }
 
   /** Makes the oldest batch of a node durable. @returns false if there was none */
@@ -237,7 +238,9 @@ export class RandomCluster {
         this.tickNext();
       } else if (step === 1) {
         this.deliver(random);
-      } else if (step === 2 ? slow[at] !== true && this.persist(node) : step === 3 ? node.apply() : node.sendSnapshot()) {
+      } else if (
+        step === 2 ? slow[at] !== true && this.persist(node) : step === 3 ? node.apply() : node.sendSnapshot()
+      ) {
         this.after(node);
       }
     }

@@ -63,7 +63,8 @@ export class StepRules {
         return `UpdateTerm: it goes from term ${term} to term ${core.term} as a ${core.role}`;
       const votedFor = core.term === term ? vote : undefined;
       const grants = replies.some((reply) => reply.kind === "vote-response" && reply.granted);
-      const isGrantAllowed = candidate !== undefined && core.vote === candidate && (votedFor ?? candidate) === candidate;
+      const isGrantAllowed =
+        candidate !== undefined && core.vote === candidate && (votedFor ?? candidate) === candidate;
       if ((grants || core.vote !== votedFor) && !isGrantAllowed)
         return `HandleRequestVoteRequest: its vote goes from ${votedFor ?? "nobody"} to ${core.vote ?? "nobody"}`;
       if (core.role !== "leader" || role === "leader") return undefined;
@@ -94,11 +95,14 @@ export class StepRules {
     const { log, role, term } = core;
     const oldEnd = { index: log.lastIndex, term: log.lastTerm };
     const { match, commit, end = oldEnd } = this.justifiedBy(message);
-    const endsAt = (position: LogPosition): boolean => log.lastIndex === position.index && log.lastTerm === position.term;
+    const endsAt = (position: LogPosition): boolean =>
+      log.lastIndex === position.index && log.lastTerm === position.term;
     return (replies) => {
       if (core.role === "leader" || (role === "leader" && core.term === term)) return undefined;
       const action = message?.kind === "snapshot" ? "InstallSnapshot" : "HandleAppendEntriesRequest";
-      const confirmed = replies.flatMap((reply) => (reply.kind === "append-response" && reply.accepted ? reply.index : []));
+      const confirmed = replies.flatMap((reply) =>
+        reply.kind === "append-response" && reply.accepted ? reply.index : [],
+      );
       if (!endsAt(end) && (confirmed.length > 0 || !endsAt(oldEnd)))
         return `${action}: its log ends at ${log.lastTerm}/${log.lastIndex} instead of ${end.term}/${end.index}`;
       if (core.commit > commit) return `${action}: it commits up to ${core.commit} instead of ${commit}`;

@@ -38,7 +38,9 @@ export function walk(seed: number, plant: Plant = {}): RandomCluster {
 }
 
 class Walk extends RandomCluster {
-  private readonly odds = Object.entries(ODDS).map(([event, odds]) => [event as WalkEvent, this.random.pick<number>(odds)] as const);
+  private readonly odds = Object.entries(ODDS).map(
+    ([event, odds]) => [event as WalkEvent, this.random.pick<number>(odds)] as const,
+  );
   private readonly electionOdds = this.random.pick([8, 32]);
   private readonly lossOdds = this.random.pick([0, 2, 8]);
   /** The messages that have left the network, by receiver and term. */

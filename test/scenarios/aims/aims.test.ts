@@ -3,6 +3,7 @@ import { drawPlan } from "../../../runs/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { careful } from "../../../scenarios/careful-suite.ts";
 import { plainScenarios, scenarios } from "../../../scenarios/catalogue.ts";
+import { RESENT_SCENARIOS } from "../../../scenarios/resent.ts";
 import { withSchedule } from "../../../scenarios/schedules/with-schedule.ts";
 import { SCHEDULED } from "../../../scenarios/variations.ts";
 import { reaches } from "./course.ts";
@@ -21,6 +22,7 @@ const UNDIRECTED: ReadonlySet<string> = new Set([
   ...["raft-chaos", "ranked-raft-chaos", "shard-chaos"],
   ...["add-replicas-struck", "upgrade-to-raft-struck", "upgrade-to-shards-struck"],
   ...["disk-partition", "disk-server-down", "paused-replica", "chosen-sync-failover", "ablation"],
+  ...RESENT_SCENARIOS,
 ]);
 
 async function expectArrivals(scenario: Scenario, { topology, isReached }: Aim): Promise<void> {

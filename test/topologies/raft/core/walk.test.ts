@@ -26,7 +26,10 @@ class ConfirmsWholeLog extends RaftCore {
 }
 
 const known = (name: string): Plant => PLANTS.find(({ rule }) => rule.startsWith(name)).plant;
-const asCurrent = (message: Message, { term }: RaftCore): Message => ({ ...message, term: Math.max(term, message.term) });
+const asCurrent = (message: Message, { term }: RaftCore): Message => ({
+  ...message,
+  term: Math.max(term, message.term),
+});
 
 test.each<[string, RegExp, Plant]>([
   ["an old leader sets the term back", /UpdateTerm/, known("RF-3:")],
@@ -35,8 +38,13 @@ test.each<[string, RegExp, Plant]>([
   ["a vote of an earlier term counts", /BecomeLeader/, on("vote-response", asCurrent)],
   ["a confirmation of an earlier term counts", /HandleAppendEntriesResponse/, on("append-response", asCurrent)],
   ["copies commit an entry of an earlier term", /AdvanceCommitIndex/, known("RF-1:")],
-  ["a late request erases entries", /HandleAppendEntriesRequest: its log/, on("append-request", ({ term, prevIndex, entries }, core) => {
- if (term === core.term) core.log.truncateAfter(Math.max(core.commit, prevIndex + entries.length)); })],
+  [
+    "a late request erases entries",
+    /HandleAppendEntriesRequest: its log/,
+    on("append-request", ({ term, prevIndex, entries }, core) => {
+      if (term === core.term) core.log.truncateAfter(Math.max(core.commit, prevIndex + entries.length));
+    }),
+  ],
   ["a follower confirms its whole log", /it confirms/, { Core: ConfirmsWholeLog }],
   [
     "a follower commits entries that it has not matched",
@@ -46,13 +54,18 @@ test.each<[string, RegExp, Plant]>([
         log.commitTo(Math.min(commit, log.lastIndex));
     }),
   ],
-  ["an old snapshot replaces a newer log", /InstallSnapshot/, on("snapshot", ({ term, index, indexTerm, configuration }, core) => {
- if (term === core.term && index < core.log.lastIndex) core.restore({ index, term: indexTerm, configuration }); })],
+  [
+    "an old snapshot replaces a newer log",
+    /InstallSnapshot/,
+    on("snapshot", ({ term, index, indexTerm, configuration }, core) => {
+      if (term === core.term && index < core.log.lastIndex) core.restore({ index, term: indexTerm, configuration });
+    }),
+  ],
   [
     "a truncated change of members stays in effect",
     /it keeps the members/,
     on("append-request", (_, { log }) => {
-      log["configurations"].truncateAfter = () => undefined;
+      log.configurations.truncateAfter = () => undefined;
     }),
   ],
 ])("a walk breaks a rule if %s", (_, rule, plant) => {

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { planted } from "../../../../scenarios/bugs/raft-plant.ts";
 import type { Ready } from "../../../../topologies/raft/core/ready.ts";
 import { DiskQueue } from "../../../../topologies/raft/group/disk-queue.ts";
+import type { RaftDriver } from "../../../../topologies/raft/group/driver.ts";
 import type { RaftNode } from "../../../../topologies/raft/node.ts";
 import { RaftStory } from "../support/raft-story.ts";
 
@@ -19,8 +20,8 @@ async function commitsOverwrittenEntry(Queue: typeof DiskQueue, seed: string): P
     await story.level();
     story.cut([node], [other, await story.leader()]);
     const machine = story.machine(node);
-    const program = () => story.cluster.programOn(machine) as RaftNode | undefined;
-    const { core, storage } = program().driver;
+    const driver = () => (story.cluster.programOn(machine) as RaftNode | undefined)?.driver as RaftDriver;
+    const { core, storage } = driver();
     const { id: to, leader: from, term: prevTerm, lastIndex: prevIndex } = core.inspect();
     const index = prevIndex + 1;
     const append = (term: number, commit: number): void => {
@@ -37,8 +38,8 @@ async function commitsOverwrittenEntry(Queue: typeof DiskQueue, seed: string): P
     append(prevTerm + 1, index);
     await story.until(() => !machine.running);
     machine.restart();
-    await story.until(() => program()?.driver !== undefined);
-    const { restored, log } = program().driver.core;
+    await story.until(() => Boolean(driver()));
+    const { restored, log } = driver().core;
     expect(restored.commit).toBe(index);
     isCommitted = log.commit === index && log.termAt(index) === prevTerm;
   });
