@@ -3,7 +3,7 @@ import { type EpochOrigin, lastKept } from "../../topologies/checks/epoch-origin
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
 import type { SyncMode } from "../../topologies/topology.ts";
-import { isEvent } from "../events.ts";
+import { asDeclared } from "../events.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 
 /**
@@ -44,15 +44,14 @@ export function epochsOf(operations: readonly RecordedOperation[]): RecordedOper
     );
 }
 
-/** What a primary traces when it begins an epoch, or goes on with it. */
-const BEGINNINGS = ["epoch-began", "became-primary"] as const;
-
 /** Reads from the trace which epochs primaries began, and where. */
 export function epochsBegun(observed: readonly TraceRecord[]): Map<number, EpochOrigin> {
   const began = new Map<number, EpochOrigin>();
   for (const { data } of observed) {
-    if (!isEvent(data, ...BEGINNINGS)) continue;
-    const { epoch, after, follows } = data;
+    const event = asDeclared(data);
+    // A primary traces these when it begins an epoch, or goes on with it.
+    if (event.kind !== "epoch-began" && event.kind !== "became-primary") continue;
+    const { epoch, after, follows } = event;
     if (typeof epoch !== "number" || typeof after !== "number") continue;
     began.set(epoch, { start: after, follows: typeof follows === "number" ? follows : undefined });
   }
