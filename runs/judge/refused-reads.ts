@@ -14,8 +14,10 @@ import { traceOfRead } from "./operation-trace.ts";
  */
 export function refusedReads(unless: "faults" | undefined, evidence: Evidence): Finding[] {
   const harmed = new Set(findFailedReads(evidence));
+  // No design with failover can answer during an election. Other designs have no such reason to refuse a read.
+  const mayRefuse = evidence.topology.failover === true;
   const isError = ({ outcome, node, readOnly, error }: RecordedOperation): boolean =>
-    readOnly && outcome === "fail" && node !== undefined && !NOT_SERVING.has(error);
+    readOnly && outcome === "fail" && node !== undefined && !(mayRefuse && NOT_SERVING.has(error));
   return evidence.operations
     .filter((read) => harmed.has(read) || (unless === undefined && isError(read)))
     .map((read) => refusedRead(read, evidence));

@@ -142,14 +142,19 @@ describe("a scan", () => {
   });
 });
 
-test("reads-answered allows a node to be unavailable, and other errors during a fault only if it says so", () => {
-  const count = (error: string, setting: { unless?: "faults" } = {}): number => {
+test("reads-answered allows only a design with failover to be unavailable, unless it excepts faults", () => {
+  const count = (error: string, setting: { unless?: "faults" } = {}, failover = false): number => {
     const history = [entry(10, "invoke", {}), entry(20, "fail", { error, node: "primary" })];
     const strikes = [{ kind: "partition", hosts: ["primary"], from: 5, to: 30 }] as const;
-    return judged(history, [], { ...single, promises: [{ property: "reads-answered", ...setting }] }, { strikes })
-      .length;
+    return judged(
+      history,
+      [],
+      { ...single, failover, promises: [{ property: "reads-answered", ...setting }] },
+      { strikes },
+    ).length;
   };
-  expect([count("unavailable"), count("oops"), count("oops", { unless: "faults" })]).toEqual([0, 1, 0]);
+  expect([count("unavailable"), count("oops"), count("oops", { unless: "faults" })]).toEqual([1, 1, 0]);
+  expect([count("unavailable", {}, true), count("oops", {}, true)]).toEqual([0, 1]);
 });
 
 test("a refused transaction is a finding only if it just reads", () => {
