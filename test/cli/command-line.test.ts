@@ -4,6 +4,7 @@ import { parseMeasurements } from "../../evaluation/saved/measurements.ts";
 import { displayWidth } from "../../library/terminal/terminal.ts";
 import { readSuiteReport } from "../../report/suite-report.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
+import { firstRun, plansOf } from "../report/story/told.ts";
 import { answer, bundled, faultline } from "./support/faultline.ts";
 
 beforeAll(bundled);
@@ -173,10 +174,14 @@ describe("a command", () => {
   });
 
   test("a replay says how to see its findings of other kinds", { tags: ["slow"] }, async () => {
-    const { out } = await answer("replay failover --design raft:as-written --seed 1");
+    const { plan } = await firstRun(plansOf("failover", "raft:as-written"), {
+      where: ({ report }) => new Set(report.findings.map(({ kind }) => kind)).size > 1,
+    });
+    const replay = `replay failover --design raft:as-written --seed ${plan.seed}`;
+    const { out } = await answer(replay);
     const [, other = ""] =
       /--finding NAME tells the story of one of these: ([\w-]+)/.exec(out.replaceAll(/\n +/g, " ")) ?? [];
-    const asked = await answer(`replay failover --design raft:as-written --seed 1 --finding ${other}`);
+    const asked = await answer(`${replay} --finding ${other}`);
     expect(asked.code).toBe(1);
     expect(asked.out).not.toBe(out);
   });
@@ -193,10 +198,14 @@ describe("a command", () => {
     "a replay answers programs with its verdict, its findings and what led to them",
     { tags: ["slow"] },
     async () => {
-      const { code, out } = await answer("replay compaction-race --design shared-disk:as-written --seed 3 --json");
+      const plans = plansOf("compaction-race", "shared-disk:as-written");
+      const { seed } = (await firstRun(plans, { kind: "table-vanished" })).plan;
+      const { code, out } = await answer(
+        `replay compaction-race --design shared-disk:as-written --seed ${seed} --json`,
+      );
       expect(code).toBe(1);
       const replayed = JSON.parse(out) as Readonly<Record<string, unknown>>;
-      expect(replayed).toMatchObject({ scenario: "compaction-race", seed: 3, verdict: "violated" });
+      expect(replayed).toMatchObject({ scenario: "compaction-race", seed, verdict: "violated" });
       const harms = [
         { harm: "failed-reads", allowed: false },
         { harm: "stale-reads", allowed: true },

@@ -5,10 +5,18 @@ import { plainScenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { lateRenewals } from "../../scenarios/wal-stream/late-renewals.ts";
 import { restartedPrimary } from "../../scenarios/wal-stream/restarted-primary.ts";
-import { RetainedTrace } from "../../sim/trace.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { firstRun, type Run } from "../report/story/told.ts";
 
 /** A seed that once found a bug must keep its plan, whatever share of plans is lean or has a schedule. */
 const plain = (name: string) => plainScenarios.find((scenario) => scenario.name === name);
+
+/** Runs the faults and clients that a seed draws, with other random delays until a rare event occurs. */
+async function runRaftUntil(from: number, isWanted: (record: TraceRecord) => boolean) {
+  const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", from);
+  const search = { kind: null, from, where: ({ trace }: Run) => trace.records.some(isWanted) };
+  return (await firstRun((seed) => ({ ...plan, seed }), search)).report;
+}
 
 test(
   "a replica whose disk takes seconds to store a promise does not count as one that no longer looks for a primary",
@@ -50,10 +58,7 @@ test(
   "a copy that has rotted on its sender's disk is no message that its receiver cannot read",
   { tags: ["slow"] },
   async () => {
-    const trace = new RetainedTrace();
-    const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", 20_261_225_158);
-    const { verdict } = await runPlan(plan, { drain: new NodeDrain(), trace });
-    expect(trace.records.some(({ data }) => data["reason"] === "unusable-copy")).toBe(true);
+    const { verdict } = await runRaftUntil(20_261_225_158, ({ data }) => data["reason"] === "unusable-copy");
     expect(verdict).toBe("holds");
   },
 );
@@ -85,10 +90,10 @@ test(
   "a follower that late entries have brought as far as its snapshot continues from the log",
   { tags: ["slow"] },
   async () => {
-    const trace = new RetainedTrace();
-    const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", 30_000_225);
-    const { findings } = await runPlan(plan, { drain: new NodeDrain(), trace });
-    expect(trace.records.some(({ data }) => data.kind === "full-sync-sent" && data["taken"] === false)).toBe(true);
+    const { findings } = await runRaftUntil(
+      30_000_225,
+      ({ data }) => data.kind === "full-sync-sent" && data["taken"] === false,
+    );
     expect(findings).toEqual([]);
   },
 );

@@ -6,12 +6,18 @@ import { topologies } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { withLeases } from "../../topologies/fault-model.ts";
 import { planOf, told } from "../report/story/told.ts";
-
-/** The seeds that docs/faults.md names: one suspends the primary, the other a replica. */
-const [OF_PRIMARY, OF_REPLICA] = [6, 2];
+import { findSeed } from "../support/find-seed.ts";
 
 const run = (plan: Plan) => runPlan(plan, { drain: new NodeDrain(), unmeasured: true });
 const stopped = (topology: string, seed: number): Plan => planOf("stopped-clock", topology, seed);
+
+/** Finds a seed that suspends a node with this role, and lets clients reach it before the other nodes do. */
+async function seedSuspending(role: string): Promise<number> {
+  const isWanted = ({ faults }: Plan) => faults.some(({ fault, on }) => fault.kind === "partition" && on.role === role);
+  return (await findSeed((seed) => stopped("raft:lease", seed), isWanted)).seed;
+}
+
+const [OF_PRIMARY, OF_REPLICA] = [await seedSuspending("primary"), await seedSuspending("replica")];
 
 test("exactly the modes that rely on a lease do not tolerate a stopped clock", () => {
   const assuming = [...topologies.values()].filter(({ faultModel }) => !faultModel.within.has("suspend"));

@@ -12,7 +12,7 @@ import type { Plan } from "../../../runs/plan.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import { expectTrueTo, planOf } from "../../report/story/told.ts";
+import { expectTrueTo, firstRun, planOf, plansOf } from "../../report/story/told.ts";
 import { liesOfStory } from "./story-lies.ts";
 
 const SLOW = { tags: ["slow"] };
@@ -50,7 +50,7 @@ test(
   "a lost write opens at the takeover, and with the remedy it is never acknowledged by one node alone",
   SLOW,
   async () => {
-    const plan = planOf("primary-partition", "wal-stream:async", 1);
+    const { plan } = await firstRun(plansOf("primary-partition", "wal-stream:async"), { kind: "lost-writes" });
     const { run, story } = await filmed(plan, "lost-writes");
     const film = new StoryFilm(run, focusOf(run, story));
     expect(run.records[openingStep(film)?.record ?? -1]?.data.kind).toBe("epoch-began");
@@ -70,7 +70,8 @@ test(
 );
 
 test("the step of a compaction shows the tables that it merges", SLOW, async () => {
-  const { run, story } = await filmed(planOf("hazard-compaction", "shared-disk:as-written", 1), "failed-reads");
+  const { plan } = await firstRun(plansOf("hazard-compaction", "shared-disk:as-written"), { kind: "failed-reads" });
+  const { run, story } = await filmed(plan, "failed-reads");
   const step = story.steps.find(({ record }) => run.records[record]?.data.kind === "compaction-started");
   const [primary] = new StoryFilm(run, focusOf(run, story)).at(step?.record ?? 0).nodes;
   expect(primary?.copies).toMatchObject([{ table: { state: "merging" } }, { table: { state: "merging" } }]);

@@ -6,6 +6,7 @@ import { runSourceOf } from "../../../report-ui/timeline/run-source.ts";
 import { TimelineModel } from "../../../report-ui/timeline/timeline-model.ts";
 import { render } from "../../../report/messages/render.ts";
 import { messageOf } from "../../../report/timeline/record-message.ts";
+import { findSeed } from "../../support/find-seed.ts";
 
 /** Returns the listed causes of each event of a kind in a run, as sentences. */
 async function causesIn(scenario: string, topology: string, seed: number, kind: string): Promise<string[][]> {
@@ -30,6 +31,7 @@ test.each([1, 2, 3])("the causes of an election are its votes, seed %i", { tags:
 });
 
 test("the causes of a read that misses a file include the calls on that file", { tags: ["slow"] }, async () => {
-  const [causes] = await causesIn("compaction-race", "shared-disk:as-written", 3, "get-failed");
+  const failedReadsIn = (seed: number) => causesIn("compaction-race", "shared-disk:as-written", seed, "get-failed");
+  const [causes] = await findSeed(failedReadsIn, (reads) => reads.length > 0);
   expect(causes).toContainEqual(expect.stringMatching(/opens \d+\.sst: ENOENT/));
 });

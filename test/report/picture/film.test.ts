@@ -4,10 +4,21 @@ import { Film } from "../../../report/picture/film.ts";
 import type { Scene, StoreScene } from "../../../report/picture/scene.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { failover } from "../../../scenarios/failover.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
+import { firstRun } from "../story/told.ts";
 import { outcomeOf, recorded, recordedPlan } from "../support/recorded.ts";
+import { findSeed } from "../../support/find-seed.ts";
 
 function storesOf(scene: Scene, node: string | undefined): readonly StoreScene[] {
   return scene.nodes.find(({ host }) => host === node)?.stores ?? [];
+}
+
+/** Records the first run that has such an event. */
+function recordedWith(scenario: string, topology: string, isWanted: (event: TraceRecord["data"]) => boolean) {
+  return findSeed(
+    (seed) => recorded(scenario, topology, seed),
+    ({ records }) => records.some(({ data }) => isWanted(data)),
+  );
 }
 
 const RUNS = [
@@ -43,7 +54,7 @@ describe.each(RUNS)("the film of %s on %s, seed %i", (scenario, topology, seed) 
 });
 
 test("a link is drawn as cut exactly while a partition drops what is sent over it", async () => {
-  const recording = await recorded("failover", "wal-stream:async", 1);
+  const recording = await recordedWith("failover", "wal-stream:async", (event) => event["cause"] === "rule");
   const film = new Film(recording);
   const isCut = (moment: number, from: unknown, to: unknown): boolean =>
     film.at(moment).cuts.some((cut) => cut.from === from && cut.to === to);
@@ -69,7 +80,7 @@ test("a link is drawn as cut exactly while a partition drops what is sent over i
 });
 
 test("a node without power has nothing in memory, and keeps its log", async () => {
-  const recording = await recorded("failover", "wal-stream:async", 1);
+  const recording = await recordedWith("failover", "wal-stream:async", ({ kind }) => kind === "host-lost-power");
   const film = new Film(recording);
   const { host = "", index = 0 } = recording.records.find(({ data }) => data.kind === "host-lost-power") ?? {};
   const [before] = storesOf(film.at(film.momentAt(film.beatOf(film.index.startOfStep(index)) - 1)), host);
@@ -113,7 +124,11 @@ test("the cells of Raft's log are committed as far as the node says", async () =
 });
 
 test("a table that a replica fails to read is gone from the shared disk and still in the replica's version", async () => {
-  const recording = await recorded("compaction-race", "shared-disk:as-written", 3);
+  const recording = await recordedWith(
+    "compaction-race",
+    "shared-disk:as-written",
+    ({ kind }) => kind === "table-missing",
+  );
   const { host, index = 0, data } = recording.records.find((record) => record.data.kind === "table-missing") ?? {};
   const scene = new Film(recording).at(index);
   const file = scene.disks[0]?.files.find(({ path }) => path.endsWith(String(data?.["file"])));
@@ -159,7 +174,10 @@ test("no entry that Raft has committed is ever drawn as stranded", async () => {
 });
 
 test("a value is old from the acknowledgement of a later write on, whatever is written afterwards", async () => {
-  const recording = await recordedPlan(drawPlan(failover, "wal-stream:full:as-written", 3));
+  const { plan } = await firstRun((seed) => drawPlan(failover, "wal-stream:full:as-written", seed), {
+    where: ({ read }) => read?.op === "read" && read.value === null,
+  });
+  const recording = await recordedPlan(plan);
   const { keys = [], steps = [] } = recording.story ?? {};
   const read = recording.records[steps.find(({ wrong }) => wrong)?.record ?? 0];
   const film = new Film(recording, { keys });

@@ -6,31 +6,36 @@ import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { NodeCaller, openDatabase, OperationExecutor } from "../../../topologies/index.ts";
-import { planOf, told } from "./told.ts";
+import { firstTold, plansOf, told } from "./told.ts";
 
 const slow = { tags: ["slow"] };
 
-function toldOf(bug: string, seed: number) {
+/** Tells the first run in which a planted bug breaks this invariant. */
+function toldOf(bug: string, invariant: string) {
   const planted = plantedDesignBugs.get(bug);
-  return told(planOf(planted.hunt.scenario, planted.topology.id, seed));
+  return firstTold(plansOf(planted.hunt.scenario, planted.topology.id), {
+    where: ({ finding }) => finding.message.id === `invariant-${invariant}`,
+  });
 }
 
 describe("the decision behind a broken invariant", () => {
   test("is a step, but is not blamed", slow, async () => {
-    const { story, text } = await toldOf("PB-4", 2);
+    const { story, text } = await toldOf("PB-4", "not-replicated");
     expect(story).toMatchObject({ explained: false });
     expect(text).toMatch(/acknowledges write \d+ \(.*sync=semi.*replicas-flushed=none\)/);
   });
 
   test("is shown with its reasons although another machine took it", slow, async () => {
-    const { text } = await toldOf("PB-12", 4);
-    expect(text).toMatch(/operator: chooses node-2 as the next primary \(logs="node-2:1\/9 node-3:1\/20"/);
+    const { text, events } = await toldOf("PB-12", "acknowledged-dropped");
+    const { node, logs } = events("decided").find(({ data }) => data["decision"] === "successor").data;
+    expect(text).toContain(`operator: chooses ${node} as the next primary (logs="${logs}"`);
   });
 
   test("comes with the step that made the very change which the finding reports", slow, async () => {
-    const { story, text } = await toldOf("RF-8", 1);
+    const { story, text } = await toldOf("RF-8", "regressed");
+    const [, before, after] = /went back from commit (\d+) to (\d+)/.exec(text);
     expect(story).toMatchObject({ explained: true, why: { id: "story-why-written", params: { field: "commit" } } });
-    expect(text).toMatch(/takes entries up to 0 for committed \(before=31, leaderCommit=0/);
+    expect(text).toContain(`takes entries up to ${after} for committed (before=${before}, leaderCommit=${after}`);
   });
 });
 

@@ -13,7 +13,7 @@ import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
-import { planOf, textOf, told } from "./told.ts";
+import { firstRun, firstTold, planOf, plansOf, textOf, told } from "./told.ts";
 
 const saved = (name: string): Plan => keptCases().get(`scenarios/cases/${name}.json`).plan;
 
@@ -87,18 +87,21 @@ describe("no story says", () => {
   });
 
   test("that an invariant broke in the step after which it failed", async () => {
-    const { story, text } = await told(planOf("failover", plantedDesignBugs.get("PB-6").topology.id, 1));
+    const { story, text } = await firstTold(plansOf("failover", plantedDesignBugs.get("PB-6").topology.id), {
+      kind: "invariant-broken",
+    });
     expect(text).not.toContain("broke in this step");
     expect(story.explained && /^story-why-(state|event|restart)$/.test(story.why.id)).toBe(false);
     expect(textOf(story, "zh-CN")).not.toContain("问题出在");
   });
 
   test("that a read skipped a table which was missing before it began", async () => {
-    const { story, trace, holds, change } = await checked(
-      planOf("compaction-race", plantedDesignBugs.get("SS-3").topology.id, 3),
-    );
+    const { plan, read } = await firstRun(plansOf("compaction-race", plantedDesignBugs.get("SS-3").topology.id), {
+      where: ({ events }) => events("table-missing").length > 0,
+    });
+    const { story, trace, holds, change } = await checked(plan);
     expect([story.why.id, holds()]).toEqual(["story-why-table-skipped", true]);
-    expect(textOf(story, "zh-CN")).toMatch(/读的过程中 replica-1 找不到 \d+\.sst/);
+    expect(textOf(story, "zh-CN")).toMatch(new RegExp(String.raw`读的过程中 ${read.node} 找不到 \d+\.sst`));
     const missing = trace.records.filter(({ data }) => data.kind === "table-missing");
     change(trace.records[1], { host: story.why.params["host"] as string, data: missing.at(-1).data });
     for (const record of missing) change(record, { data: { kind: "other" } });
@@ -106,7 +109,10 @@ describe("no story says", () => {
   });
 
   test("that waiting for replicas helps if the wrong one was promoted", async () => {
-    const { story, text } = await told(planOf("failover", "wal-stream:semi:as-written", 71));
+    const { story, text } = await firstTold(plansOf("failover", "wal-stream:semi:as-written"), {
+      kind: "lost-write",
+      from: 71,
+    });
     expect(text).toContain("promote the one with the longest log");
     expect(textOf(story, "zh-CN")).toContain("提升日志最长的");
   });
@@ -115,7 +121,7 @@ describe("no story says", () => {
     ["hard-failover", "raft:read-index+RF-17", "(ReadIndex)", "（ReadIndex）"],
     ["calm-move-shard", "sharded:read-index+hash-over-ranges", "give routes epochs", "路由带版本"],
   ])("only that %s on %s needs its base", async (scenario, topology, english, chinese) => {
-    const { story, text } = await told(planOf(scenario, topology, 1));
+    const { story, text } = await firstTold(plansOf(scenario, topology));
     expect(text).toContain(english);
     expect(textOf(story, "zh-CN")).toContain(chinese);
   });

@@ -4,7 +4,7 @@ import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { withLeanPlans } from "../../../scenarios/lean-plans.ts";
 import { raftChaos } from "../../../scenarios/raft/raft-chaos.ts";
-import { planOf, told } from "./told.ts";
+import { firstRun, planOf, plansOf, told } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
 /** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
@@ -38,7 +38,8 @@ test("a replica whose disk was wiped lacks a write although it had applied it", 
 });
 
 test("a run with allowed harm is told by that harm, and never as safe", { tags: ["slow"] }, async () => {
-  const { story, text } = await told(planOf("hazard-crash", "wal-stream:async", 1), null);
+  const { plan } = await firstRun(plansOf("hazard-crash", "wal-stream:async"), { kind: "lost-writes" });
+  const { story, text } = await told(plan, null);
   expect(story).toMatchObject({ safe: false, finding: undefined, harm: { harm: "lost-writes", allowed: true } });
   expect(text).toMatch(/write (k\d+) = (\S+) ✔ by node-\d[^]*loses power[^]*, without \1 = \2[^]*read \1 → nothing/);
   expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);

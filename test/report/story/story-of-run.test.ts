@@ -15,7 +15,7 @@ import { runPlanOn } from "../../../runs/run.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import { completeTopology } from "../../../topologies/design.ts";
 import { openDatabase, OperationExecutor, serveClients } from "../../../topologies/index.ts";
-import { plainPlanOf, told } from "./told.ts";
+import { firstTold, plainPlansOf, told } from "./told.ts";
 
 /** node-1 keeps a log, and deletes its last entry at a restart. A node that has restarted takes itself for the primary. */
 const topology = completeTopology({
@@ -58,7 +58,7 @@ const kill = (choice: number, at: number): PlannedFault => ({
 async function storyOf(key: string, searchEvents?: number, secondOp = "write") {
   const write = (value: string, op = "write") => ({ wait: 0, operation: { op, key, value, bytes: 16 } });
   const read = { wait: 900 * MILLISECOND, operation: { op: "read", key } };
-  const drawn = plainPlanOf("register", "single", 1);
+  const drawn = plainPlansOf("register", "single")(1);
   const clients = [
     { ...drawn.clients[0], name: "writer", steps: [write("writer-1"), write("writer-2", secondOp)] },
     { ...drawn.clients[0], name: "writer-1", steps: [read] },
@@ -119,16 +119,18 @@ describe("the story of a user's design", () => {
 });
 
 test("the leader of the group that stores a lease is not said to have taken over", { tags: ["slow"] }, async () => {
-  const { story, trace } = await told(plainPlanOf("hard-failover", "wal-stream:semi:supervised", 1), null);
+  const { story, trace } = await firstTold(plainPlansOf("hard-failover", "wal-stream:semi:supervised"), {
+    kind: null,
+    where: ({ events }) => events("became-leader").length > 1,
+  });
   const elected = trace.records.filter(({ data }) => data.kind === "became-leader");
-  expect(elected.length).toBeGreaterThan(1);
   expect(story.steps.filter(({ record }) => elected.includes(trace.records[record]))).toEqual([]);
 });
 
 test("a message that a partition has cut off is a step only after that partition", { tags: ["slow"] }, async () => {
   const design = topologyNamed("wal-stream:semi:as-written");
-  const plan = plainPlanOf("primary-partition", design.id, 1);
-  const { report, trace, story } = await told(plan, "lost-write");
+  const plans = plainPlansOf("primary-partition", design.id);
+  const { plan, report, trace, story } = await firstTold(plans, { kind: "lost-write" });
   const kindsIn = ({ steps }: Story) => steps.map(({ record }) => trace.records[record].data.kind);
   expect(kindsIn(story).join()).toMatch(/fault-began.*message-dropped/);
   const run = toldRunOf({ topology: design, plan, report, trace }, { drain: new NodeDrain() });

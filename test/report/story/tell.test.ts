@@ -2,20 +2,49 @@ import { describe, expect, test } from "vitest";
 import type { Message } from "../../../host/text/message.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
+import type { Plan } from "../../../runs/plan.ts";
 import { movingAccounts } from "../../../scenarios/sharded/moving-accounts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
-import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { placeOf } from "../../../topologies/position.ts";
 import type { StepWatch, Topology } from "../../../topologies/topology.ts";
-import { firstTold, plainPlanOf, planOf, told } from "./told.ts";
+import { firstTold, plainPlansOf, planOf, plansOf, told, type Run } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
 const kindsOf = ({ story, trace }: Awaited<ReturnType<typeof told>>): string[] =>
   story.steps.map(({ record }) => trace.records[record].data.kind);
 
+/** Returns the nodes that stored the acknowledged write which a read missed, before and after that read began. */
+function holdersOf({ read, write, events }: Run): { before: string[]; after: string[] } {
+  const isMissed = write?.op === "write" && write.completed < read.invoked;
+  const stores = events("key-stored").filter(({ data }) => isMissed && data["value"] === write.value);
+  return {
+    before: stores.filter(({ time }) => time < read.invoked).map(({ host }) => host),
+    after: stores.filter(({ time }) => time >= read.invoked).map(({ host }) => host),
+  };
+}
+
+/** Returns the events of a kind between the start of a write and the end of the read that missed it. */
+const eventsBetween = ({ read, write, events }: Run, kind: string): TraceRecord[] =>
+  events(kind).filter(({ time }) => time > write?.invoked && time < read.completed);
+
+/**
+ * For a run whose premise is too rare to search for, or can be recognised only by the story that the test judges.
+ * The plan sets the election timeout with which it was found. Other changes to the design can still need another seed.
+ */
+function withOwnTimeout(plan: Plan): Plan {
+  return { ...plan, cluster: { ...plan.cluster, settings: { electionTicks: 20, ...plan.cluster.settings } } };
+}
+
+const tellUnappliedWrite = () =>
+  firstTold(plainPlansOf("failover", "raft:as-written"), {
+    where: (run) => holdersOf(run).before.length === 0 && holdersOf(run).after.includes(run.write?.node),
+  });
+
 describe("a value that is wrong", () => {
   test("was acknowledged before it was committed, so no lagging node is to blame", { tags: ["slow"] }, async () => {
-    const { story, text } = await told(plainPlanOf("failover", "raft:as-written", 1));
-    expect(story.why).toMatchObject({ id: "story-why-not-committed", params: { writer: "node-1", entry: 12 } });
+    const { story, text, write } = await tellUnappliedWrite();
+    const params = { writer: write.node, entry: placeOf(write.position) };
+    expect(story.why).toMatchObject({ id: "story-why-not-committed", params });
     expect(text).toContain("reading from the leader would not have helped");
     expect(story.remedy).toMatchObject({ topology: "raft:read-index", holds: true });
   });
@@ -24,10 +53,12 @@ describe("a value that is wrong", () => {
     "came from a replica that had not applied the write yet; the write that it returned is shown too",
     { tags: ["slow"] },
     async () => {
-      const { story, text } = await told(plainPlanOf("failover", "wal-stream:full:as-written", 2));
+      const { story, text, read } = await firstTold(plainPlansOf("failover", "wal-stream:full:as-written"), {
+        where: (run) => holdersOf(run).after.includes(run.read?.node) && run.read.value !== null,
+      });
       expect(story.why.id).toBe("story-why-lagged");
-      const [, returned] = /read k00 → (\S+) from/.exec(text);
-      expect(text).toContain(`write k00 = ${returned} ✔`);
+      expect(text).toContain(`read ${read.key} → ${read.value as string} from`);
+      expect(text).toContain(`write ${read.key} = ${read.value as string} ✔`);
     },
   );
 
@@ -35,14 +66,18 @@ describe("a value that is wrong", () => {
     "came from a node that had the change in another group, so it is not said to lack it",
     { tags: ["slow"] },
     async () => {
-      const { story } = await told(plainPlanOf("shard-chaos", "sharded:as-written", 1), "lost-writes");
-      expect(story).toMatchObject({ explained: false, why: { id: "story-seen-stale", params: { host: "node-2" } } });
+      const plan = withOwnTimeout(plainPlansOf("shard-chaos", "sharded:as-written")(1));
+      const { story, read } = await told(plan, "lost-writes");
+      expect(story).toMatchObject({ explained: false, why: { id: "story-seen-stale", params: { host: read.node } } });
     },
   );
 
   test("was lost when the writer's disk was wiped, and not again when it got a copy", { tags: ["slow"] }, async () => {
-    const { text } = await told(planOf("hard-failover", "wal-stream:async", 3), "lost-writes");
-    expect(text.match(/node-1: disk wiped/g)).toHaveLength(1);
+    const { text, write } = await firstTold(plansOf("hard-failover", "wal-stream:async"), {
+      kind: "lost-writes",
+      where: (run) => eventsBetween(run, "host-wiped").some(({ host }) => host === run.write.node),
+    });
+    expect(text.match(new RegExp(`${write.node}: disk wiped`, "g"))).toHaveLength(1);
     expect(text).not.toContain("replaces its data with a copy");
   });
 
@@ -50,10 +85,11 @@ describe("a value that is wrong", () => {
     "came from a replica of a shard that a partition had cut off, and every machine has a column",
     { tags: ["slow"] },
     async () => {
-      const { story, text } = await told(plainPlanOf("failover", "sharded:as-written", 1));
+      const plan = withOwnTimeout(plainPlansOf("failover", "sharded:as-written")(1));
+      const { story, text, read, write } = await told(plan);
       expect(story.why.id).toBe("story-why-lagged");
       expect(text).toMatch(/AppendEntries .* is lost/);
-      expect(story.machines).toEqual(expect.arrayContaining(["node-3", "node-5"]));
+      expect(story.machines).toEqual(expect.arrayContaining([read.node, write.node]));
     },
   );
 
@@ -61,7 +97,10 @@ describe("a value that is wrong", () => {
     "came from a replica that had opened a copy of the data, but still answered from its own",
     { tags: ["slow"] },
     async () => {
-      const { story, trace } = await told(planOf("hazard-manifest", "wal-stream:async", 1), "stale-reads");
+      const { story, trace } = await firstTold(plansOf("hazard-manifest", "wal-stream:async"), {
+        kind: "stale-reads",
+        where: (run) => eventsBetween(run, "full-sync-installed").some(({ host }) => host === run.read.node),
+      });
       expect(story.why.id).toBe("story-why-lagged");
       const [read, copied] = story.steps.slice(-2);
       expect(copied.message.id).toBe("story-copied");
@@ -73,30 +112,35 @@ describe("a value that is wrong", () => {
   );
 
   test("was left behind when a replica without it was promoted", { tags: ["slow"] }, async () => {
-    const found = await firstTold("stale-promotion", "wal-stream:semi:as-written", "lost-write");
+    const found = await firstTold(plansOf("stale-promotion", "wal-stream:semi:as-written"), { kind: "lost-write" });
     expect(found.story.why).toMatchObject({ id: "story-why-left-behind", params: { successor: "node-2" } });
     expect(found.story.remedy).toMatchObject({ message: { id: "story-remedy-promote-most-advanced" }, holds: true });
     expect(kindsOf(found)).toEqual(expect.arrayContaining(["key-stored", "client-answered", "epoch-began"]));
   });
 
   test("was never applied, because the next leader did not have the entry", { tags: ["slow"] }, async () => {
-    const { story } = await firstTold("early-answers", "raft:as-written", "lost-write");
+    const { story } = await firstTold(plansOf("early-answers", "raft:as-written"), { kind: "lost-write" });
     expect(story.why.id).toBe("story-why-never-applied");
   });
 
   test("came from a leader that had been replaced", { tags: ["slow"] }, async () => {
-    const { story } = await firstTold("returning-leader", "raft:read-index+RF-11", "nonlinearizable");
+    const { story } = await firstTold(plansOf("returning-leader", "raft:read-index+RF-11"), {
+      kind: "nonlinearizable",
+    });
     expect(story.why.id).toBe("story-why-former-leader");
   });
 
   test("is not blamed on the lag of the node that stored the change first", { tags: ["slow"] }, async () => {
-    const { story } = await told(planOf("cut-transfers", "sharded:read-index+SR-33", 9));
+    const { story } = await firstTold(plansOf("cut-transfers", "sharded:read-index+SR-33"), {
+      kind: "wrong-total",
+      from: 9,
+    });
     expect(story.why.id).not.toBe("story-why-lagged");
     expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
   });
 
   test("stayed with the former owner of a range", { tags: ["slow"] }, async () => {
-    const found = await told(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1), "wrong-total");
+    const found = await told(withOwnTimeout(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1)), "wrong-total");
     expect(found.story.why.id).toBe("story-why-copy-early");
     expect(kindsOf(found)).toContain("shard-hand-over");
   });
@@ -116,21 +160,29 @@ test("a design that stores its data in a form of its own is not said to have sto
 
 describe("replicas that differ", () => {
   test("are told by the key, both values, and the change that one of them never got", { tags: ["slow"] }, async () => {
-    const { story, text } = await told(plainPlanOf("failover", "wal-stream:async:as-written", 1));
+    const { story, text } = await firstTold(plainPlansOf("failover", "wal-stream:async:as-written"), {
+      kind: "divergence",
+      where: ({ report }) => report.operations.some(({ error }) => error === "send-failed"),
+    });
     expect(text).toMatch(/at the end, node-1 has (k\d+) = \S+ and node-2 has \S+/);
     expect(story.why).toMatchObject({ id: "story-why-never-sent", params: { writer: "node-1", host: "node-2" } });
     expect(text).toContain("send-failed");
   });
 
   test("are told by the restart that separated the data from its position", { tags: ["slow"] }, async () => {
-    const { story } = await told(planOf("power-losses", "raft:read-index+RF-25", 2));
+    const { story } = await firstTold(plansOf("power-losses", "raft:read-index+RF-25"), {
+      where: ({ finding }) => finding.message.id === "invariant-contents-differ",
+    });
     expect(story.why.id).toBe("story-why-position-behind-data");
   });
 });
 
 describe("a broken invariant", () => {
   test("is told by the field that changed and the message that changed it", { tags: ["slow"] }, async () => {
-    const { text } = await firstTold("raft-chaos", "raft:read-index+RF-2", "invariant-broken");
+    const { text } = await firstTold(plansOf("raft-chaos", "raft:read-index+RF-2"), {
+      // A candidate votes for itself without any message.
+      where: ({ finding }) => finding.message.params["vote"] !== finding.message.params["host"],
+    });
     expect(text).toMatch(/on RequestVote term \d+ from \S+: .*vote/);
     expect(text).toMatch(/The last step that wrote vote was one of node-\d, on AppendEntries .*vote node-\d → –/);
   });
@@ -162,7 +214,10 @@ test(
   "a cluster that does not recover is told by who refuses whom, and by the roles at the end",
   { tags: ["slow"] },
   async () => {
-    const { story, text } = await told(planOf("removed-leader", "raft:read-index+RF-28", 18));
+    const { story, text } = await firstTold(plansOf("removed-leader", "raft:read-index+RF-28"), {
+      kind: "no-recovery",
+      from: 18,
+    });
     expect(story.why.id).toBe("story-why-no-leader");
     expect(text).toMatch(
       /sends PreVote term \d+ to node-\d, the last of \d+ such requests, and is answered: pre-vote refused/,
@@ -172,7 +227,9 @@ test(
 );
 
 test("a vanished table is that of the client's own read, and was deleted before it", { tags: ["slow"] }, async () => {
-  const { story, trace, report } = await firstTold("compaction-race", "shared-disk:as-written", "table-vanished");
+  const { story, trace, report } = await firstTold(plansOf("compaction-race", "shared-disk:as-written"), {
+    kind: "table-vanished",
+  });
   const records: TraceRecord[] = story.steps.map(({ record }) => trace.records[record]);
   const failed = records[story.steps.findIndex(({ wrong }) => wrong)];
   expect(failed.data).toMatchObject({ kind: "get-failed", key: report.findings[0].message.params["key"] });
@@ -183,15 +240,15 @@ test(
   "the check of stories notices a wrong value, a wrong position and a missing column",
   { tags: ["slow"] },
   async () => {
-    const plan = plainPlanOf("failover", "raft:as-written", 1);
-    const { story, report, trace } = await told(plan);
-    const run = { topology: topologyOf(plan), plan, report, trace };
+    const { story, ...run } = await tellUnappliedWrite();
     const changed = (message: Message, params: Message["params"]) => ({
       ...message,
       params: { ...message.params, ...params },
     });
     const steps = story.steps.map((step) => ({ ...step, message: changed(step.message, { value: "other-1" }) }));
-    expect(await untruths({ ...story, steps }, run)).toEqual([expect.stringContaining("stores k00 = other-1")]);
+    expect(await untruths({ ...story, steps }, run)).toEqual([
+      expect.stringContaining(`stores ${run.write.key} = other-1`),
+    ]);
     expect(await untruths({ ...story, why: changed(story.why, { commit: 3 }) }, run)).toHaveLength(1);
     expect(await untruths({ ...story, machines: story.machines.slice(1) }, run)).toContainEqual(
       expect.stringContaining("has no column"),

@@ -4,7 +4,7 @@ import { plainMessage } from "../../../report/describe-story.ts";
 import { languages, render } from "../../../report/messages/render.ts";
 import { MAX_STEPS, type Story } from "../../../report/story/story.ts";
 import { storyOfRun, type TracedRun } from "../../../report/story/story-of-run.ts";
-import { findingNamed } from "../../../report/story/topic.ts";
+import { findingNamed, harmShownBy, withEvidence } from "../../../report/story/topic.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import type { Plan } from "../../../runs/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
@@ -12,18 +12,23 @@ import { huntInDesign } from "../../../scenarios/bugs/hunt-design.ts";
 import { plainScenarios, scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
+import { findSeed } from "../../support/find-seed.ts";
 import { untruths } from "./untruths.ts";
 
 export const planOf = (scenario: string, topology: string, seed: number): Plan =>
   drawPlan(scenarios.get(scenario), topology, seed);
 
-/** For a story that needs one certain run, which must not depend on how plans are varied. */
-export const plainPlanOf = (scenario: string, topology: string, seed: number): Plan =>
-  drawPlan(
-    plainScenarios.find(({ name }) => name === scenario),
-    topology,
-    seed,
-  );
+export type Plans = (seed: number) => Plan;
+
+export function plansOf(scenario: string, topology: string): Plans {
+  return (seed) => planOf(scenario, topology, seed);
+}
+
+/** For a story that needs the scenario's own workload and faults, however plans are varied. */
+export function plainPlansOf(scenario: string, topology: string): Plans {
+  const plain = plainScenarios.find(({ name }) => name === scenario);
+  return (seed) => drawPlan(plain, topology, seed);
+}
 
 /**
  * Runs a plan and tells its story, which must agree with the run. The search for faults has tests of its own.
@@ -31,23 +36,36 @@ export const plainPlanOf = (scenario: string, topology: string, seed: number): P
  * @param kind the finding or harm to tell; by default the first finding, and null for what a run without one is told by
  */
 export async function told(plan: Plan, kind?: string | null, topology = topologyOf(plan)) {
-  const found = await toldInPart(plan, kind, topology);
+  return tell(await traceRun(plan, kind, topology));
+}
+
+export type Run = Awaited<ReturnType<typeof traceRun>>;
+
+/** Runs a plan. `read` and `write` are the operations that show the finding, if it has such. */
+async function traceRun(plan: Plan, kind?: string | null, topology = topologyOf(plan)) {
+  const trace = new RetainedTrace();
+  const report = await runPlanOn(topology, plan, { drain: new NodeDrain(), trace });
+  if (report.shownBy !== undefined) return traceRun(report.shownBy, kind, topology);
+  const finding = kind === undefined ? report.findings[0] : findingNamed(report, kind ?? undefined);
+  const proven = finding && withEvidence(finding, harmShownBy(report, finding));
+  const [read, write] = [proven?.operation, proven?.related?.[0]].map((index) => report.operations[index ?? -1]);
+  const events = (wanted: string) => trace.records.filter(({ data }) => data.kind === wanted);
+  const hasTopic = finding !== undefined || kind === null;
+  return { topology, plan, report, trace, finding, read, write, events, hasTopic };
+}
+
+async function tell(run: Run) {
+  const found = await tellInPart(run);
   expect(found.story?.omitted ?? []).toEqual([]);
   return found;
 }
 
-/** Like {@link told}, but the story may leave out what its run does not prove. */
-async function toldInPart(plan: Plan, kind?: string | null, topology = topologyOf(plan)) {
-  const trace = new RetainedTrace();
-  const drain = new NodeDrain();
-  const report = await runPlanOn(topology, plan, { drain, trace });
-  if (report.shownBy !== undefined) return toldInPart(report.shownBy, kind, topology);
-  const finding = kind === undefined ? report.findings[0] : findingNamed(report, kind ?? undefined);
-  const traced = { topology, plan, report, trace };
-  const story =
-    finding === undefined && kind !== null ? undefined : await storyOfRun(traced, finding, { drain, searchEvents: 0 });
-  if (story !== undefined) await expectTrueTo(story, traced);
-  return { story, report, trace, text: story === undefined ? "" : textOf(story) };
+/** Like {@link tell}, but the story may leave out what its run does not prove. */
+async function tellInPart(run: Run) {
+  const runner = { drain: new NodeDrain(), searchEvents: 0 };
+  const story = run.hasTopic ? await storyOfRun(run, run.finding, runner) : undefined;
+  if (story !== undefined) await expectTrueTo(story, run);
+  return { ...run, story, text: story === undefined ? "" : textOf(story) };
 }
 
 export async function expectTrueTo(story: Story, traced: TracedRun): Promise<void> {
@@ -59,13 +77,21 @@ export async function expectTrueTo(story: Story, traced: TracedRun): Promise<voi
     expect(textOf(story, language) + textOf(plain, language)).not.toMatch(/\{\w+(:\w+)?\}|undefined|NaN|story-/);
 }
 
-/** Returns the first story of a kind in the seeds of a scenario. */
-export async function firstTold(scenario: string, topology: string, kind: string) {
-  for (let seed = 1; seed <= 20; seed++) {
-    const found = await told(planOf(scenario, topology, seed), kind);
-    if (found.story !== undefined) return found;
-  }
-  throw new Error(`no ${kind} in 20 seeds`);
+interface Search {
+  /** The finding or harm that the run must have, as for {@link told}. */
+  readonly kind?: string | null;
+  /** What else must happen in the run. It cannot see the story, which is what the tests judge. */
+  readonly where?: (run: Run) => boolean;
+  readonly from?: number;
+}
+
+export function firstRun(plans: Plans, { kind, where = () => true, from }: Search = {}): Promise<Run> {
+  const meetsPremise = (run: Run): boolean => run.hasTopic && where(run);
+  return findSeed((seed) => traceRun(plans(seed), kind), meetsPremise, from);
+}
+
+export async function firstTold(plans: Plans, search?: Search) {
+  return tell(await firstRun(plans, search));
 }
 
 /** Hunts as `faultline bugs` does, and tells the first finding. `told` checks the story against its run. */
@@ -73,7 +99,7 @@ export async function expectTrueStory(scenario: string, topology: string, seeds:
   const hunted = { topology: topologyNamed(topology), hunt: { scenario, seeds } };
   const { found } = await huntInDesign(hunted, new NodeDrain());
   expect(found, `${topology} was not caught in ${seeds} seeds of ${scenario}`).toBeDefined();
-  const { story } = await toldInPart(planOf(scenario, topology, found.seed));
+  const { story } = await tellInPart(await traceRun(planOf(scenario, topology, found.seed)));
   expect(story.omitted.filter((id) => /^story-(role|fault)-/.test(id))).toEqual([]);
   expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
 }

@@ -8,7 +8,7 @@ import { topologies } from "../../../scenarios/catalogue.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { repairsFor } from "../../../scenarios/remedies.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
-import { planOf, told } from "./told.ts";
+import { firstTold, planOf, plansOf, told, type Plans, type Run } from "./told.ts";
 
 /** A broken promise, or none. Its kind does not choose the remedy. */
 const FINDINGS = ["nonlinearizable", undefined] as const;
@@ -24,41 +24,42 @@ const withoutWaiting = (plan: Plan): Plan => ({
   })),
 });
 
-/** A run for each remedy: its advice, the harm, the plan, and the mode that cures it. */
-const EXAMPLES: readonly (readonly [string, Harm, Plan, string])[] = [
+/** A run for each remedy: its advice, the harm, a saved plan or plans to search, and the mode that cures it. */
+const EXAMPLES: readonly (readonly [string, Harm, Plan | Plans, string])[] = [
   ["keep-tables", "failed-reads", saved("vanishing-table"), "shared-disk:careful"],
   [
     "all-mitigations",
     "failed-reads",
-    planOf("paused-replica", "shared-disk:as-written+deferred-deletion", 1),
+    plansOf("paused-replica", "shared-disk:as-written+deferred-deletion"),
     "shared-disk:careful",
   ],
-  ["wait-for-replica", "lost-writes", planOf("hazard-crash", "wal-stream:async", 1), "wal-stream:semi"],
+  ["wait-for-replica", "lost-writes", plansOf("hazard-crash", "wal-stream:async"), "wal-stream:semi"],
   ["number-entries", "diverged-replicas", saved("missed-entry"), "wal-stream:async"],
-  [
-    "promote-most-advanced",
-    "lost-writes",
-    planOf("stale-promotion", "wal-stream:semi:as-written", 4),
-    "wal-stream:semi",
-  ],
-  ["wait-then-show", "stale-reads", planOf("early-reads", "wal-stream:full:as-written", 1), "wal-stream:full"],
-  ["confirm-and-wait", "stale-reads", planOf("hard-failover", "raft:local-reads", 1), "raft:read-index"],
-  ["commit-and-confirm", "lost-writes", planOf("hazard-crash", "raft:as-written", 1), "raft:read-index"],
+  ["promote-most-advanced", "lost-writes", plansOf("stale-promotion", "wal-stream:semi:as-written"), "wal-stream:semi"],
+  ["wait-then-show", "stale-reads", plansOf("early-reads", "wal-stream:full:as-written"), "wal-stream:full"],
+  ["confirm-and-wait", "stale-reads", plansOf("hard-failover", "raft:local-reads"), "raft:read-index"],
+  ["commit-and-confirm", "lost-writes", plansOf("hazard-crash", "raft:as-written"), "raft:read-index"],
   ["routes-and-confirm", "stale-reads", saved("stale-shard-read"), "sharded:read-index"],
   [
     "without-switch",
     "stale-reads",
-    planOf("failover", "sharded:read-index+any-replica+fixed-primary", 1),
+    plansOf("failover", "sharded:read-index+any-replica+fixed-primary"),
     "sharded:read-index",
   ],
-  ["mechanism", "stale-reads", planOf("hard-failover", "raft:read-index+RF-17", 1), "raft:read-index"],
-  ["commit-first", "lost-writes", withoutWaiting(planOf("hazard-crash", "wal-stream:semi", 1)), "raft:read-index"],
+  ["mechanism", "stale-reads", plansOf("hard-failover", "raft:read-index+RF-17"), "raft:read-index"],
+  [
+    "commit-first",
+    "lost-writes",
+    (seed) => withoutWaiting(planOf("hazard-crash", "wal-stream:semi", seed)),
+    "raft:read-index",
+  ],
   ["confirm-and-wait", "stale-reads", saved("late-replica"), "raft:read-index"],
 ];
 
 describe("a remedy cures", () => {
-  test.each(EXAMPLES)("%s: the same plan has no %s", async (advice, harm, plan, topology) => {
-    const { story } = await told(plan, harm);
+  test.each(EXAMPLES)("%s: the same plan has no %s", async (advice, harm, source, topology) => {
+    const search = { kind: harm, where: ({ report }: Run) => report.data.harms.some((each) => each.harm === harm) };
+    const { story, plan } = await (typeof source === "function" ? firstTold(source, search) : told(source, harm));
     expect(story.remedy).toMatchObject({ message: { id: `story-remedy-${advice}` }, topology, cures: true });
     const { data } = await runPlan({ ...plan, topology }, { drain: new NodeDrain(), unmeasured: true });
     expect(["safe", "allowed"]).toContain(data.state);
@@ -98,7 +99,7 @@ test("advice is given only for a cause that it cures", () => {
 });
 
 test("a remedy says which other harm remains", async () => {
-  const { story } = await told(planOf("hazard-crash", "wal-stream:async", 1), "lost-writes");
+  const { story } = await firstTold(plansOf("hazard-crash", "wal-stream:async"), { kind: "lost-writes" });
   expect(render(story.remedy.result)).toMatch(/has no lost writes, but it has stale reads/);
 });
 
@@ -111,7 +112,7 @@ test("a design in which the plan cannot run is not offered", async () => {
 });
 
 test("a stale read from a replica needs no other design, only reads from the primary", async () => {
-  const { story } = await told(planOf("hazard-compaction", "wal-stream:semi", 1), "stale-reads");
+  const { story } = await firstTold(plansOf("hazard-compaction", "wal-stream:semi"), { kind: "stale-reads" });
   expect(story.remedy).toMatchObject({ message: { id: "story-remedy-read-primary" }, topology: "wal-stream:semi" });
   const { data } = await runPlan(story.remedy.plan, { drain: new NodeDrain(), unmeasured: true });
   expect(data.state).toBe("safe");

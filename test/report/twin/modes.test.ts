@@ -7,7 +7,7 @@ import { recordRun } from "../../../report/twin/twin-run.ts";
 import type { Plan } from "../../../runs/plan.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
-import { planOf } from "../story/told.ts";
+import { firstRun, plansOf } from "../story/told.ts";
 import { recordedPlan } from "../support/recorded.ts";
 
 const caseOf = (name: string): Plan => keptCases().get(`scenarios/cases/${name}.json`).plan;
@@ -24,12 +24,14 @@ async function compared(plan: Plan, topology: string) {
 
 describe("in two modes", { tags: ["slow"] }, () => {
   test("an early acknowledgement is the first difference", async () => {
-    const { first } = await compared(planOf("hazard-partition", "raft:as-written", 2), "raft:read-index");
+    const { plan } = await firstRun(plansOf("hazard-partition", "raft:as-written"), { from: 2 });
+    const { first } = await compared(plan, "raft:read-index");
     expect(first.sides[0].lines.map(textOf)).toContain("sends write k01 ok to writer");
   });
 
-  test.each([71, 229])("an earlier difference does not hide another promotion (seed %i)", async (seed) => {
-    const { decision } = await compared(planOf("failover", "wal-stream:semi:as-written", seed), "wal-stream:semi");
+  test.each([71, 229])("an earlier difference does not hide another promotion (from seed %i)", async (from) => {
+    const { plan } = await firstRun(plansOf("failover", "wal-stream:semi:as-written"), { kind: "lost-writes", from });
+    const { decision } = await compared(plan, "wal-stream:semi");
     expect(decision.sides.map(({ lines }) => textOf(lines[0]).includes("chooses node-3"))).toEqual([false, true]);
   });
 

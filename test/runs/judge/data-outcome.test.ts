@@ -25,6 +25,7 @@ import {
   type Script,
 } from "../support/scripted.ts";
 import { planned } from "../support/struck-cluster.ts";
+import { findSeed } from "../../support/find-seed.ts";
 
 const CLIENTS = [clientDoing("client", [write("k", "a"), read("k")])];
 const forgetful: Script = () => answered();
@@ -126,15 +127,18 @@ describe("on real runs", { tags: ["slow"] }, () => {
     run(drawPlan(scenarios.get(scenario) as Scenario, topology, seed));
 
   test("a failover loses writes where that is allowed and where it is not, but none with Raft", async () => {
-    const lax = await failover("wal-stream:async", 1, "chosen-sync-failover");
+    const losesWrites = ({ metrics }: RunReport): boolean =>
+      metrics.some(({ name, values }) => name === "lost-writes" && values.max > 0);
+    const lax = await findSeed((seed) => failover("wal-stream:async", seed, "chosen-sync-failover"), losesWrites);
     expect([lax.verdict, lax.data.state, mainHarm(lax.data)?.harm]).toEqual(["holds", "allowed", "lost-writes"]);
-    const { data, operations, metrics } = await failover("wal-stream:semi:as-written", 71);
+    const asWritten = async (seed: number) => ({ ...(await failover("wal-stream:semi:as-written", seed)), seed });
+    const { data, operations, metrics, seed } = await findSeed(asWritten, losesWrites, 71);
     const { harm, count, evidence } = mainHarm(data) ?? {};
     expect([data.state, harm]).toEqual(["broken", "lost-writes"]);
     expect(count).toBe(metrics.find(({ name }) => name === "lost-writes")?.values.max);
     expect(operations[evidence?.write ?? -1]).toMatchObject({ outcome: "ok", readOnly: false, key: evidence?.key });
     expect(operations[evidence?.read ?? -1]).toMatchObject({ by: "verifier", key: evidence?.key });
-    expect((await failover("raft:read-index", 71)).data.state).toBe("safe");
+    expect((await failover("raft:read-index", seed)).data.state).toBe("safe");
   });
 
   const cases = new URL("../../../scenarios/cases/", import.meta.url);

@@ -1,4 +1,5 @@
 import { runPlan } from "../../../scenarios/run-plan.ts";
+import { firstRun, plansOf } from "../../report/story/told.ts";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
@@ -40,11 +41,7 @@ const plan = (name: string, topology: string, seed: number): Plan =>
 
 /** Finds the first seed that shows a finding in Raft as written. */
 async function seedWith(name: string, finding: string): Promise<number> {
-  for (let seed = 1; seed <= 20; seed++) {
-    const { findings } = await runPlan(plan(name, "raft:as-written", seed), { drain: new NodeDrain() });
-    if (findings.some(({ kind }) => kind === finding)) return seed;
-  }
-  throw new Error(`no ${finding} in 20 seeds`);
+  return (await firstRun(plansOf(name, "raft:as-written"), { kind: finding })).plan.seed;
 }
 
 describe("Raft as written", () => {

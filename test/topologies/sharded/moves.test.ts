@@ -184,6 +184,8 @@ describe("the balancer", () => {
   test("moves load away from a busy group without an operator", async () => {
     const settings = { ...TWO_RANGES, balanceEvery: 200 * MILLISECOND, hotAbove: 20 };
     await new ShardStory(shardedReadIndex, settings).run(async (story) => {
+      // A write takes the client to the leader, which alone reports its load.
+      await story.do({ op: "write", key: "a", value: "1" });
       const shared = (): boolean => new Set(owners(story).split(" m:")[0]?.match(/\d/g)).size === 2;
       for (let round = 0; !shared(); round++) {
         expect(round).toBeLessThan(2_000);
@@ -212,6 +214,8 @@ test("a balancer that makes the load less equal breaks an invariant", async () =
     },
   });
   const outcome = new ShardStory(unfair, settings).run(async (story) => {
+    // A write takes the client to the leader, which alone reports its load.
+    await story.do({ op: "write", key: "a", value: "1" });
     for (let round = 0; round < 100; round++) {
       await story.do({ op: "read", key: "a" });
       await story.sleep(5);

@@ -534,7 +534,7 @@ test("a leader that is elected again while it sends a snapshot sends one more, a
     await story.until(() => story.events("full-sync-began").length > 0);
     for (const next of [other, leader]) {
       expect(await story.operate("transfer-leader", next)).toBe("done");
-      await story.until(() => story.state(next)?.role === "leader");
+      await story.until(() => story.events("full-sync-began").at(-1)?.host === next);
     }
     await story.until(() => story.events("full-sync-installed").length > 0, 10);
     expect(story.events("full-sync-began").map(({ host }) => host)).toEqual([leader, other, leader]);

@@ -5,9 +5,11 @@ import { MILLISECOND } from "../../../../host/time.ts";
 import { deliverAfter, PASS } from "../../../../sim/network/rule.ts";
 import { decodeConfiguration, encodeConfiguration } from "../../../../topologies/raft/core/configuration.ts";
 import { defaultCoreParts } from "../../../../topologies/raft/core/parts.ts";
+import { raftSettingsOf } from "../../../../topologies/raft/group/settings.ts";
 import { raftReadIndex } from "../../../../topologies/raft/raft.ts";
 import type { NodeState } from "../../../../topologies/topology.ts";
 import { RaftStory } from "../support/raft-story.ts";
+import { findSeed } from "../../../support/find-seed.ts";
 
 const { ChangeConfirmation, Leader, RaftLog } = defaultCoreParts;
 
@@ -145,12 +147,20 @@ describe("an impossible change is refused with the reason", () => {
 
   // Otherwise the cluster would have a voter less than its operators have asked for.
   test("replacing two nodes with the same spare at the same moment", async () => {
-    await new RaftStory(raftReadIndex, { replicas: 3, settings: { founders: 3 } }).run(async (story) => {
-      const [first = "", second = ""] = (await story.followers()).filter((node) => node !== "node-4");
-      const outcome = await Promise.all([first, second].map((node) => story.operate("replace-node", node)));
-      expect(outcome.sort()).toEqual(["done", "failed: would-shrink"]);
-      expect(await voters(story)).toHaveLength(3);
-    });
+    const replaceBoth = async (seed: number) => {
+      let ending: { outcomes: string[]; remaining: readonly string[] };
+      const options = { replicas: 3, settings: { founders: 3 }, seed: String(seed) };
+      await new RaftStory(raftReadIndex, options).run(async (story) => {
+        const nodes = (await story.followers()).filter((node) => node !== "node-4");
+        const outcomes = await Promise.all(nodes.map((node) => story.operate("replace-node", node)));
+        ending = { outcomes, remaining: await voters(story) };
+      });
+      return ending;
+    };
+    // A request that arrives while the other change is uncommitted is refused for that reason instead.
+    const ending = await findSeed(replaceBoth, ({ outcomes }) => !outcomes.includes("failed: change-pending"));
+    expect(ending.outcomes.sort()).toEqual(["done", "failed: would-shrink"]);
+    expect(ending.remaining).toHaveLength(3);
   });
 
   test("replacing a node with one that another operator is adding", async () => {
@@ -227,8 +237,11 @@ test("messages from a removed node are dropped, and it can only return as a new 
     const cut = story.cut([away], [other, leader]);
     expect(await story.operate("remove-node", away)).toBe("done");
     const { term } = story.core(leader);
-    await story.sleep(2000);
+    // It reaches the follower first, because the leader could tell it of its removal before it has asked for a vote.
+    const fromLeader = story.cut([away], [leader]);
     cut.remove();
+    await story.sleep(2000);
+    fromLeader.remove();
     await story.until(() => story.state(away)?.fields["spare"] === true);
     expect(story.core(leader).term).toBe(term);
     const dropped = story.events("message-dropped").filter(({ data }) => data["reason"] === "removed-member");
@@ -254,7 +267,8 @@ describe("a planted bug breaks an invariant:", () => {
       const [first = "", second = ""] = await story.followers();
       story.machine(first).kill();
       // By now, the leader knows that the follower is silent.
-      await story.sleep(450);
+      const { electionTicks, tick } = raftSettingsOf(story.cluster.config, {});
+      await story.sleep((electionTicks * tick) / MILLISECOND + 50);
       await story.operate("remove-node", second);
     });
     await expect(outcome).rejects.toThrow("invariant-change-unconfirmed");
