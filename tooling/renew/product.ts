@@ -13,6 +13,7 @@ export { readMeasurements } from "../../cli/compare/saved-measurements.ts";
 export { packedText, unpack } from "../../evaluation/saved/packed.ts";
 export { GENERATED_PAGES } from "../../report/document/pages.ts";
 export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
+export { renewSeeds } from "./seeds.ts";
 
 /** Returns what `faultline start` prints about a report on Linux, so that one report serves both languages. */
 export function overviewOf(report: SuiteReport, language: Language): string {
