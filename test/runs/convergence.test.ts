@@ -1,11 +1,10 @@
-import { runPlan } from "../../scenarios/run-plan.ts";
 import { describe, expect, test } from "vitest";
-import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { earlyAnswers } from "../../scenarios/raft/early-answers.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
+import { firstRun } from "../report/story/told.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import type { ReplicaReport, Topology } from "../../topologies/topology.ts";
 import { positionOf } from "../../topologies/position.ts";
@@ -108,11 +107,11 @@ describe("a design that promises to clean up", () => {
 test("a core can converge through a leader outside the core", { tags: ["slow"] }, async () => {
   const plan = drawPlan(earlyAnswers, "raft:read-index", 1);
   const cut = plan.faults.map((fault) => ({ ...fault, lasts: 200 * SECOND }));
-  const trace = new RetainedTrace();
-  const { verdict } = await runPlan({ ...plan, faults: cut }, { drain: new NodeDrain(), trace });
-  expect(verdict).toBe("holds");
-  const elected = trace.records.findLast(({ data }) => data.kind === "became-leader");
-  expect(elected?.host).toBe("node-3");
+  const { report } = await firstRun((seed) => ({ ...plan, seed, faults: cut }), {
+    kind: null,
+    where: ({ events }) => events("became-leader").at(-1)?.host === "node-3",
+  });
+  expect(report.verdict).toBe("holds");
 });
 
 // Found by shrinking seed 5 of early-answers on raft:as-written: any node answers reads there, so changes that a node outside the

@@ -13,7 +13,7 @@ import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
-import { firstRun, firstTold, planOf, plansOf, textOf, told } from "./told.ts";
+import { firstRun, firstTold, planOf, plansOf, textOf, told, withOwnTimeout } from "./told.ts";
 
 const saved = (name: string): Plan => keptCases().get(`scenarios/cases/${name}.json`).plan;
 
@@ -49,7 +49,11 @@ test("every sentence about a run has a proof", () => {
 
 test.each<[string, Plan, Message["params"][]]>([
   ["vanishing table", saved("vanishing-table"), [{ file: "000004.sst" }, { deleter: "replica-1" }, { gap: 1 }]],
-  ["lag", saved("stale-local-read"), [{ holders: "node-1, node-3" }, { value: "other" }, { shown: "x" }, { lag: 1 }]],
+  [
+    "lag",
+    withOwnTimeout(saved("stale-local-read")),
+    [{ holders: "node-1, node-3" }, { value: "other" }, { shown: "x" }, { lag: 1 }],
+  ],
   ["lost entry", saved("missed-entry"), [{ holders: "node-1" }, { host: "node-3" }]],
   ["lost write", saved("lost-acknowledged-write"), [{ writer: "node-1" }, { successor: "node-2" }]],
   ["safe crash", planOf("hazard-crash", "single", 1), [{ value: "other" }, { writer: "node-2" }, { read: 0 }]],

@@ -4,7 +4,7 @@ import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { withLeanPlans } from "../../../scenarios/lean-plans.ts";
 import { raftChaos } from "../../../scenarios/raft/raft-chaos.ts";
-import { firstRun, planOf, plansOf, told } from "./told.ts";
+import { firstRun, planOf, plansOf, told, withOwnTimeout } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
 /** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
@@ -33,7 +33,7 @@ test.each([
 });
 
 test("a replica whose disk was wiped lacks a write although it had applied it", async () => {
-  const { text } = await told(drawPlan(withLeanPlans(raftChaos), "raft:read-index", 1), null);
+  const { text } = await told(withOwnTimeout(drawPlan(withLeanPlans(raftChaos), "raft:read-index", 1)), null);
   expect(text).toMatch(/node-2: disk wiped[^]*the data of node-2 lacked it/);
 });
 

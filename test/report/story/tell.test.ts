@@ -2,12 +2,11 @@ import { describe, expect, test } from "vitest";
 import type { Message } from "../../../host/text/message.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
-import type { Plan } from "../../../runs/plan.ts";
 import { movingAccounts } from "../../../scenarios/sharded/moving-accounts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import { placeOf } from "../../../topologies/position.ts";
 import type { StepWatch, Topology } from "../../../topologies/topology.ts";
-import { firstTold, plainPlansOf, planOf, plansOf, told, type Run } from "./told.ts";
+import { firstTold, plainPlansOf, planOf, plansOf, told, withOwnTimeout, type Run } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
 const kindsOf = ({ story, trace }: Awaited<ReturnType<typeof told>>): string[] =>
@@ -26,14 +25,6 @@ function holdersOf({ read, write, events }: Run): { before: string[]; after: str
 /** Returns the events of a kind between the start of a write and the end of the read that missed it. */
 const eventsBetween = ({ read, write, events }: Run, kind: string): TraceRecord[] =>
   events(kind).filter(({ time }) => time > write?.invoked && time < read.completed);
-
-/**
- * For a run whose premise is too rare to search for, or can be recognised only by the story that the test judges.
- * The plan sets the election timeout with which it was found. Other changes to the design can still need another seed.
- */
-function withOwnTimeout(plan: Plan): Plan {
-  return { ...plan, cluster: { ...plan.cluster, settings: { electionTicks: 20, ...plan.cluster.settings } } };
-}
 
 const tellUnappliedWrite = () =>
   firstTold(plainPlansOf("failover", "raft:as-written"), {

@@ -31,6 +31,14 @@ export function plainPlansOf(scenario: string, topology: string): Plans {
 }
 
 /**
+ * For a run whose premise is too rare to search for, or can be recognised only by the story that the test judges.
+ * The plan sets the election timeout with which it was found. Other changes to the design can still need another seed.
+ */
+export function withOwnTimeout(plan: Plan): Plan {
+  return { ...plan, cluster: { ...plan.cluster, settings: { electionTicks: 20, ...plan.cluster.settings } } };
+}
+
+/**
  * Runs a plan and tells its story, which must agree with the run. The search for faults has tests of its own.
  *
  * @param kind the finding or harm to tell; by default the first finding, and null for what a run without one is told by

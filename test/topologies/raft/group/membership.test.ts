@@ -157,8 +157,8 @@ describe("an impossible change is refused with the reason", () => {
       });
       return ending;
     };
-    // A request that arrives while the other change is uncommitted is refused for that reason instead.
-    const ending = await findSeed(replaceBoth, ({ outcomes }) => !outcomes.includes("failed: change-pending"));
+    // Both operators must get as far as the removal. In other runs, the slower one cannot even add the spare.
+    const ending = await findSeed(replaceBoth, ({ outcomes }) => !/change-pending|no-spare/.test(outcomes.join()));
     expect(ending.outcomes.sort()).toEqual(["done", "failed: would-shrink"]);
     expect(ending.remaining).toHaveLength(3);
   });
