@@ -45,6 +45,9 @@ const TURNS: Readonly<Record<string, number>> = {
   "stale-manifest": 1,
 };
 
+/** A design whose primary never changes has most of its flaws where operations overlap, and in its recovery. */
+const TURNS_WITHOUT_FAILOVER = { ...TURNS, "hot-key": 20, register: 8, blackouts: 5 };
+
 const ABOUT_ENGINE: ReadonlySet<string> = new Set(["compaction-race", "stale-manifest"]);
 
 /** Returns why a scenario cannot test a design; undefined if it can. */
@@ -57,7 +60,7 @@ export function whyUntried(scenario: Scenario, design: Topology, opensEngine: bo
 /** @param survey what `surveyDesign` found out about the design */
 export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedule {
   const fitted = repeatedFailoversOf(design, survey);
-  const all = Object.entries(TURNS).map(([name, turns]) => {
+  const all = Object.entries(survey.movesPrimary ? TURNS : TURNS_WITHOUT_FAILOVER).map(([name, turns]) => {
     const scenario = name === fitted.name ? fitted : (scenarios.get(name) as Scenario);
     return { scenario, turns, reason: whyUntried(scenario, design, survey.opensEngine) };
   });

@@ -3,7 +3,7 @@
 import { MILLISECOND, SECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import { keyedOperations } from "../workloads/keyed-operations.ts";
-import { drawPercent, type Course, type Round } from "./rounds.ts";
+import { drawPercent, type Course, type Round } from "./course.ts";
 
 /** The key that is changed again and again, so that an old answer shows. All others are changed once, so that a loss shows. */
 const HOT = "k0";

@@ -1,4 +1,4 @@
-/** Draws the faults of scenario `repeated-failovers`. All lengths are multiples of the design's time to take over. */
+/** Draws the faults of scenario `repeated-failovers`. Outages last for multiples of the design's time to take over. */
 
 import type { Step, Trigger } from "../../runs/faults/trigger.ts";
 import { toleratedAs, type FaultModel } from "../../topologies/fault-model.ts";
@@ -6,7 +6,7 @@ import type { DesignSurvey } from "../design-survey.ts";
 import { ALL_NODES, COMMON_FAULTS, DISK_FAULTS, drawFaultOf, MILLISECOND } from "../kit.ts";
 import type { DrawnKind, Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { anyOf, strike } from "../schedules/schedule.ts";
-import { drawPercent, type Course, type Round } from "./rounds.ts";
+import { drawPercent, type Course, type Round } from "./course.ts";
 
 const POWER_LOSS: Fault = { kind: "power-loss" };
 const FROM_NODES: Fault = { kind: "partition", shape: "from-nodes" };
@@ -21,13 +21,18 @@ const OUTAGES: readonly Fault[] = [
 const ANY_KIND: readonly DrawnKind[] = [...COMMON_FAULTS, "late-packets", ...DISK_FAULTS];
 /** A cluster goes on working under these, so they can last for a whole run. */
 const LASTING: readonly DrawnKind[] = ["clock-skew", "clock-drift", "duplication", "reordering", "short-transfer"];
+const CLOCKS: readonly DrawnKind[] = ["clock-skew", "clock-step", "clock-drift"];
+const FURTHER = [
+  ...(["interrupt", "interrupt", "interrupt", "interrupt", "hold", "hold", "hold"] as const),
+  ...(["late", "overtake", "return", "twice", "clock", "any"] as const),
+];
 
 export class FailoverFaults {
   private readonly random: RandomStream;
   private readonly survey: DesignSurvey;
   private readonly model: FaultModel;
   private readonly course: Course;
-  /** Waiting for a step hits narrow windows, but random times find more on average. So half of the runs do each. */
+  /** Waiting for a step hits narrow windows, and random times hit what no step shows. Half of the runs do each. */
   private readonly isAimed: boolean;
   private readonly faults: PlannedFault[] = [];
 
@@ -43,7 +48,7 @@ export class FailoverFaults {
     const { random } = this;
     const { rounds, end } = this.course;
     // Many faults also get in each other's way, so some runs have few.
-    const most = random.pick([1, 2, 3]);
+    const most = random.pick([1, 3, 4]);
     for (const round of rounds) {
       this.failOver(round);
       for (let further = random.between(0, most); further > 0; further--) this.addFurtherFault(round);
@@ -91,9 +96,7 @@ export class FailoverFaults {
   private addFurtherFault({ at, back }: Round): void {
     const { random } = this;
     const { usual, rare } = this.survey;
-    switch (
-      random.pick(["interrupt", "interrupt", "interrupt", "hold", "hold", "late", "return", "twice", "any"] as const)
-    ) {
+    switch (random.pick(FURTHER)) {
       case "interrupt":
         return this.interrupt(at, rare);
       case "hold": {
@@ -107,19 +110,25 @@ export class FailoverFaults {
         this.hold(from, random.pick([this.primary(), anyOf(random, "node")]), random.pick([usual, rare]));
         return;
       }
+      case "overtake": {
+        // A node loses its connections, so what it sends next, or sends again, arrives before its earlier packets.
+        const [on, until] = [this.primary(), at - random.pick([1, 20]) * MILLISECOND];
+        this.add(until - 50 * MILLISECOND, 50 * MILLISECOND, on, { kind: "late-packets", delay: this.percent(30, 500) });
+        return this.add(until, MILLISECOND, on, this.oneOf([POWER_LOSS, POWER_LOSS, { kind: "connection-reset" }]));
+      }
+      case "clock": {
+        // The holder of a lease, or a node that waits for its end, misjudges the time.
+        const on = random.pick([this.primary(), anyOf(random, "node")]);
+        return this.add(at - MILLISECOND, back - at, on, drawFaultOf(random, random.pick(CLOCKS)));
+      }
       case "return":
         // A node fails while the former primary catches up.
         return this.interrupt(back, rare, this.percent(0, 20));
       case "twice": {
         // After a kill, a node reads what it never synced, and may rely on it until the power fails.
         const [on, from] = [this.someNodes(), at - 60 * MILLISECOND];
-        this.add(
-          from,
-          MILLISECOND,
-          on,
-          { kind: "kill" },
-          { moment: { kind: "write-ends", nth: random.between(1, 4) } },
-        );
+        const moment = { kind: "write-ends", nth: random.between(1, 4) } as const;
+        this.add(from, MILLISECOND, on, { kind: "kill" }, { moment });
         return this.add(at + this.percent(5, 150), this.instant(), on, POWER_LOSS);
       }
       case "any": {

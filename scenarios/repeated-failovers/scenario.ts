@@ -7,7 +7,7 @@ import { COMMON_FAULTS, defineScenario, drawCluster, hold, MILLISECOND, SECOND, 
 import type { SurveyOptions } from "../sweep/survey.ts";
 import { failoverClients } from "./clients.ts";
 import { FailoverFaults } from "./faults.ts";
-import { drawCourse } from "./rounds.ts";
+import { drawCourse } from "./course.ts";
 
 const SHORTEST_TAKEOVER = 300 * MILLISECOND;
 const SHORT_LOGS = { keptBytes: 512, mostKeptBytes: 2048, segmentBytes: 256 };
