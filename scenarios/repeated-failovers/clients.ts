@@ -24,7 +24,9 @@ export function failoverClients(random: RandomStream, workload: WorkloadKind, co
       ...(client.machine !== undefined && { machine: `${client.machine}-${place + 1}` }),
     })),
   );
-  return [...steadyClients(random, operations, course), ...late].map((client) => ({ ...client, workload }));
+  // Clients that know which nodes are down or have restarted reach a new primary in its first moments.
+  const informed = random.chance(1, 2) && { keepAlive: true, healthChecks: true };
+  return [...steadyClients(random, operations, course), ...late].map((client) => ({ ...client, ...informed, workload }));
 }
 
 function drawOperations(random: RandomStream, workload: WorkloadKind): Operations {
