@@ -17,12 +17,12 @@ import { wrap, printWrapped, type Terminal } from "../library/terminal/terminal.
 const WIDEST_WORDS = 30;
 
 /** What most people need, in the order in which they need it. */
-const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", "shrink", "check"] as const;
+const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", "check"] as const;
 
 /** All other commands, which the help only names. */
 const GROUPS: readonly (readonly [MessageId, readonly string[]])[] = [
   ["help-group-comparing", ["compare", "why", "claims"]],
-  ["help-group-debugging", ["cause"]],
+  ["help-group-debugging", ["shrink", "cause"]],
   ["help-group-reports", ["report", "ui", "merge", "diff"]],
   ["help-group-crashes", ["crash"]],
   ["help-group-engine", ["bugs"]],

@@ -119,10 +119,9 @@ function printSearched(out: Terminal, outcome: HuntOutcome): void {
 
 function printAllowedHarms(out: Terminal, { allowedHarms, entries, request }: HuntOutcome): void {
   for (const allowed of allowedHarms) {
-    const { harm, runs, smallestSeed: seed, beyondModel } = allowed;
+    const { harm, runs, smallestSeed: seed } = allowed;
     const line = counted("run", runs, out.language) + out.colon + describeHarm(allowed, out.language);
     printWrapped(out, `  ${DATA_MARKS.allowed} ${line}`, "    ", out.yellow);
-    if (harm === "failed-reads" && !beyondModel) printWrapped(out, `    ${out.say("hunt-reads-answered")}`, "    ");
     // No two runs of a hunt have the same seed.
     const { scenario = "" } = entries.find(({ data }) => data?.harms.some((each) => each.smallestSeed === seed)) ?? {};
     out.write(`    ${out.dim(`${seedReplay(scenario, request.word, seed)} --finding ${harm}`)}\n`);
