@@ -7,6 +7,7 @@ import { NodeCaller } from "./cluster-client.ts";
 import { trace } from "./events.ts";
 import { COMMON_FAULTS, tolerates } from "./fault-model.ts";
 import type { CommonFields } from "./fields.ts";
+import { LeaderlessClient } from "./leaderless-client.ts";
 import { isReadOnly, type ClientOperation, type DataValue } from "./operation.ts";
 import type { ModePromise } from "./promises.ts";
 import type { ClientReply, RequestTerms } from "./protocol.ts";
@@ -38,7 +39,7 @@ export interface Design extends Partial<Omit<Topology, "promises">> {
 
   /**
    * Starts the node on `host`, again after each crash, and returns how it answers clients. From then on, the node is
-   * ready. Until it reports a role, it is a "replica", or the "primary" if it is the first and there is no `failover`.
+   * ready. Until it reports a role, it is a "replica". Without `failover` or `leaderless`, the first is the "primary".
    */
   serve?(host: Host, config: ClusterConfig, report: ReportState): Promise<OperationHandler>;
 
@@ -71,6 +72,18 @@ const ROLES: readonly RoleRule[] = [
   { role: "disk", holders: (nodes) => holding(nodes, "disk"), whenVacant: "primary" },
 ];
 
+const running: RoleRule["holders"] = (nodes) => [...nodes.keys()].sort();
+
+/**
+ * Without a leader, every running node stands for every role. The replicas are counted from the second node, because a
+ * scenario that strikes the primary and the first replica means two machines.
+ */
+const LEADERLESS_ROLES: readonly RoleRule[] = ROLES.map(({ role }) => ({
+  role,
+  holders: role === "replica" ? (nodes) => [...running(nodes).slice(1), ...running(nodes).slice(0, 1)] : running,
+  whenVacant: "nobody",
+}));
+
 /** Only a node that reports its own state can have this role. */
 const COORDINATOR: RoleRule = {
   role: "coordinator",
@@ -88,11 +101,12 @@ export function completeTopology(design: Design): Topology {
     throw new TypeError("a design needs the method 'serve' or 'startNode'");
   }
   const nodesOf = (config: ClusterConfig): string[] => topology.place(config).nodes.map(({ name }) => name);
+  const roles = design.leaderless === true ? LEADERLESS_ROLES : ROLES;
   const defaults: Omit<Topology, "promises"> = {
     id: "design",
     summary: "",
     faultModel: tolerates(...COMMON_FAULTS),
-    roles: design.startNode === undefined ? ROLES : [...ROLES, COORDINATOR],
+    roles: design.startNode === undefined ? roles : [...roles, COORDINATOR],
     invariants: [],
     actions: [],
     place: (config) => onLocalDisks(nodeNames(config)),
@@ -101,10 +115,7 @@ export function completeTopology(design: Design): Topology {
       return [[...nodesOf(config), ...(sharedDisk === undefined ? [] : [sharedDisk])]];
     },
     startNode: (host, config) => servingNode(design, host, config, nodesOf(config)),
-    connect: (host, config, timeout) =>
-      design.failover === true && design.route === undefined
-        ? new RoutedClient(host, nodesOf(config), timeout)
-        : routingClient(design, host, nodesOf(config), timeout),
+    connect: (host, config, timeout) => createClient(design, host, nodesOf(config), timeout),
   };
   const missing = Object.entries(defaults).filter(([field]) => design[field as keyof Design] === undefined);
   const promises = design.promises?.map((each) => (typeof each === "string" ? { property: each } : each)) ?? PROMISES;
@@ -114,12 +125,17 @@ export function completeTopology(design: Design): Topology {
 }
 
 function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: readonly string[]): TopologyNode {
-  let role: Role = host.name === nodes[0] && design.failover !== true ? "primary" : "replica";
+  const hasFixedPrimary = design.failover !== true && design.leaderless !== true;
+  let role: Role = hasFixedPrimary && host.name === nodes[0] ? "primary" : "replica";
   let fields: CommonFields = {};
   let ready = false;
   const report: ReportState = ({ role: next = role, ...changes }) => {
     if (!ROLES.some((rule) => rule.role === next))
       throw new TypeError(`cannot report the role '${next}'; use primary, leader or replica`);
+    if (design.leaderless === true && next !== "replica")
+      throw new TypeError(
+        `a leaderless design cannot report the role '${next}'; use 'failover' instead of 'leaderless'`,
+      );
     const { epoch = fields.epoch } = changes;
     const isNew = next !== role || epoch !== fields.epoch;
     if (isNew && (next === "primary" || next === "leader")) trace(host, { kind: "epoch-began", epoch });
@@ -141,7 +157,11 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
   };
 }
 
-function routingClient(design: Design, host: Host, nodes: readonly string[], timeout?: Duration): ClusterClient {
+function createClient(design: Design, host: Host, nodes: readonly string[], timeout?: Duration): ClusterClient {
+  if (design.route === undefined) {
+    if (design.leaderless === true) return new LeaderlessClient(host, nodes, timeout);
+    if (design.failover === true) return new RoutedClient(host, nodes, timeout);
+  }
   const caller = new NodeCaller(host, timeout);
   return {
     execute: (operation, target) =>

@@ -71,6 +71,7 @@ export function checkedTopology(word: string, exported: unknown): Topology {
   if (design.connect === undefined && design.route !== undefined && typeof design.route !== "function") {
     throw refused(word, text("topology-function", { place: "route" }), HINT);
   }
+  if (design.leaderless === true && design.failover === true) throw refused(word, text("topology-leaderless"), HINT);
   const topology = completeTopology(design);
   warnOfShortDurations(word, topology);
   return Object.defineProperties(topology, {
@@ -125,6 +126,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   complexity: 0,
   services: 0,
   failover: 0,
+  leaderless: 0,
   place: 0,
   copies: 0,
   cores: 0,
@@ -267,6 +269,7 @@ const topologySchema = v.partial(
       promises: v.array(promise, required("topology-list")),
       operations: operations,
       tracesChanges: v.boolean(),
+      leaderless: v.boolean(),
       services: v.array(v.picklist(SERVICES), required("topology-list")),
       faultModel: v.looseObject(
         { within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit) },

@@ -14,8 +14,8 @@ import { traceOfRead } from "./operation-trace.ts";
  */
 export function refusedReads(unless: "faults" | undefined, evidence: Evidence): Finding[] {
   const harmed = new Set(findFailedReads(evidence));
-  // No design with failover can answer during an election. Other designs have no such reason to refuse a read.
-  const mayRefuse = evidence.topology.failover === true;
+  // A node cannot answer during an election, or without a quorum. Other designs have no such reason to refuse a read.
+  const mayRefuse = evidence.topology.failover === true || evidence.topology.leaderless === true;
   const isError = ({ outcome, node, readOnly, error }: RecordedOperation): boolean =>
     readOnly && outcome === "fail" && node !== undefined && !(mayRefuse && NOT_SERVING.has(error));
   return evidence.operations

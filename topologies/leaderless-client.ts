@@ -1,0 +1,70 @@
+import { crc32c } from "../engine/base/crc32c.ts";
+import type { Host } from "../host/host.ts";
+import { SECOND, type Duration } from "../host/time.ts";
+import { encodeUtf8 } from "../host/utf8.ts";
+import { NodeCaller, REQUEST_TIMEOUT } from "./cluster-client.ts";
+import { isReadOnly, keysOf, type ClientOperation } from "./operation.ts";
+import { NOT_PRIMARY } from "./routed-client.ts";
+import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "./topology.ts";
+
+/** The refusals that concern only the node that was asked, so that another node may succeed. */
+const RETRIED: ReadonlySet<string> = new Set(["unreachable", "unavailable", "not-ready", NOT_PRIMARY]);
+
+/** After an error, a node is avoided for a second, and for this multiple of the time that the attempt has cost. */
+const BACKOFF_FACTOR = 10;
+
+/**
+ * A client of a cluster in which every node accepts every operation. It spreads its operations over the nodes, and
+ * avoids those that have failed lately. It never repeats an operation that may have happened.
+ */
+export class LeaderlessClient implements ClusterClient {
+  private readonly host: Host;
+  private readonly nodes: readonly string[];
+  private readonly caller: NodeCaller;
+  private readonly timeout: Duration;
+  private readonly salt: number;
+  private readonly avoidedUntil = new Map<string, number>();
+
+  constructor(host: Host, nodes: readonly string[], timeout: Duration = REQUEST_TIMEOUT) {
+    this.host = host;
+    this.nodes = nodes;
+    this.caller = new NodeCaller(host, timeout);
+    this.timeout = timeout;
+    this.salt = host.random("choice of nodes").below(1 << 30);
+  }
+
+  async execute(operation: ClientOperation, { role, choice, node: named }: ReadTarget): Promise<Answer> {
+    const { host, nodes, caller } = this;
+    const reads = isReadOnly(operation);
+    // Such reads find out whether the nodes have converged, so no other node may answer in place of the chosen one.
+    if (reads && role === "replica")
+      return caller.execute(named ?? (nodes[choice % nodes.length] as string), operation);
+    const deadline = host.clock.monotonic() + this.timeout;
+    const untried = this.rankNodes(operation);
+    for (;;) {
+      const [node, began] = [untried.shift() as string, host.clock.monotonic()];
+      try {
+        return await caller.execute(node, operation, reads ? { fromPrimary: true } : {}, Math.max(deadline - began, 1));
+      } catch (error) {
+        if (!(error instanceof OperationError)) throw error;
+        const now = host.clock.monotonic();
+        this.avoidedUntil.set(node, now + SECOND + BACKOFF_FACTOR * (now - began));
+        const mayRetry = error.outcome === "failed" && RETRIED.has(error.code);
+        if (!mayRetry || untried.length === 0 || now >= deadline) throw error;
+      }
+    }
+  }
+
+  /**
+   * Returns the nodes in the order in which to try them. A hash chooses the first. If the nodes took turns, removing one
+   * operation from a plan would send all later ones elsewhere, and failing plans could hardly be shrunk.
+   */
+  private rankNodes(operation: ClientOperation): string[] {
+    const { nodes } = this;
+    const bytes = encodeUtf8([this.salt, operation.op, ...keysOf(operation)].join());
+    const first = (crc32c(bytes, 0, bytes.length) >>> 0) % nodes.length;
+    const now = this.host.clock.monotonic();
+    const usableAt = (node: string): number => Math.max(now, this.avoidedUntil.get(node) ?? now);
+    return [...nodes.slice(first), ...nodes.slice(0, first)].sort((a, b) => usableAt(a) - usableAt(b));
+  }
+}
