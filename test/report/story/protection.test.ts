@@ -4,17 +4,14 @@ import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { withLeanPlans } from "../../../scenarios/lean-plans.ts";
 import { raftChaos } from "../../../scenarios/raft/raft-chaos.ts";
+import { findSeed } from "../../support/find-seed.ts";
 import { firstRun, planOf, plansOf, told, withOwnTimeout } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
 /** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
-async function protectedBy(why: string, scenario: string, topology: string) {
-  for (let seed = 1; seed <= 12; seed++) {
-    const plan = planOf(scenario, topology, seed);
-    const found = await told(plan, null);
-    if (found.story?.why.id === `story-${why}`) return { ...found, plan };
-  }
-  throw new Error(`no ${why} in 12 seeds`);
+function protectedBy(why: string, scenario: string, topology: string) {
+  const tellSeed = (seed: number) => told(planOf(scenario, topology, seed), null);
+  return findSeed(tellSeed, ({ story }) => story?.why.id === `story-${why}`);
 }
 
 test.each([
