@@ -13,6 +13,12 @@ function solved(id: ChallengeId, mode: string, ...more: SolutionStep[]) {
   return played(mode, [...(solutionOf(id, mode)?.steps ?? []), ...more]);
 }
 
+/** The election timers decide which node leads first. */
+async function findRaftRoles() {
+  const leader = (await judged("lose-write", newSession(RAFT))).firstLeader!;
+  return { leader, follower: leader === "node-2" ? "node-1" : "node-2" };
+}
+
 test("a lost write is named, and counts only once the replica has taken over", slow, async () => {
   const { isWon, text, since } = await judged("lose-write", solved("lose-write", "wal-stream:async"));
   expect(isWon).toBe(true);
@@ -78,16 +84,19 @@ test("a replaced primary that acknowledges a write is told from one that does no
 });
 
 test("a deposed Raft leader that still believes it leads wins, with the words that Raft allows it", slow, async () => {
+  const { leader, follower } = await findRaftRoles();
   // Whether the old leader steps down first depends on the timers. A follower draws a new one each time that it hears nothing.
   const steps: SolutionStep[] = [
-    { kind: "cut", host: "node-1", other: "node-2" },
+    { kind: "cut", host: leader, other: follower },
     { kind: "repair" },
-    { kind: "isolate", host: "node-1" },
+    { kind: "isolate", host: leader },
   ];
   const rulings = [];
   for (let turn = 0; turn < 40 && rulings.at(-1)?.isWon !== true; turn++)
     rulings.push(await judged("two-leaders", played(RAFT, steps, (500 + 137 * turn) * MILLISECOND)));
-  expect(rulings.at(-1)?.text).toMatch(/node-1 was still in term 1, and node-\d already in term 2.*Raft allows this/);
+  expect(rulings.at(-1)?.text).toMatch(
+    new RegExp(`${leader} was still in term 1, and node-\\d already in term 2.*Raft allows this`),
+  );
 });
 
 test("on Raft, what struck the primary strikes the leader, and the write is not lost", slow, async () => {
@@ -112,8 +121,11 @@ test("acts on a shared disk are left out on Raft, and its nodes get Raft's names
 });
 
 test("an attempt that fails gets the run's own story of what protected the data", slow, async () => {
-  const failover = await judged("lose-write", played(RAFT, [write, { kind: "off", host: "node-1" }]));
-  expect(failover.text).toMatch(/would still find it\. node-1 had stopped leading before node-\d took over\.$/);
+  const { leader } = await findRaftRoles();
+  const failover = await judged("lose-write", played(RAFT, [write, { kind: "off", host: leader }]));
+  expect(failover.text).toMatch(
+    new RegExp(`would still find it\\. ${leader} had stopped leading before node-\\d took over\\.$`),
+  );
   const cutOff = await judged("stale-read", { ...solved("stale-read", "raft:as-written"), design: RAFT });
   expect(cutOff.text).toMatch(/the data of node-3 lacked it/);
 });
