@@ -40,6 +40,11 @@ export const SURVEYED = {
 const CALM: Duration = SECOND;
 const OUTAGE: Duration = 4 * SECOND;
 const WRITES_PER_OUTAGE = 16;
+/**
+ * No scenario uses this key. Every thread runs the survey, so what a design wrongly keeps of it in a variable of its
+ * module would look like a finding that can be repeated. The digit keeps the key out of the kinds of messages.
+ */
+const KEY = "survey1";
 
 /** Lets the primary fail. If no other node gets that role, it tries a longer outage, or lets each node fail. */
 export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
@@ -133,7 +138,7 @@ function surveyClient(workload: WorkloadKind, end: Duration, period: Duration): 
   const steps = Array.from({ length: Math.ceil(end / period) }, (_, step) => ({
     wait: 0,
     at: CALM / 2.5 + step * period,
-    operation: step % 4 === 1 ? read("k0") : change("k0"),
+    operation: step % 4 === 1 ? read(KEY) : change(KEY),
   }));
   return { name: "survey", workload, patience: period, steps };
 }

@@ -114,8 +114,6 @@ async function reduceToCase(attempt: Attempt, search: Search, request: HuntReque
   const first = await runQuickly(design, attempt.plan);
   const kept = gravestFinding(first.findings);
   if (search.distrust(compareRuns(attempt, first)) || kept === undefined) return undefined;
-  // The first run of a worker follows the same survey as this one, so both may have inherited the same state of a module.
-  if (search.distrust(compareRuns(attempt, await runQuickly(design, attempt.plan)))) return undefined;
   const isTimeUp = startTimer(shrinking.seconds);
   // Each plan that hangs costs the watchdog most of a minute, so the first one ends the shrinking.
   let hasHung = false;

@@ -26,7 +26,11 @@ export function failoverClients(random: RandomStream, workload: WorkloadKind, co
   );
   // Clients that know which nodes are down or have restarted reach a new primary in its first moments.
   const informed = random.chance(1, 2) && { keepAlive: true, healthChecks: true };
-  return [...steadyClients(random, operations, course), ...late].map((client) => ({ ...client, ...informed, workload }));
+  return [...steadyClients(random, operations, course), ...late].map((client) => ({
+    ...client,
+    ...informed,
+    workload,
+  }));
 }
 
 function drawOperations(random: RandomStream, workload: WorkloadKind): Operations {

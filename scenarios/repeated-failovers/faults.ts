@@ -113,7 +113,10 @@ export class FailoverFaults {
       case "overtake": {
         // A node loses its connections, so what it sends next, or sends again, arrives before its earlier packets.
         const [on, until] = [this.primary(), at - random.pick([1, 20]) * MILLISECOND];
-        this.add(until - 50 * MILLISECOND, 50 * MILLISECOND, on, { kind: "late-packets", delay: this.percent(30, 500) });
+        this.add(until - 50 * MILLISECOND, 50 * MILLISECOND, on, {
+          kind: "late-packets",
+          delay: this.percent(30, 500),
+        });
         return this.add(until, MILLISECOND, on, this.oneOf([POWER_LOSS, POWER_LOSS, { kind: "connection-reset" }]));
       }
       case "clock": {
@@ -187,7 +190,7 @@ export class FailoverFaults {
     return this.random.pick(tolerated.length > 0 ? tolerated : faults);
   }
 
-  /** Where the role never moves, any node may be the one that matters, such as the end of a chain or a leader that reports no role. */
+  /** If the role never moves, any node may matter most, such as the end of a chain or a leader without a role. */
   private primary(): FaultSubject {
     return anyOf(this.random, this.survey.movesPrimary ? "primary" : "node");
   }
