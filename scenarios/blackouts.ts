@@ -10,7 +10,7 @@ const ALL_NODES: FaultSubject = { role: "node", choice: 0, count: 5 };
  */
 export const blackouts = defineScenario({
   name: "blackouts",
-  summary: "all nodes lose power at once, again and again, and one of them may never return",
+  summary: "all nodes lose power at once, again and again, and one may never return",
   expectations: hold(
     "wal-stream:async",
     "wal-stream:semi",

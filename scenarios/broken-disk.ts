@@ -16,7 +16,7 @@ const ON_DISK = {
  */
 export const brokenDisk = defineScenario({
   name: "broken-disk",
-  summary: "disks flip bits, lie about fsync and lose writes; no node may ever return wrong data",
+  summary: "disks flip bits, lie about fsync and lose writes; no node may serve wrong data",
   expectations: hold("single", "shared-disk:careful", "wal-stream:semi", "raft:read-index", "sharded:read-index"),
 
   plan(random) {

@@ -24,7 +24,7 @@ export function repeatedFailoversOf(
   const [mainWorkload = "register", ...others] = supportedWorkloads(design);
   return defineScenario({
     name: "repeated-failovers",
-    summary: "one primary after another fails, at the pace of the design's own failover, while further faults strike",
+    summary: "one primary after another fails, at the pace of the design's own failover",
     expectations: hold(
       ...["raft:read-index", "raft:lease", "wal-stream:async", "wal-stream:semi", "wal-stream:semi:supervised"],
       ...["shared-disk:careful", "sharded:read-index", "single"],
