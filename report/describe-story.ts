@@ -5,6 +5,7 @@ import { shownValues } from "./messages/shown-values.ts";
 import { listOf, storyMessage } from "./story/clues.ts";
 import type { PlainName, Story } from "./story/story.ts";
 import type { ToldRun } from "./story/told-run.ts";
+import { describeExt4 } from "./story/try-ext4.ts";
 
 /** Words a story for people: Alice writes x = 1. The story itself keeps the real names, for JSON and the timeline. */
 
@@ -14,7 +15,8 @@ const KEYS = ["x", "y", "z", "u", "v", "w"];
 /** The parameters that can name a client. Elsewhere, "writer-1" is the first value of the client "writer". */
 const OF_CLIENTS = /(^|\.)(host|client|from|to|peer|\w+Name)$/;
 /** The parameters with prose or fixed words, in which "a" is no key. */
-const OF_PROSE = /(^|\.)(op|code|role|fault|decision|outcome|error|reason|invariant|place|task)$/;
+const OF_PROSE =
+  /(^|\.)(op|code|role|fault|decision|outcome|error|reason|invariant|place|task|line|panic|path|former)$/;
 
 /** Chooses plain names for the clients, keys and values that a story shows. Values are numbered in the order of their writes. */
 export function plainNamesOf({ steps, why, keys }: Story, { operations, machines, trace }: ToldRun): PlainName[] {
@@ -73,6 +75,7 @@ export function notesOf(story: Story): Message[] {
     ...(alikeWithout ? [storyMessage("note-alike")] : needed === 0 ? [storyMessage("note-no-fault")] : []),
     ...(complete ? [] : [storyMessage("note-untried")]),
     ...(more > 0 ? [storyMessage("note-more-faults", { more })] : []),
+    ...(story.ext4 === undefined ? [] : [describeExt4(story.ext4)]),
     ...story.steps.flatMap(({ message: { params } }, at) =>
       params["event"] === "decided-with-reasons"
         ? plainMessage(story, storyMessage("note-reasons", { step: at + 1, reasons: params["event.reasons"] ?? "" }))

@@ -190,7 +190,12 @@ export const planSchema = v.strictObject({
     engine,
     settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
   }),
-  disks: v.strictObject({ local: diskSchema, shared: diskSchema, serverMemory: v.exactOptional(natural) }),
+  disks: v.strictObject({
+    local: diskSchema,
+    shared: diskSchema,
+    serverMemory: v.exactOptional(natural),
+    fileSystem: v.exactOptional(v.picklist(["posix", "ext4"])),
+  }),
   processors: v.exactOptional(processorsSchema),
   mount: v.strictObject({
     attributeCacheMin: duration,

@@ -105,6 +105,7 @@ export function storyJson(story: Story, language: Language): object {
     evidence: story.evidence,
     omitted: story.omitted,
     faults: story.faults ?? null,
+    ext4: story.ext4 ?? null,
     remedy:
       remedy === undefined
         ? null

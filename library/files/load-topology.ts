@@ -127,6 +127,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   services: 0,
   failover: 0,
   leaderless: 0,
+  fileSystem: 0,
   place: 0,
   copies: 0,
   cores: 0,
@@ -270,6 +271,7 @@ const topologySchema = v.partial(
       operations: operations,
       tracesChanges: v.boolean(),
       leaderless: v.boolean(),
+      fileSystem: v.picklist(["posix", "ext4"]),
       services: v.array(v.picklist(SERVICES), required("topology-list")),
       faultModel: v.looseObject(
         { within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit) },

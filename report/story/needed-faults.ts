@@ -77,11 +77,16 @@ export function recurrenceIn(other: RunReport, report: RunReport, finding: Findi
   const hosts = new Map(report.faults.map(({ planned, strike }) => [planned, strike?.hosts.join()]));
   if (other.faults.some(({ planned, strike }) => strike && strike.hosts.join() !== hosts.get(planned))) return "no";
   const wanted = identityOf(report, finding);
-  const alike = [...other.findings, ...other.data.harms.map(({ evidence }) => evidence.finding)].filter(
-    ({ kind, message }) => kind === finding.kind && message.params["invariant"] === finding.message.params["invariant"],
-  );
+  const alike = findingsAlike(other, finding);
   if (alike.some((each) => identityOf(other, withEvidence(each, harmShownBy(other, each))) === wanted)) return "same";
   return alike.length > 0 ? "alike" : "no";
+}
+
+/** Returns the findings of another run that are of the same kind as this one. */
+export function findingsAlike(other: RunReport, finding: Finding): Finding[] {
+  return [...other.findings, ...other.data.harms.map(({ evidence }) => evidence.finding)].filter(
+    ({ kind, message }) => kind === finding.kind && message.params["invariant"] === finding.message.params["invariant"],
+  );
 }
 
 function identityOf({ operations }: RunReport, { host, operation = -1 }: Finding): string {

@@ -8,11 +8,12 @@ import type { Topology } from "../../topologies/topology.ts";
 import { plainNamesOf } from "../describe-story.ts";
 import type { StoryTrace } from "./events.ts";
 import { FieldHistory } from "./field-history.ts";
-import { recurrenceIn } from "./needed-faults.ts";
+import { findingsAlike, recurrenceIn } from "./needed-faults.ts";
 import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
 import type { ToldRun } from "./told-run.ts";
 import { breaksPromise, harmShownBy, withEvidence } from "./topic.ts";
+import { tryExt4 } from "./try-ext4.ts";
 import { causesIn, tryRemedy, type Runner } from "./try-remedy.ts";
 
 /** A run whose whole trace was kept. */
@@ -61,13 +62,21 @@ async function tell(run: ToldRun, { plan, report, trace }: TracedRun, chosen: Fi
   const story = await tellFinding(run, proven, harm, breaksPromise(report, finding));
   const read = report.operations[proven.operation ?? -1];
   const trouble = { finding: story.finding, harm: harm?.harm, causes: causesIn(story) };
-  return { ...story, remedy: await tryRemedy(plan, trouble, read, runner) };
+  const ext4 = await tryExt4(run, plan, story, proven);
+  return { ...story, ext4, remedy: await tryRemedy(plan, trouble, read, runner) };
 }
 
 export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
   let left = runner.searchEvents ?? SEARCH_EVENTS;
   const { topology, plan, report, trace } = traced;
   const disks = disksOf(topology, plan);
+  const runAgain = async (changed: Plan): Promise<RunReport | undefined> => {
+    if (left < report.events) return undefined;
+    const maxEvents = left;
+    const again = await runPlanOn(topology, changed, { ...runner, unmeasured: true, maxEvents });
+    left -= again.events;
+    return again.events >= maxEvents ? undefined : again;
+  };
   return {
     trace: trace as StoryTrace,
     thrownAt: traced.thrownAt,
@@ -80,12 +89,12 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
     faults: report.faults,
     fieldsUntil: (event, only) => fieldsUntil(traced, event, runner, only),
     async recursWith(kept, finding) {
-      if (left < report.events) return undefined;
-      const fewer = { ...plan, faults: kept.map(({ planned }) => planned) };
-      const maxEvents = left;
-      const again = await runPlanOn(topology, fewer, { ...runner, unmeasured: true, maxEvents });
-      left -= again.events;
-      return again.events >= maxEvents ? undefined : recurrenceIn(again, report, finding);
+      const again = await runAgain({ ...plan, faults: kept.map(({ planned }) => planned) });
+      return again && recurrenceIn(again, report, finding);
+    },
+    async hasAlike(other, finding) {
+      const again = await runAgain(other);
+      return again === undefined || again.verdict === "failed" ? undefined : findingsAlike(again, finding).length > 0;
     },
   };
 }

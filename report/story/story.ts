@@ -49,6 +49,15 @@ export interface Remedy {
   readonly result: Message;
 }
 
+/** What came of repeating on ext4 a plan in which files lost something on the strict POSIX disk. */
+export interface Ext4Trial {
+  readonly runs: number;
+  /** Whether one of these runs had a finding of the same kind. */
+  readonly recurs: boolean;
+  /** Whether a step of the story has a loss that ext4 rules out. */
+  readonly posixOnlyLoss: boolean;
+}
+
 /** What happened to the data of a run, or why it broke a promise. It is plain data, which the terminal, JSON, annotations and the page all show. */
 export interface Story {
   /** Undefined if the story is about no broken promise. */
@@ -83,6 +92,7 @@ export interface Story {
     /** Whether the plan without any fault has a finding of this kind at another operation or node. */
     readonly alikeWithout: boolean;
   };
+  readonly ext4?: Ext4Trial | undefined;
   readonly names?: readonly PlainName[];
 }
 

@@ -5,7 +5,7 @@ import { isMessageId, type IdAfter } from "../messages/english.ts";
 import { shownValues, statesTheSame } from "../messages/shown-values.ts";
 import { cluesBehind } from "./behind-steps.ts";
 import { eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
-import type { StoryRecord } from "./events.ts";
+import { is, type StoryRecord } from "./events.ts";
 import type { Sources } from "./evidence/evidence.ts";
 import { PROOFS, prove } from "./evidence/prove.ts";
 import type { FieldChange } from "./field-history.ts";
@@ -16,6 +16,7 @@ import { followStall } from "./follow-stall.ts";
 import { followCrash, followState } from "./follow-state.ts";
 import { storeClues } from "./follow-stores.ts";
 import { followValue } from "./follow-value.ts";
+import { lostFileClues } from "./lost-files.ts";
 import { neededFaults } from "./needed-faults.ts";
 import { followProtection } from "./protection/follow-protection.ts";
 import { decisiveStep, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
@@ -89,8 +90,14 @@ export async function tellFinding(
     isStall(finding) || (!isBroken && trail.why !== undefined)
       ? []
       : cluesBehind(run, finding, { ...trail, clues: steps });
+  // Beside a proven cause of another kind, such as a replica that lagged, the losses of files would only mislead.
+  const mayConcernFiles =
+    trail.why === undefined ||
+    finding.kind === "node-crashed" ||
+    own.some(({ record }) => is(record, "database-opened"));
+  const losses = mayConcernFiles ? lostFileClues(run, struck, at) : [];
   const sources = { ...run, fields, reported: finding.message };
-  const story = compose(sources, { ...trail, clues: [...struck, ...steps, ...behind] }, MAX_STEPS);
+  const story = compose(sources, { ...trail, clues: [...struck, ...steps, ...losses, ...behind] }, MAX_STEPS);
   return {
     ...story,
     faults,

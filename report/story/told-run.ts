@@ -1,5 +1,6 @@
 import type { Machines } from "../timeline/lanes.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
+import type { Plan } from "../../runs/plan.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { countUntil } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
@@ -18,6 +19,8 @@ export interface ToldRun {
   fieldsUntil(event: number, only?: "roles"): Promise<readonly FieldChange[]>;
   /** Runs the plan with only these faults. Returns undefined if the events for such runs are used up. */
   recursWith(faults: readonly FaultReport[], finding: Finding): Promise<"same" | "alike" | "no" | undefined>;
+  /** Whether another plan has a finding of the same kind. It draws on the same events as {@link recursWith}. */
+  hasAlike(plan: Plan, finding: Finding): Promise<boolean | undefined>;
 }
 
 /** Returns the records of a span of true time, both ends included. */

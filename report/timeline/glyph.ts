@@ -1,4 +1,5 @@
 import type { TraceKind } from "../../runs/events.ts";
+import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 
 /** The kinds of marks on the timeline. Each has its own shape, so that readers need not rely on colour. */
 export const GLYPH_KINDS = [
@@ -60,6 +61,7 @@ const SIGNS: ReadonlyMap<string, Sign> = new Map<TraceKind | `${"open" | "stat" 
   ["deposed", sign("role", "node", Weight.NOTABLE)],
   ["epoch-began", sign("role", "node", Weight.NOTABLE)],
   ["operator-step", sign("role", "node", Weight.NOTABLE)],
+  ["program-ended", sign("failure", "node", Weight.WRONG)],
   ["role-failed", sign("failure", "node", Weight.WRONG)],
   ["get-failed", sign("failure", "node", Weight.WRONG)],
   ["get-refused", sign("failure", "node", Weight.WRONG)],
@@ -95,6 +97,7 @@ const SIGNS: ReadonlyMap<string, Sign> = new Map<TraceKind | `${"open" | "stat" 
   ["file-truncated", sign("note", "files")],
   ["lock-taken", sign("note", "files")],
   ["lock-released", sign("note", "files")],
+  ...FILE_LOSSES.map((kind) => [kind, sign("failure", "files", Weight.WRONG)] as const),
   ["write-lost", sign("failure", "files", Weight.WRONG)],
   ["write-misdirected", sign("failure", "files", Weight.WRONG)],
   ["bit-rotted", sign("failure", "files", Weight.WRONG)],

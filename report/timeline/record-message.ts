@@ -67,6 +67,8 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
     const id = params["value"] === NOTHING ? "trace-key-deleted" : "trace-key-stored";
     return [`${id}-for`, id].map((each) => ({ id: each, params }));
   }
+  if (kind === "program-ended")
+    return ["panicked", "ended", "trapped"].map((how) => ({ id: `event-program-${how}`, params }));
   // The network did not lose this one: a node ignored it.
   if (kind === "message-dropped") return [{ id: "trace-message-ignored", params }];
   // The shared disk's operator calls a step an action.
@@ -128,11 +130,15 @@ function compact(op: unknown, text: string): string {
     .join(" ");
 }
 
+/** The fields whose text a user's program chooses, and which could therefore contain commands for a terminal. */
+const PROGRAM_TEXTS: ReadonlySet<string> = new Set(["line", "panic", "path", "former"]);
+
 /** Converts the fields of a trace event to parameters of a template. Booleans become words. */
 function paramsOf(event: TraceEvent): Message["params"] {
   const params: Record<string, string | number> = {};
   for (const [name, value] of Object.entries(event)) {
-    if (typeof value === "string" || typeof value === "number") params[name] = value;
+    if (typeof value === "string" && PROGRAM_TEXTS.has(name)) params[name] = printable(value);
+    else if (typeof value === "string" || typeof value === "number") params[name] = value;
     else if (typeof value === "boolean") params[name] = String(value);
   }
   return params;

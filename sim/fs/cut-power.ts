@@ -3,14 +3,15 @@ import type { Kernel } from "../kernel.ts";
 import { applyCrash, type CrashReport } from "./crash.ts";
 import { crashChoices, drawOutcome } from "./crash-choice.ts";
 import type { DiskEvent } from "./disk-events.ts";
-import { changedNames, pathsOfFiles } from "./path-of.ts";
+import { watchLosses } from "./file-losses.ts";
+import { changedNames, filesByPath } from "./path-of.ts";
 import type { Volume } from "./volume.ts";
 
 /** What a disk has lost with its power. */
 interface PowerCut {
   readonly report: CrashReport;
-  /** Reports it to a trace; undefined if nobody keeps one. */
-  readonly event: DiskEvent | undefined;
+  /** The events for a trace; none if nobody keeps one. */
+  readonly events: readonly DiskEvent[];
 }
 
 /**
@@ -26,9 +27,11 @@ export function cutPower(
   const choices = crashChoices(volume);
   const chosen = outcome ?? drawOutcome(choices, random);
   for (const option of chosen) kernel.fingerprint.mix(option);
-  const before = kernel.tracing ? pathsOfFiles(volume) : undefined;
+  if (!kernel.tracing) return { report: applyCrash(volume, choices, chosen), events: [] };
+  const before = filesByPath(volume);
+  const listLosses = watchLosses(volume);
   const report = applyCrash(volume, choices, chosen);
-  if (before === undefined) return { report, event: undefined };
   const model = volume.options.crashModel;
-  return { report, event: { kind: "disk-crashed", disk, model, ...report, ...changedNames(before, volume) } };
+  const summary: DiskEvent = { kind: "disk-crashed", disk, model, ...report, ...changedNames(before, volume) };
+  return { report, events: [summary, ...listLosses()] };
 }

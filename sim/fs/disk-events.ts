@@ -1,7 +1,27 @@
 import type { Kernel } from "../kernel.ts";
 
+/** What a power loss did to one file. These events follow "disk-crashed". */
+export type FileLoss =
+  /** `withDurableData` means that the file is gone although some of its data was durable, which ext4 rules out. */
+  | { readonly kind: "disk-lost-name"; readonly path: string; readonly size: number; readonly withDurableData: boolean }
+  /** Of the `size` bytes that the file had, so many `bytes` are missing or differ. */
+  | { readonly kind: "disk-lost-bytes"; readonly path: string; readonly bytes: number; readonly size: number }
+  | { readonly kind: "disk-undid-rename"; readonly path: string; readonly former: string }
+  | { readonly kind: "disk-undid-truncation"; readonly path: string; readonly size: number }
+  | { readonly kind: "disk-undid-removal"; readonly path: string };
+
+/** The kinds of {@link FileLoss}, the gravest first. */
+export const FILE_LOSSES: readonly FileLoss["kind"][] = [
+  "disk-lost-name",
+  "disk-lost-bytes",
+  "disk-undid-rename",
+  "disk-undid-truncation",
+  "disk-undid-removal",
+];
+
 /** The trace events of disks. Paths are relative to the mount. */
 export type DiskEvent =
+  | FileLoss
   | { readonly kind: "file-created"; readonly path: string }
   | { readonly kind: "file-unlinked"; readonly path: string }
   | { readonly kind: "file-renamed"; readonly path: string; readonly to: string }

@@ -1,4 +1,4 @@
-import type { AnyInode, DirectoryInode } from "./inode.ts";
+import type { AnyInode, DirectoryInode, FileInode } from "./inode.ts";
 import type { Volume } from "./volume.ts";
 
 /**
@@ -25,23 +25,23 @@ export function pathOfInode(volume: Volume, wanted: AnyInode): string {
   return `inode ${wanted.number}`;
 }
 
-/** Returns the paths of all files on a disk. */
-export function pathsOfFiles({ root }: Volume): ReadonlySet<string> {
-  const pathsIn = (directory: DirectoryInode, path: string): string[] =>
+/** Returns all files of a disk by their paths. */
+export function filesByPath({ root }: Volume): ReadonlyMap<string, FileInode> {
+  const filesIn = (directory: DirectoryInode, path: string): [string, FileInode][] =>
     [...directory.entries].flatMap(([name, { inode }]) =>
-      inode.type === "directory" ? pathsIn(inode, `${path}/${name}`) : [`${path}/${name}`],
+      inode.type === "directory" ? filesIn(inode, `${path}/${name}`) : [[`${path}/${name}`, inode]],
     );
-  return new Set(pathsIn(root, ""));
+  return new Map(filesIn(root, ""));
 }
 
 /** Says for a trace which names of files a crash has taken from a disk, and which deleted ones it has brought back. */
 export function changedNames(
-  before: ReadonlySet<string>,
+  before: ReadonlyMap<string, FileInode>,
   volume: Volume,
 ): { readonly namesLost: string; readonly namesBack: string } {
-  const now = pathsOfFiles(volume);
+  const now = filesByPath(volume);
   return {
-    namesLost: [...before].filter((path) => !now.has(path)).join(" "),
-    namesBack: [...now].filter((path) => !before.has(path)).join(" "),
+    namesLost: [...before.keys()].filter((path) => !now.has(path)).join(" "),
+    namesBack: [...now.keys()].filter((path) => !before.has(path)).join(" "),
   };
 }

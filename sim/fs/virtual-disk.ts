@@ -27,7 +27,7 @@ import { LockTable } from "./lock-table.ts";
 import type { FileLock } from "../../host/file-system.ts";
 import { Media } from "./media.ts";
 import { PAGE_BYTES, pagesOf } from "./page.ts";
-import { changedNames, pathsOfFiles } from "./path-of.ts";
+import { changedNames, filesByPath } from "./path-of.ts";
 import type { SlabPool } from "./slab.ts";
 import { StallGate } from "./stall-gate.ts";
 import { Volume, type CrashModel, type VolumeOptions } from "./volume.ts";
@@ -156,8 +156,8 @@ export class VirtualDisk implements MountableDisk {
    * @param outcome one number for each of {@link crashChoices}; drawn if omitted
    */
   crash(outcome?: readonly number[]): CrashReport {
-    const { report, event } = cutPower(this, this.crashRandom, outcome);
-    if (event !== undefined) for (const host of this.hosts) traceDisk(this.kernel, host, event);
+    const { report, events } = cutPower(this, this.crashRandom, outcome);
+    for (const event of events) for (const host of this.hosts) traceDisk(this.kernel, host, event);
     return report;
   }
 
@@ -172,7 +172,7 @@ export class VirtualDisk implements MountableDisk {
    */
   restore(snapshot: Volume): void {
     snapshot.capacity = this.volume.capacity;
-    this.report({ kind: "disk-restored", disk: this.name, ...changedNames(pathsOfFiles(this.volume), snapshot) });
+    this.report({ kind: "disk-restored", disk: this.name, ...changedNames(filesByPath(this.volume), snapshot) });
     this.volume = this.attach(snapshot);
     this.crash();
   }

@@ -3,6 +3,7 @@ import { messageOf } from "../../timeline/record-message.ts";
 import { readsTheSame } from "../clues.ts";
 import type { StoryRecord } from "../events.ts";
 import { TOGETHER } from "../follow-stores.ts";
+import { lossesAt } from "../lost-files.ts";
 import { messageBehind } from "../told-run.ts";
 import { DOWN, TAKEOVER, type Evidence, type Proof, type Proofs } from "./evidence.ts";
 
@@ -31,6 +32,11 @@ export const EVENT_PROOFS: Proofs = {
     const [from, to] = [t.indexAt(t.at.time - TOGETHER - 1) + 1, t.indexAt(t.at.time + TOGETHER)];
     for (const host of t.text("others").split(", ")) t.find({ host, kind, key, value }, from, to);
   },
+
+  "story-losses": joins,
+  "story-losses-list": joins,
+  "story-loss": (t) => t.reads("event", messageOf(t.named("lossRecord", { host: t.text("host") }).data)),
+  "story-losses-more": (t) => t.that(lossesAt(t.sources, t.at).length === t.number("listed") + t.number("count")),
 
   "story-times": (t) => {
     const last = repeated(t);

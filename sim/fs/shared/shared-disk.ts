@@ -201,9 +201,9 @@ export class SharedDisk implements MountableDisk {
   crashServer(outcome?: readonly number[]): CrashReport {
     const { name, server } = this;
     server.crash();
-    const { report, event } = cutPower(this, this.crashRandom, outcome);
+    const { report, events } = cutPower(this, this.crashRandom, outcome);
     this.report(server.host, { kind: "disk-server-crashed", disk: name });
-    if (event !== undefined) this.report(server.host, event);
+    for (const event of events) this.report(server.host, event);
     return report;
   }
 

@@ -1,0 +1,47 @@
+import type { Message } from "../../host/text/message.ts";
+import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
+import { messageOf } from "../timeline/record-message.ts";
+import { storyMessage, Weight, type Clue } from "./clues.ts";
+import { is, type StoryRecord } from "./events.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+const MAX_DISKS = 3;
+const MAX_LOSSES = 5;
+
+/** Returns what the files of a machine lost at the time of a record, the gravest kind of loss first. */
+export function lossesAt(run: Pick<ToldRun, "trace">, { host, time }: StoryRecord): StoryRecord[] {
+  const own = recordsIn(run, time, time).filter((record) => record.host === host);
+  return FILE_LOSSES.flatMap((kind) => own.filter((record) => is(record, kind)));
+}
+
+/**
+ * Says what files lost in the last power losses among the faults of a story, in one step for each disk. A machine that
+ * was still down at the marked step has not read its files again, so what they lost cannot matter. Nor can the
+ * losses of a disk whose whole content is replaced.
+ */
+export function lostFileClues(run: ToldRun, faults: readonly Clue[], at: StoryRecord | undefined): Clue[] {
+  const past = recordsIn(run, 0, at?.time ?? 0);
+  const starts = past.filter((record) => is(record, "host-started", "disk-server-restarted"));
+  const replaced = past.filter((record) => is(record, "disk-wiped", "disk-restored"));
+  return past
+    .filter((crash) => is(crash, "disk-crashed") && faults.some(({ record }) => record.time === crash.time))
+    .filter((crash) => starts.some(({ host, index }) => host === crash.host && index > crash.index))
+    .filter((crash) => !replaced.some(({ host, time }) => host === crash.host && time === crash.time))
+    .flatMap((crash) => {
+      const [record, ...others] = lossesAt(run, crash);
+      if (record === undefined) return [];
+      const losses = listLosses(record, others, MAX_LOSSES);
+      return { record, weight: Weight.ESSENTIAL, message: storyMessage("losses", { host: crash.host }, { losses }) };
+    })
+    .slice(-MAX_DISKS);
+}
+
+function listLosses(loss: StoryRecord, [next, ...others]: readonly StoryRecord[], room: number): Message {
+  const first = storyMessage("loss", { lossRecord: loss.index }, { event: messageOf(loss.data) });
+  if (next === undefined) return first;
+  const rest =
+    room > 1
+      ? listLosses(next, others, room - 1)
+      : storyMessage("losses-more", { count: others.length + 1, listed: MAX_LOSSES });
+  return storyMessage("losses-list", {}, { first, rest });
+}

@@ -1,0 +1,43 @@
+import type { Message } from "../../host/text/message.ts";
+import type { Plan } from "../../runs/plan.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
+import { storyMessage } from "./clues.ts";
+import { is } from "./events.ts";
+import { lossesAt } from "./lost-files.ts";
+import type { Ext4Trial, Story } from "./story.ts";
+import type { ToldRun } from "./told-run.ts";
+
+/** Chance decides what a power loss leaves, so one run without the finding says little. */
+const MAX_RUNS = 8;
+
+/** Repeats a plan on ext4. Returns undefined unless the story shows a file's loss on the strict POSIX disk. */
+export async function tryExt4(
+  run: ToldRun,
+  plan: Plan,
+  story: Story,
+  finding: Finding,
+): Promise<Ext4Trial | undefined> {
+  const { records } = run.trace;
+  const shown = story.steps.flatMap(({ record }) => records[record] ?? []).filter((each) => is(each, ...FILE_LOSSES));
+  const isStrict = records.some((record) => is(record, "disk-crashed") && record.data.model === "strict");
+  if (shown[0] === undefined || !isStrict) return undefined;
+  const posixOnlyLoss = shown.flatMap((step) => lossesAt(run, step)).some(({ data }) => data.withDurableData === true);
+  const disks = { ...plan.disks, fileSystem: "ext4" } as const;
+  let [runs, recurs] = [0, false];
+  while (runs < MAX_RUNS && !recurs) {
+    // Chance changes only just before the power loss, so that it still strikes the same work.
+    const chance = runs === 0 ? {} : { branch: { at: shown[0].time - 1, salt: runs } };
+    const found = await run.hasAlike({ ...plan, disks, ...chance }, finding);
+    if (found === undefined) break;
+    [runs, recurs] = [runs + 1, found];
+  }
+  return { runs, recurs, posixOnlyLoss };
+}
+
+/** Runs without the finding may be luck, so the disk is only blamed for a loss that ext4 rules out. */
+export function describeExt4({ runs, recurs, posixOnlyLoss }: Ext4Trial): Message {
+  if (recurs) return storyMessage("note-ext4-too");
+  const tried = storyMessage(runs === 0 ? "note-ext4-untried" : "note-ext4-tried", { runs });
+  return storyMessage(posixOnlyLoss ? "note-posix-only" : "note-posix-open", {}, { tried });
+}
