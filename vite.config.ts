@@ -24,6 +24,7 @@ export default defineConfig({
     rolldownOptions: {
       input: Object.fromEntries([
         ...entries.map((name): [string, string] => [name, join(root, "cli", `${name}.ts`)]),
+        ["wasi-thread", join(root, "library/wasi/thread/main.ts")],
         // The module hooks load this by its path.
         ["typescript", join(root, "library/files/typescript.ts")],
         ...Object.entries(SHARED_MODULES).map(([name, source]): [string, string] => [name, join(root, source)]),

@@ -14,6 +14,8 @@ export interface Case {
   readonly schema: typeof CASE_SCHEMA;
   /** The build that wrote it. */
   readonly build: string;
+  /** The hash of the WASI program that it ran, if any. */
+  readonly program?: string;
   /** What the plan shows. */
   readonly shows: { readonly finding: FindingKind; readonly claim?: string };
   /** The fingerprint of its run in that build. */
@@ -24,6 +26,7 @@ export interface Case {
 export const caseSchema = v.strictObject({
   schema: v.literal(CASE_SCHEMA),
   build: v.pipe(v.string(), v.maxLength(100)),
+  program: v.exactOptional(v.pipe(v.string(), v.hexadecimal(), v.maxLength(100))),
   shows: v.strictObject({
     finding: v.picklist(FINDING_KINDS),
     claim: v.exactOptional(v.pipe(v.string(), v.maxLength(100))),

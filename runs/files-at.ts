@@ -5,6 +5,7 @@ import { ObservedTrace } from "../sim/trace.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { PreparedDatabases } from "./load/prepared-database.ts";
 import type { Plan } from "./plan.ts";
+import { withProgram } from "./program-run.ts";
 import { buildWorld } from "./world.ts";
 
 /** Files with the functions of `node:fs`. */
@@ -30,12 +31,22 @@ export interface DiskFiles {
 }
 
 /** Runs a plan up to a moment, or to its end, and opens the files of every disk. */
-export async function filesAt(
+export function filesAt(
   topology: Topology,
   plan: Plan,
   drain: Drain,
   moment: RunPoint = { time: Infinity },
   databases = new PreparedDatabases(),
+): Promise<FilesOfRun> {
+  return withProgram(topology, plan.cluster, (design) => runUntil(design, plan, drain, moment, databases));
+}
+
+async function runUntil(
+  topology: Topology,
+  plan: Plan,
+  drain: Drain,
+  moment: RunPoint,
+  databases: PreparedDatabases,
 ): Promise<FilesOfRun> {
   const world = buildWorld(topology, plan, {
     trace: new ObservedTrace([]),

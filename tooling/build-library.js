@@ -26,6 +26,7 @@ const NODE_ENTRIES = {
   engine: "library/engine/index.ts",
   node: "library/node/index.ts",
   test: "library/test/index.ts",
+  wasi: "library/wasi/index.ts",
 };
 
 /**

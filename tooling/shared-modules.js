@@ -6,4 +6,5 @@ export const SHARED_MODULES = {
   english: "report/messages/english.ts",
   chinese: "report/messages/chinese.ts",
   runner: "library/test/runner.ts",
+  wasi: "library/wasi/wasi-design.ts",
 };

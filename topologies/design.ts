@@ -55,7 +55,7 @@ export function defineDesign(design: Design): Design {
   return design;
 }
 
-const PROMISES: readonly ModePromise[] = [
+export const DEFAULT_PROMISES: readonly ModePromise[] = [
   { property: "values-written" },
   { property: "linearizable" },
   { property: "durable" },
@@ -65,7 +65,7 @@ const PROMISES: readonly ModePromise[] = [
 /** Scenarios say "primary" or "leader" for the node that accepts changes, and so may a design's nodes. */
 const inCharge: RoleRule["holders"] = (nodes) => [...holding(nodes, "primary"), ...holding(nodes, "leader")].sort();
 
-const ROLES: readonly RoleRule[] = [
+export const ROLES: readonly RoleRule[] = [
   { role: "primary", holders: inCharge, whenVacant: "nobody" },
   { role: "leader", holders: inCharge, whenVacant: "nobody" },
   { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "primary" },
@@ -78,7 +78,7 @@ const running: RoleRule["holders"] = (nodes) => [...nodes.keys()].sort();
  * Without a leader, every running node stands for every role. The replicas are counted from the second node, because a
  * scenario that strikes the primary and the first replica means two machines.
  */
-const LEADERLESS_ROLES: readonly RoleRule[] = ROLES.map(({ role }) => ({
+export const LEADERLESS_ROLES: readonly RoleRule[] = ROLES.map(({ role }) => ({
   role,
   holders: role === "replica" ? (nodes) => [...running(nodes).slice(1), ...running(nodes).slice(0, 1)] : running,
   whenVacant: "nobody",
@@ -118,7 +118,8 @@ export function completeTopology(design: Design): Topology {
     connect: (host, config, timeout) => createClient(design, host, nodesOf(config), timeout),
   };
   const missing = Object.entries(defaults).filter(([field]) => design[field as keyof Design] === undefined);
-  const promises = design.promises?.map((each) => (typeof each === "string" ? { property: each } : each)) ?? PROMISES;
+  const promises =
+    design.promises?.map((each) => (typeof each === "string" ? { property: each } : each)) ?? DEFAULT_PROMISES;
   // The design stays the prototype, since it may be an instance of a class whose methods a copy would lose.
   const topology = Object.setPrototypeOf({ ...design, ...Object.fromEntries(missing), promises }, design) as Topology;
   return topology;

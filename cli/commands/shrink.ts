@@ -1,4 +1,4 @@
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { fileReplay } from "../../report/replay-command.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { nameHarm } from "../../report/describe-data.ts";
@@ -84,7 +84,7 @@ async function save(file: string, plan: Plan, kept: Finding | JudgedHarm): Promi
     return { ...planSubject(text("replay-seed", { seed: plan.seed }), plan), named: kept.harm };
   }
   const { fingerprint } = await runPlan(plan, { drain: new NodeDrain(), databases });
-  return caseSubject(file, writeCase(file, kept, { fingerprint, plan }));
+  return caseSubject(file, writeCase(file, kept, { fingerprint, plan }, topologyOf(plan)));
 }
 
 async function search(

@@ -52,6 +52,10 @@ export async function measureOwn(
   const { system } = beside;
   const size = beside.size === "full" ? "full" : "quick";
   const designs = request.designs.filter((topology) => {
+    if (topology.wasiProgram !== undefined) {
+      err.write(`${err.say("wasi-not-measured", { design: topology.id })}\n`);
+      return false;
+    }
     const missing = missingOperations(EXPERIMENTS.rest.plan({ system, topology, size, seed: 1 }), topology);
     if (missing.length > 0)
       err.write(`${err.say("own-cannot-measure", { design: topology.id, operations: err.list(missing) })}\n`);

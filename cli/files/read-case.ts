@@ -34,6 +34,8 @@ export function isCaseFile(word: string): boolean {
 export interface FileSubject extends Subject {
   /** The build that wrote the case; undefined for a plan or a shipped case. */
   readonly build: string | undefined;
+  /** The hash of the WASI program with which the case was saved. */
+  readonly program?: string | undefined;
 }
 
 /**
@@ -93,6 +95,7 @@ export function caseSubject(path: string, found: Case): FileSubject {
     name: text("subject-case", { path }),
     expectation: expectationOf(found, scenarios),
     shows: found.shows,
+    program: found.program,
     // Tests keep the shipped cases working, so their age is no reason for a warning.
     build: keptCases().has(path) ? undefined : found.build,
   };

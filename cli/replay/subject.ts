@@ -2,6 +2,7 @@ import { MomentCodeError, parseMomentCode, type MomentCode } from "../../report/
 import { unpackPlan } from "../../report/plan-code.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { topologyOf } from "../../scenarios/run-plan.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
@@ -57,6 +58,7 @@ export async function subjectOf(
     if (seed !== undefined) throw new UsageError(text("error-case-option", { option: "seed" }));
     const subject = await readSubject(word, topology);
     if (subject.build !== undefined) noteOtherBuild(subject.build, "replay-case-build", context);
+    noteOtherProgram(subject.program, topologyOf(subject.plan).wasiProgram?.hash, context);
     return subject;
   }
   const { scenario, topology: chosen, expectation } = await chooseAny(command, word, topology, values);
@@ -82,6 +84,11 @@ export function violationOf(subject: Subject, report: RunReport, kind: string | 
   // A harm that the mode allows is no violation.
   const harms = data.harms.filter(({ allowed }) => !allowed);
   return mainFinding({ ...report, data: { ...data, harms } }, subject, kind) as Finding;
+}
+
+function noteOtherProgram(saved: string | undefined, hash: string | undefined, { err }: CommandContext): void {
+  if (saved === undefined || hash === undefined || saved === hash) return;
+  err.write(`${labelled(err.say("replay-note"), err.yellow, err.say("wasi-other-program", { saved, hash }))}\n`);
 }
 
 export function noteOtherBuild(

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { SuiteReport, UnexpectedRun } from "../../report/suite-report.ts";
+import { topologyOf } from "../../scenarios/run-plan.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { SuiteCase } from "../../runs/suite.ts";
 import { isForeseen, type Expectation } from "../../runs/scenario.ts";
@@ -98,7 +99,7 @@ export function saveFailures(folder: string, report: SuiteReport, modes: Modes):
       const path = join(folder, caseFileName(plan));
       const [first] = run.findings;
       if (first === undefined || existsSync(path)) continue;
-      writeCase(path, first, { fingerprint: run.fingerprint, plan });
+      writeCase(path, first, { fingerprint: run.fingerprint, plan }, topologyOf(plan));
       saved.push(path);
     }
   }

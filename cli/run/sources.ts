@@ -3,16 +3,18 @@ import { relative, sep } from "node:path";
 import type { Sources } from "../../report/changed-source.ts";
 import type { NamedReport } from "../../report/merge-reports.ts";
 import { findAgain } from "../files/found-again.ts";
+import { findTopology } from "../../library/files/find-topology.ts";
 import { filesOfModule } from "../../library/files/import-module.ts";
 import { contentHash } from "../../library/files/load-scenario.ts";
 import { isOwnDesign } from "../../report/designs/family.ts";
 import { isScenarioModule } from "../../library/files/scenario-word.ts";
 import { splitTraceOptions } from "../../library/files/trace-options.ts";
 
-/** Hashes a user's scenarios and designs, which must have been loaded, and all files that they import. */
+/** Hashes a user's scenarios and designs, which must have been loaded, and all files that they import or run. */
 export function sourcesOf(scenarios: readonly string[], topologies: readonly string[]): Sources {
   const modules = [...scenarios.filter(isScenarioModule), ...topologies.filter(isOwnDesign)];
-  return [...new Set(modules.flatMap(filesOfModule))].sort().flatMap((file) => {
+  const programs = topologies.filter(isOwnDesign).flatMap((word) => findTopology(word).wasiProgram?.path ?? []);
+  return [...new Set([...modules.flatMap(filesOfModule), ...programs])].sort().flatMap((file) => {
     const hash = hashOf(file);
     return hash === undefined ? [] : [{ path: relative(process.cwd(), file).replaceAll(sep, "/"), hash }];
   });

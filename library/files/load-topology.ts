@@ -18,6 +18,7 @@ import { importSettings } from "./import-module.ts";
 import { loadProblem } from "./load-problem.ts";
 import { misspeltFields } from "./misspelt-fields.ts";
 import { text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
+import { wasiDesign } from "../wasi/wasi-design.ts";
 
 /** The modules that this thread has loaded, by their path as typed. */
 const loaded = new Map<string, Promise<void>>();
@@ -42,11 +43,12 @@ async function load(word: string): Promise<void> {
     const reason = text(found === undefined ? "file-missing" : "scenario-not-file");
     throw refused(word, reason, text("scenario-looked-for", { path }));
   }
+  const isProgram = /\.wasm$/i.test(path);
   let exported: unknown;
   try {
-    exported = (await importSettings(path))["default"];
+    exported = isProgram ? wasiDesign(path) : (await importSettings(path))["default"];
   } catch (error) {
-    throw refused(word, loadProblem(path, error), HINT);
+    throw refused(word, loadProblem(path, error), isProgram ? text("wasi-hint") : HINT);
   }
   ownTopologies.add(word, checkedTopology(word, exported));
 }
@@ -128,6 +130,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   failover: 0,
   leaderless: 0,
   fileSystem: 0,
+  wasiProgram: 0,
   place: 0,
   copies: 0,
   cores: 0,

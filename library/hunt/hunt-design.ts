@@ -141,13 +141,18 @@ async function reduceToCase(attempt: Attempt, search: Search, request: HuntReque
   return { ...shrunk, report, finding, file, story: interrupted?.aborted === true ? undefined : story };
 }
 
-function saveCase({ cases, word }: HuntRequest, plan: Plan, finding: Finding, fingerprint: string): FoundCase["file"] {
+function saveCase(
+  { cases, word, design }: HuntRequest,
+  plan: Plan,
+  finding: Finding,
+  fingerprint: string,
+): FoundCase["file"] {
   const usual = join(cases, caseFileName(plan));
   try {
     // The same seed may have found another bug before, whose case must stay.
     const isTaken = existsSync(usual) && !readFileSync(usual, "utf8").includes(fingerprint);
     const path = isTaken ? usual.replace(/\.json$/, `-${fingerprint}.json`) : usual;
-    writeCase(path, finding, { fingerprint, plan: { ...plan, topology: word } });
+    writeCase(path, finding, { fingerprint, plan: { ...plan, topology: word } }, design);
     return path;
   } catch (error) {
     return error instanceof OutputError ? error : new OutputError(usual, error);

@@ -73,7 +73,7 @@ export async function describeFailure(
 ): Promise<() => string> {
   const head = headOf(plan);
   const [first] = report.findings;
-  if (first === undefined) return describeBriefly(plan, report, options);
+  if (first === undefined) return describeBriefly(design, plan, report, options);
   const failing = report.shownBy ?? plan;
   const small = await smallest(design, failing, report, first, options.tries ?? DEFAULT_TRIES);
   const { report: traced, finding, tell } = await runTraced(design, small, first);
@@ -88,15 +88,21 @@ export async function describeFailure(
   const story = await tell();
   if (story !== undefined) printStory(out, story);
   const { fingerprint } = traced;
-  return () => `${out.text}\n${replayHint(small, fingerprint, finding, options)}`;
+  return () => `${out.text}\n${replayHint(design, small, fingerprint, finding, options)}`;
 }
 
 /** Like {@link describeFailure}, but without further runs: it names the finding, and leaves the story to the replay. */
-export function describeBriefly(plan: Plan, report: RunReport, options: FailureOptions): () => string {
+export function describeBriefly(
+  design: Topology,
+  plan: Plan,
+  report: RunReport,
+  options: FailureOptions,
+): () => string {
   const { fingerprint, failure } = report;
   const [finding] = report.findings;
   if (finding === undefined) return () => `${headOf(plan)} could not be judged: ${failure?.message ?? ""}`;
-  return () => `${headOf(plan)}\n${render(finding.message)}\n${replayHint(plan, fingerprint, finding, options)}`;
+  return () =>
+    `${headOf(plan)}\n${render(finding.message)}\n${replayHint(design, plan, fingerprint, finding, options)}`;
 }
 
 function headOf({ scenario, topology, seed }: Plan): string {
@@ -115,11 +121,17 @@ async function smallest(
   return (await shrinkViolation(plan, report, finding, { run, budget })).plan;
 }
 
-function replayHint(plan: Plan, fingerprint: string, finding: Finding, options: FailureOptions): string {
+function replayHint(
+  design: Topology,
+  plan: Plan,
+  fingerprint: string,
+  finding: Finding,
+  options: FailureOptions,
+): string {
   const word = wordFor(plan.topology);
   const path = join(options.cases ?? DEFAULT_CASES, caseFileName(plan));
   try {
-    writeCase(path, finding, { fingerprint, plan: { ...plan, topology: word ?? plan.topology } });
+    writeCase(path, finding, { fingerprint, plan: { ...plan, topology: word ?? plan.topology } }, design);
   } catch (error) {
     if (error instanceof OutputError) return `The plan could not be saved: ${error.message}`;
     throw error;

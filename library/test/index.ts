@@ -245,7 +245,7 @@ async function judgePlan(plan: Plan, options: PlanOptions): Promise<PlanResult> 
     const describe =
       kind === "minimal" || !search.hasFailed
         ? await describeFailure(design, checked, report, { ...search.options, tries: 0 })
-        : describeBriefly(checked, report, search.options);
+        : describeBriefly(design, checked, report, search.options);
     search.hasFailed = true;
     Object.defineProperty(plan, fc.toStringMethod, { value: () => `\n${describe()}\n`, configurable: true });
   }

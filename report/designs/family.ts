@@ -16,7 +16,7 @@ export function designOf(topology: string): string {
 
 /** Returns whether a topology is a module of the user's. It is then named by the path of its file. */
 export function isOwnDesign(topology: string): boolean {
-  return /[/\\]|\.[cm]?[jt]s$/i.test(topology);
+  return /[/\\]|\.([cm]?[jt]s|wasm)$/i.test(topology);
 }
 
 /** Returns the user's designs that a report has run. */

@@ -27,7 +27,7 @@ export async function chooseTwin(name: string, topology: string): Promise<Twin> 
   const commit = source?.repository.commit(name);
   const isAlsoCommit = commit !== undefined;
   if (isMode(name)) return { is: "mode", name, isAlsoCommit };
-  if (/\.[cm]?[jt]s$/i.test(name) && (existsSync(name) || !isAlsoCommit)) {
+  if (/\.([cm]?[jt]s|wasm)$/i.test(name) && (existsSync(name) || !isAlsoCommit)) {
     await loadTopology(name);
     return { is: "file", name, isAlsoCommit };
   }

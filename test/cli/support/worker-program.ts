@@ -5,4 +5,5 @@ export const workerProgram = bundled("worker");
 export const crashWorkerProgram = bundled("crash-worker");
 export const checkProgram = bundled("check-program");
 export const recordProgram = bundled("record-program");
+export const wasiThreadProgram = bundled("wasi-thread");
 export const typeScriptModule = bundled("typescript");

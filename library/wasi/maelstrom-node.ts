@@ -1,0 +1,206 @@
+import type { Host } from "../../host/host.ts";
+import { MAX_DATAGRAM_BYTES, type DatagramSocket } from "../../host/network.ts";
+import { MILLISECOND, SECOND } from "../../host/time.ts";
+import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
+import { trace } from "../../topologies/events.ts";
+import type { ClientOperation } from "../../topologies/operation.ts";
+import type { ClientReply } from "../../topologies/protocol.ts";
+import { failed } from "../../topologies/refusal.ts";
+import { sendRequest } from "../../topologies/send-request.ts";
+import { serveClients } from "../../topologies/serve.ts";
+import type { NodeState, Role, TopologyNode } from "../../topologies/topology.ts";
+import { ProgramStopped } from "./limits.ts";
+import { CLIENT_ID, excerpt, parseMessage, SERVICES, type Body, type Message } from "./maelstrom.ts";
+import { WasiProcess } from "./process.ts";
+import { ProgramLog } from "./program-log.ts";
+import type { WasiRun } from "./wasi-run.ts";
+
+/** Messages travel as datagrams. Those that are too long for one use a connection to the second port. */
+export const PORTS = { datagrams: 7100, longMessages: 7101 } as const;
+
+/** Maelstrom waits as long for the answer to `init`. */
+const INIT_TIMEOUT = 10 * SECOND;
+/** After this time without an answered read, the run begins anyway, and the judges report the lack of progress. */
+const FIRST_ELECTION = 15 * SECOND;
+const PROBE_INTERVAL = 100 * MILLISECOND;
+
+const ROLES = new Map<unknown, Role>([
+  ["leader", "leader"],
+  ["primary", "primary"],
+  ["follower", "replica"],
+  ["candidate", "replica"],
+  ["replica", "replica"],
+]);
+
+/** One incarnation of a node: it runs the program, carries its messages, and passes it the operations of clients. */
+export class MaelstromNode implements TopologyNode {
+  readonly isTimeless = true;
+  private readonly host: Host;
+  private readonly shared: WasiRun;
+  private readonly socket: DatagramSocket;
+  private readonly process: WasiProcess;
+  private readonly log: ProgramLog;
+  /** The request that each client waits for. As in Maelstrom, a client has only one at a time. */
+  private readonly pending = new Map<string, { readonly id: number; readonly resolve: (reply: Body) => void }>();
+  private readonly idleClients: string[] = [];
+  private isReady = false;
+  private role: Role;
+  private epoch: number | undefined;
+
+  constructor(host: Host, shared: WasiRun) {
+    this.host = host;
+    this.shared = shared;
+    this.role = host.name === shared.settings.primary ? "primary" : "replica";
+    this.socket = host.net.bind(PORTS.datagrams);
+    this.log = new ProgramLog(host);
+    this.process = new WasiProcess(host, host.fs(shared.settings.mount), {
+      stdout: (line) => this.route(line),
+      stderr: (line) => this.log.add(line),
+      wroteFile: () => (shared.hasWrittenFile = true),
+    });
+  }
+
+  inspect(): NodeState {
+    const { isReady: ready, role, epoch } = this;
+    return { ready, role: ready ? role : "none", fields: epoch === undefined ? {} : { epoch } };
+  }
+
+  async run(): Promise<void> {
+    const { host } = this;
+    host.spawn("program", () => this.stopOnMisuse(this.runProgram()));
+    await this.stopOnMisuse(this.initialize());
+    // Until now, messages have waited in the socket: many programs cannot handle one before they know their own id.
+    host.spawn("receive", async () => {
+      for (;;) this.receive((await this.socket.receive()).bytes);
+    });
+    host.net.serve(PORTS.longMessages, (bytes) => {
+      this.receive(bytes);
+      return Promise.resolve(new Uint8Array());
+    });
+    if (host.incarnation === 1) await this.awaitFirstAnswer();
+    this.isReady = true;
+    trace(host, { kind: "node-ready" });
+    await serveClients(host, (operation) => this.stopOnMisuse(this.execute(operation)));
+  }
+
+  /** Ends the whole run without a verdict if the program exceeds a limit or breaks the protocol. */
+  private async stopOnMisuse<Result>(work: Promise<Result>): Promise<Result> {
+    try {
+      return await work;
+    } catch (error) {
+      if (error instanceof ProgramStopped) this.shared.stop(this.host.name, error.message);
+      throw error;
+    }
+  }
+
+  private async runProgram(): Promise<void> {
+    const { host, shared } = this;
+    // Programs often seed their election timeouts from the clock. If all started at the same instant, no vote would succeed.
+    await host.clock.sleep(host.random("start of the program").below(MILLISECOND));
+    const words = this.log.reportEnd(await this.process.run(shared.threadOf(host.name), shared.settings.command));
+    // A program that ends before any client or fault has reached it was not tested. A later end is a finding.
+    throw host.incarnation === 1 && !this.isReady ? new ProgramStopped(words) : new Error(`the program ${words}`);
+  }
+
+  private async initialize(): Promise<void> {
+    const { host } = this;
+    const isFirst = host.incarnation === 1;
+    const silence = `did not answer init within ${INIT_TIMEOUT / SECOND} s; print init_ok with in_reply_to and a newline, and flush`;
+    // After a restart, a fault may delay the answer for any time.
+    const timer = isFirst ? host.clock.timer(INIT_TIMEOUT, () => this.shared.stop(host.name, silence)) : undefined;
+    const reply = await this.request({ type: "init", node_id: host.name, node_ids: this.shared.settings.nodes });
+    timer?.cancel();
+    if (reply["type"] === "init_ok") return;
+    const words = `answered init with ${excerpt(JSON.stringify(reply))} instead of init_ok`;
+    throw isFirst ? new ProgramStopped(words) : new Error(`the program ${words}`);
+  }
+
+  /** Reads an unused key until some node answers. A short scenario would otherwise be over before the first election. */
+  private async awaitFirstAnswer(): Promise<void> {
+    const { host, shared } = this;
+    const probe = async (): Promise<void> => {
+      if ((await this.execute({ op: "read", key: "faultline-ready" })).ok) shared.hasAnswered = true;
+    };
+    while (!shared.hasAnswered && host.clock.monotonic() < FIRST_ELECTION) {
+      host.spawn("probe", () => this.stopOnMisuse(probe()));
+      await host.clock.sleep(PROBE_INTERVAL);
+    }
+  }
+
+  private async execute(operation: ClientOperation): Promise<ClientReply> {
+    const { shared } = this;
+    const body = shared.workload.encodeRequest(operation);
+    if (body === undefined) return failed("bad-request", "Maelstrom's lin-kv has no such request");
+    const reply = shared.workload.decodeReply(operation.op, await this.request(body));
+    if (reply.ok && operation.op === "write") shared.hasAcknowledged = true;
+    return reply;
+  }
+
+  /** Never settles if the program does not answer. The simulated client has a timeout of its own. */
+  private request(body: Body): Promise<Body> {
+    const { host, shared } = this;
+    const [src, id] = [this.idleClients.pop() ?? shared.addClient(host.name), shared.nextId()];
+    this.process.writeLine(JSON.stringify({ id, src, dest: host.name, body: { ...body, msg_id: id } }));
+    return new Promise((resolve) => void this.pending.set(src, { id, resolve }));
+  }
+
+  private settle({ dest, body }: Message): void {
+    const request = this.pending.get(dest);
+    if (request === undefined || request.id !== body["in_reply_to"]) return;
+    this.pending.delete(dest);
+    this.idleClients.push(dest);
+    request.resolve(body);
+  }
+
+  private route(line: string): void {
+    const { host, shared } = this;
+    const message = parseMessage(line);
+    const { dest } = message;
+    if (dest === "faultline") return this.report(message.body);
+    if (shared.settings.nodes.includes(dest)) return this.send(dest, line);
+    if (SERVICES.includes(dest))
+      throw new ProgramStopped(
+        `called Maelstrom's service ${dest}, which Faultline does not offer; the nodes must keep the data themselves`,
+      );
+    if (!CLIENT_ID.test(dest))
+      throw new ProgramStopped(
+        `sent a message to '${excerpt(dest, 40)}'; the nodes are ${shared.settings.nodes.join(", ")}`,
+      );
+    // Any node may answer a client. The answer then travels to the node that was asked.
+    const asked = shared.nodeOfClient.get(dest);
+    if (asked === host.name) this.settle(message);
+    else if (asked !== undefined) this.send(asked, line);
+  }
+
+  private send(node: string, line: string): void {
+    const { host } = this;
+    const bytes = encodeUtf8(line.trim());
+    if (bytes.length <= MAX_DATAGRAM_BYTES) return this.socket.send({ host: node, port: PORTS.datagrams }, bytes);
+    host.spawn(
+      "send",
+      async () => void (await sendRequest(host, { host: node, port: PORTS.longMessages }, bytes, 10 * SECOND)),
+    );
+  }
+
+  private receive(bytes: Uint8Array): void {
+    const line = decodeUtf8(bytes);
+    const message = parseMessage(line);
+    if (message.dest !== this.host.name) return this.settle(message);
+    // Maelstrom gives each message an id, and some programs require it. Encoding the rest anew would round large integers.
+    this.process.writeLine(message.id === undefined ? `{"id":${this.shared.nextId()},${line.slice(1)}` : line);
+  }
+
+  private report(body: Body): void {
+    const role = body["type"] === "report" ? ROLES.get(body["role"]) : undefined;
+    if (role === undefined) {
+      const roles = [...ROLES.keys()].join(", ");
+      throw new ProgramStopped(
+        `reported ${excerpt(JSON.stringify(body), 80)}; use the type report, and a role among ${roles}`,
+      );
+    }
+    const epoch = typeof body["epoch"] === "number" ? body["epoch"] : this.epoch;
+    if (role !== "replica" && (role !== this.role || epoch !== this.epoch))
+      trace(this.host, { kind: "epoch-began", epoch });
+    [this.role, this.epoch] = [role, epoch];
+  }
+}

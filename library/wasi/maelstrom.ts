@@ -1,0 +1,125 @@
+/** Maelstrom's messages and its workload lin-kv, as doc/protocol.md and doc/workloads.md of jepsen-io/maelstrom define them. */
+
+import { fieldsOf } from "../../host/message-name.ts";
+import type { ClientOperation } from "../../topologies/operation.ts";
+import type { ClientReply } from "../../topologies/protocol.ts";
+import { failed, uncertain } from "../../topologies/refusal.ts";
+import { ProgramStopped } from "./limits.ts";
+
+export type Body = Readonly<Record<string, unknown>>;
+
+export interface Message {
+  readonly id?: unknown;
+  readonly src: string;
+  readonly dest: string;
+  readonly body: Body;
+}
+
+export const SERVICES: readonly string[] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
+export const CLIENT_ID = /^c\d+$/;
+
+const KEY_DOES_NOT_EXIST = 20;
+const PRECONDITION_FAILED = 22;
+
+/** The errors after which an operation has certainly not happened. Judges and clients know our names for 10 and 11. */
+const DEFINITE_ERRORS = new Map<unknown, string>([
+  [1, "node-not-found"],
+  [10, "unsupported"],
+  [11, "unavailable"],
+  [12, "malformed-request"],
+  [14, "abort"],
+  [KEY_DOES_NOT_EXIST, "key-does-not-exist"],
+  [21, "key-already-exists"],
+  [PRECONDITION_FAILED, "precondition-failed"],
+  [30, "txn-conflict"],
+]);
+
+/** Shortens a program's text to one that can be printed within a line. */
+export function excerpt(text: string, length = 200): string {
+  const line = text
+    .slice(0, length)
+    .replaceAll(/\p{Cc}\[[\d;]*m/gu, "")
+    .replaceAll(/\p{Cc}/gu, " ")
+    .trim();
+  return text.length > length ? `${line}…` : line;
+}
+
+/** @throws ProgramStopped if the line is no message */
+export function parseMessage(line: string): Message {
+  let fields: Body;
+  try {
+    fields = fieldsOf(JSON.parse(line));
+  } catch {
+    fields = {};
+  }
+  const { id, src, dest, body } = fields;
+  if (typeof src === "string" && typeof dest === "string" && body !== undefined)
+    return { id, src, dest, body: fieldsOf(body) };
+  throw new ProgramStopped(
+    `printed '${excerpt(line, 80)}', which is no message; print JSON with src, dest and body, and log to standard error`,
+  );
+}
+
+/** Numbers texts in the order of their first use. It begins with 1, because Go's JSON often leaves out a 0. */
+class Numbering {
+  private readonly numbers = new Map<string, number>();
+  private readonly texts: string[] = [];
+
+  encode(text: string): unknown {
+    if (!this.numbers.has(text)) this.numbers.set(text, this.texts.push(text));
+    return this.numbers.get(text);
+  }
+
+  decode(value: unknown): string | undefined {
+    return typeof value === "number" ? this.texts[value - 1] : undefined;
+  }
+}
+
+const UNCHANGED: Pick<Numbering, "encode" | "decode"> = {
+  encode: (text) => text,
+  decode: (value) => (typeof value === "string" ? value : undefined),
+};
+
+/** Translates the operations of one run into requests, and their replies back. */
+export class LinKv {
+  private readonly keys: typeof UNCHANGED;
+  private readonly values: typeof UNCHANGED;
+
+  /** @param strings whether the program takes texts. Maelstrom sends small integers, so many programs take nothing else */
+  constructor(strings: boolean) {
+    this.keys = strings ? UNCHANGED : new Numbering();
+    this.values = strings ? UNCHANGED : new Numbering();
+  }
+
+  /** Returns undefined for what the workload cannot express, such as a compare-and-set that expects no value. */
+  encodeRequest(operation: ClientOperation): Body | undefined {
+    const { keys, values } = this;
+    if (operation.op === "read") return { type: "read", key: keys.encode(operation.key) };
+    if (operation.op === "write")
+      return { type: "write", key: keys.encode(operation.key), value: values.encode(operation.value) };
+    if (operation.op !== "cas" || operation.from === null) return undefined;
+    const { key, from, to } = operation;
+    return { type: "cas", key: keys.encode(key), from: values.encode(from), to: values.encode(to) };
+  }
+
+  /** @throws ProgramStopped if the reply is of the wrong type */
+  decodeReply(op: ClientOperation["op"], reply: Body): ClientReply {
+    const { type, value = null, code = 0, text } = reply;
+    if (type === `${op}_ok`) {
+      // A value that nobody wrote is passed on, so that the checkers report it.
+      const found = op !== "read" || value === null ? null : (this.values.decode(value) ?? JSON.stringify(value));
+      return { ok: true, value: found, position: null };
+    }
+    if (type !== "error")
+      throw new ProgramStopped(
+        `answered a ${op} with ${excerpt(JSON.stringify(reply), 80)}; use the type ${op}_ok or error`,
+      );
+    const message = typeof text === "string" ? excerpt(text) : "";
+    if (op === "read" && code === KEY_DOES_NOT_EXIST) return { ok: true, value: null, position: null };
+    if (op === "cas" && (code === KEY_DOES_NOT_EXIST || code === PRECONDITION_FAILED))
+      return failed("mismatch", message);
+    const definite = DEFINITE_ERRORS.get(code);
+    if (definite !== undefined) return failed(definite, message);
+    return uncertain(code === 0 ? "timeout" : `error-${Number(code)}`, message);
+  }
+}

@@ -1,0 +1,225 @@
+import { posix } from "node:path";
+import { isFileSystemError } from "../../host/file-system-error.ts";
+import { OpenFlag, type FileHandle, type FileStat, type FileSystem } from "../../host/file-system.ts";
+import {
+  CallError,
+  FD_FLAG,
+  OPEN_FLAG,
+  PREOPENED,
+  RIGHT,
+  STDERR,
+  STDIN,
+  STDOUT,
+  WHENCE,
+  type FILE_TYPE,
+} from "./abi.ts";
+
+/** A path relative to an open directory. */
+export interface Place {
+  readonly fd: number;
+  readonly path: string;
+}
+
+export type Stat = Omit<FileStat, "type"> & { readonly type: keyof typeof FILE_TYPE };
+export type DirectoryEntry = Pick<Stat, "type" | "inode"> & { readonly name: string };
+
+/** The position is undefined after an append, because finding the end of the file would cost a call to the disk. */
+type File = {
+  readonly type: "file";
+  readonly handle: FileHandle;
+  readonly appends: boolean;
+  position: number | undefined;
+};
+type Directory = { readonly type: "directory"; path: string; entries?: DirectoryEntry[] };
+type Descriptor = (File | Directory | { readonly type: "stream" }) & { flags: number; readonly rights: number };
+
+/** The descriptors of one program on a simulated file system. Methods throw a CallError or a FileSystemError. */
+export class OpenFiles {
+  private readonly fs: FileSystem;
+  private readonly descriptors = new Map<number, Descriptor>();
+
+  constructor(fs: FileSystem) {
+    this.fs = fs;
+    const usual = { flags: 0, rights: RIGHT.ALL };
+    for (const fd of [STDIN, STDOUT, STDERR]) this.descriptors.set(fd, { ...usual, type: "stream" });
+    for (const fd of PREOPENED.keys()) this.descriptors.set(fd, { ...usual, type: "directory", path: "/" });
+  }
+
+  async open(place: Place, how: number, rights: number, flags: number): Promise<number> {
+    const opened = await this.openPath(this.resolve(place), how, rights, flags);
+    let fd = Math.max(...PREOPENED.keys()) + 1;
+    while (this.descriptors.has(fd)) fd++;
+    this.descriptors.set(fd, { ...opened, flags, rights });
+    return fd;
+  }
+
+  async close(fd: number): Promise<void> {
+    const descriptor = this.find(fd);
+    this.descriptors.delete(fd);
+    if (descriptor.type === "file") await descriptor.handle.close();
+  }
+
+  async renumber(from: number, to: number): Promise<void> {
+    const moved = this.find(from);
+    // The program's thread serves the standard streams by their numbers.
+    if (Math.min(from, to) <= STDERR) throw new CallError("ENOTSUP");
+    if (from !== to) await this.close(to);
+    this.descriptors.delete(from);
+    this.descriptors.set(to, moved);
+  }
+
+  describe(fd: number): Pick<Descriptor, "type" | "flags" | "rights"> {
+    const { type, flags, rights } = this.find(fd);
+    return { type, flags, rights };
+  }
+
+  setFlags(fd: number, flags: number): void {
+    // As on Linux, a descriptor keeps the flags for syncing with which it was opened.
+    const [descriptor, changeable] = [this.find(fd), FD_FLAG.APPEND | FD_FLAG.NONBLOCK];
+    descriptor.flags = (descriptor.flags & ~changeable) | (flags & changeable);
+  }
+
+  /** Without a position, reads at that of the descriptor and advances it. The same holds for {@link write}. */
+  async read(fd: number, length: number, position: number | undefined): Promise<Uint8Array> {
+    const file = this.findFile(fd);
+    const from = checkOffset(position ?? (await this.seek(fd, 0, WHENCE.CURRENT)));
+    const buffer = new Uint8Array(length);
+    const done = await file.handle.read(buffer, 0, length, from);
+    if (position === undefined) file.position = from + done;
+    return buffer.slice(0, done);
+  }
+
+  async write(fd: number, data: Uint8Array, position: number | undefined): Promise<number> {
+    const [file, { flags }] = [this.findFile(fd), this.find(fd)];
+    const whence = (flags & FD_FLAG.APPEND) === 0 ? WHENCE.CURRENT : WHENCE.END;
+    const from = file.appends ? 0 : checkOffset(position ?? (await this.seek(fd, 0, whence)));
+    const done = await file.handle.write(data, 0, data.length, from);
+    if (position === undefined) file.position = file.appends ? undefined : from + done;
+    if ((flags & FD_FLAG.SYNC) !== 0) await file.handle.sync();
+    else if ((flags & FD_FLAG.DSYNC) !== 0) await file.handle.datasync();
+    return done;
+  }
+
+  async seek(fd: number, offset: number, whence: number): Promise<number> {
+    const file = this.findFile(fd);
+    if (whence < WHENCE.START || whence > WHENCE.END) throw new CallError("EINVAL");
+    const known = whence === WHENCE.START ? 0 : whence === WHENCE.CURRENT ? file.position : undefined;
+    file.position = checkOffset((known ?? (await file.handle.stat()).size) + offset);
+    return file.position;
+  }
+
+  async sync(fd: number, call: "sync" | "datasync"): Promise<void> {
+    const descriptor = this.find(fd);
+    if (descriptor.type === "stream") throw new CallError("EINVAL");
+    await (descriptor.type === "file" ? descriptor.handle[call]() : this.fs.syncDirectory(descriptor.path));
+  }
+
+  async truncate(fd: number, size: number): Promise<void> {
+    // A position that is known only as the end of the file must be fixed before that end moves.
+    await this.seek(fd, 0, WHENCE.CURRENT);
+    await this.findFile(fd).handle.truncate(checkOffset(size));
+  }
+
+  async extend(fd: number, size: number): Promise<void> {
+    if ((await this.statOpen(fd)).size < size) await this.truncate(fd, size);
+  }
+
+  async statOpen(fd: number): Promise<Stat> {
+    const descriptor = this.find(fd);
+    if (descriptor.type === "stream") return { type: "stream", size: 0, inode: 0, links: 1, modified: 0 };
+    return await (descriptor.type === "file" ? descriptor.handle.stat() : this.fs.stat(descriptor.path));
+  }
+
+  /** Returns the entries from an index on. Only index 0 reads the directory, so that deleting entries skips no others. */
+  async list(fd: number, first: number): Promise<DirectoryEntry[]> {
+    const directory = this.findDirectory(fd);
+    if (first === 0 || directory.entries === undefined) {
+      const names = await this.fs.readdir(directory.path);
+      directory.entries = await Promise.all(names.map((name) => this.describeEntry(fd, name)));
+    }
+    return directory.entries.slice(first);
+  }
+
+  stat(place: Place): Promise<Stat> {
+    return this.fs.stat(this.resolve(place));
+  }
+
+  change(call: "mkdir" | "rmdir" | "unlink", place: Place): Promise<void> {
+    return this.fs[call](this.resolve(place));
+  }
+
+  link(existing: Place, created: Place): Promise<void> {
+    return this.fs.link(this.resolve(existing), this.resolve(created));
+  }
+
+  async rename(source: Place, destination: Place): Promise<void> {
+    const [from, to] = [this.resolve(source), this.resolve(destination)];
+    await this.fs.rename(from, to);
+    for (const each of this.descriptors.values())
+      if (each.type === "directory" && `${each.path}/`.startsWith(`${from}/`))
+        each.path = to + each.path.slice(from.length);
+  }
+
+  private async describeEntry(fd: number, name: string): Promise<DirectoryEntry> {
+    try {
+      return { ...(await this.stat({ fd, path: name })), name };
+    } catch (error) {
+      if (!isFileSystemError(error)) throw error;
+      // Another machine may just have deleted the file. Its name was listed, and some libraries would skip inode 0.
+      return { name, type: "unknown", inode: 1 };
+    }
+  }
+
+  private async openPath(path: string, how: number, rights: number, flags: number): Promise<File | Directory> {
+    if ((how & OPEN_FLAG.DIRECTORY) !== 0) {
+      if ((await this.fs.stat(path)).type !== "directory") throw new CallError("ENOTDIR");
+      return { type: "directory", path };
+    }
+    const writes = (rights & RIGHT.WRITE) !== 0;
+    const appends = writes && (flags & FD_FLAG.APPEND) !== 0;
+    const mode =
+      ((rights & RIGHT.READ) !== 0 || !writes ? OpenFlag.READ : 0) |
+      (writes ? OpenFlag.WRITE : 0) |
+      (appends ? OpenFlag.APPEND : 0) |
+      ((how & OPEN_FLAG.CREATE) === 0
+        ? 0
+        : OpenFlag.CREATE | ((how & OPEN_FLAG.EXCLUSIVE) === 0 ? 0 : OpenFlag.EXCLUSIVE)) |
+      ((how & OPEN_FLAG.TRUNCATE) === 0 ? 0 : OpenFlag.TRUNCATE);
+    try {
+      return { type: "file", handle: await this.fs.open(path, mode), appends, position: 0 };
+    } catch (error) {
+      if (isFileSystemError(error, "EISDIR") && mode === OpenFlag.READ) return { type: "directory", path };
+      throw error;
+    }
+  }
+
+  private resolve({ fd, path }: Place): string {
+    const inside = posix.join(`.${this.findDirectory(fd).path}`, path);
+    if (path === "") throw new CallError("ENOENT");
+    if (path.startsWith("/") || `${inside}/`.startsWith("../")) throw new CallError("ENOTCAPABLE");
+    return posix.resolve("/", inside);
+  }
+
+  private find(fd: number): Descriptor {
+    const descriptor = this.descriptors.get(fd);
+    if (descriptor === undefined) throw new CallError("EBADF");
+    return descriptor;
+  }
+
+  private findFile(fd: number): File {
+    const descriptor = this.find(fd);
+    if (descriptor.type !== "file") throw new CallError(descriptor.type === "stream" ? "ESPIPE" : "EISDIR");
+    return descriptor;
+  }
+
+  private findDirectory(fd: number): Directory {
+    const descriptor = this.find(fd);
+    if (descriptor.type !== "directory") throw new CallError("ENOTDIR");
+    return descriptor;
+  }
+}
+
+function checkOffset(offset: number): number {
+  if (!Number.isSafeInteger(offset) || offset < 0) throw new CallError("EINVAL");
+  return offset;
+}

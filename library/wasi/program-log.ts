@@ -1,0 +1,39 @@
+import type { Host } from "../../host/host.ts";
+import { trace, type CommonEvent } from "../../topologies/events.ts";
+import { excerpt } from "./maelstrom.ts";
+import type { Ending } from "./process.ts";
+
+/** Maelstrom's libraries log every message. The timeline has those already, and they would hide all other lines. */
+const ECHO = /\b(Sent|Sending|Received):? .?\{/;
+/** How Go, Rust and C begin to report a panic. */
+const PANIC = /^(panic: |fatal error: |thread '.*panicked at |Assertion failed: )/;
+
+/** Records what a program prints on standard error, and words its end from that. No verdict depends on these texts. */
+export class ProgramLog {
+  private readonly host: Host;
+  private panic: string | undefined;
+  private last = "";
+
+  constructor(host: Host) {
+    this.host = host;
+  }
+
+  add(line: string): void {
+    if (PANIC.test(line)) this.panic = excerpt(line);
+    else if (ECHO.test(line)) return;
+    // Rust prints the place of a panic, and its message on the next line.
+    else if (this.panic?.endsWith(":") === true) this.panic += ` ${excerpt(line)}`;
+    this.last = line;
+    this.host.recorder?.trace({ kind: "program-logged", line: excerpt(line) } satisfies CommonEvent);
+  }
+
+  /** Traces the end of the program, and returns the words for it that follow "the program". */
+  reportEnd({ status, trap }: Ending): string {
+    const { panic } = this;
+    trace(this.host, { kind: "program-ended", status, panic });
+    const said = panic ?? excerpt(this.last);
+    if (/(failed to|can't) spawn (worker )?thread/.test(said))
+      return "started a thread, which WASI preview 1 cannot do; wait for input and timers with poll on one thread";
+    return `ended with ${trap === undefined ? `status ${status}` : `a trap (${trap})`}${said === "" ? "" : `: ${said}`}`;
+  }
+}

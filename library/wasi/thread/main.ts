@@ -1,0 +1,79 @@
+/** The thread that runs one WASI program at a time. It sleeps in each call until the simulator has the result. */
+
+import { parentPort, receiveMessageOnPort, workerData } from "node:worker_threads";
+import { CallError, ERRNO, WASI_MODULE } from "../abi.ts";
+import { ProgramStopped } from "../limits.ts";
+import { TURN, type Command, type Reply, type Request, type ThreadData } from "../turns.ts";
+import { wasm } from "../webassembly.ts";
+import { createFileCalls } from "./file-calls.ts";
+import { Guest, type WasiCalls } from "./guest.ts";
+import { createProcessCalls } from "./process-calls.ts";
+
+const { port, turn } = workerData as ThreadData;
+
+/** The reply that starts the next program, once the current one has been abandoned. */
+let next: Reply | undefined;
+
+function receive(): Reply {
+  // The notification of an earlier turn may arrive late, so being woken does not prove that it is our turn.
+  while (Atomics.load(turn, 0) === TURN.SIMULATOR) Atomics.wait(turn, 0, TURN.SIMULATOR);
+  return receiveMessageOnPort(port)?.message as Reply;
+}
+
+/** Throws in order to unwind the program's stack if its node has crashed or its run is over. */
+function exchange(request: Request): Reply {
+  if (next === undefined) {
+    port.postMessage(request);
+    Atomics.store(turn, 0, TURN.SIMULATOR);
+    Atomics.notify(turn, 0);
+    const reply = receive();
+    if (reply.start === undefined) return reply;
+    next = reply;
+  }
+  throw new Error("the program was abandoned");
+}
+
+function createImport(guest: Guest, call: WasiCalls[string] | undefined): (...args: never[]) => number {
+  return (...args) => {
+    guest.countCall();
+    try {
+      return call === undefined ? ERRNO.ENOSYS : (call(...args) ?? 0);
+    } catch (error) {
+      if (error instanceof CallError) return ERRNO[error.code];
+      throw error;
+    }
+  };
+}
+
+function run(command: Command, first: Reply): void {
+  const guest = new Guest(exchange, first);
+  const calls = { ...createProcessCalls(guest, command), ...createFileCalls(guest) };
+  const imports = wasm.Module.imports(command.module).map(
+    ({ name }) => [name, createImport(guest, calls[name])] as const,
+  );
+  try {
+    const { exports } = new wasm.Instance(command.module, { [WASI_MODULE]: Object.fromEntries(imports) });
+    guest.memory.attach(exports.memory);
+    try {
+      exports._start();
+    } finally {
+      // A program that gets no more memory usually traps, and the limit explains that better than the trap does.
+      guest.memory.checkSize();
+    }
+    guest.ask({ kind: "ended", status: 0 });
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : "uncaught exception";
+    guest.ask(error instanceof ProgramStopped ? { kind: "stopped", reason } : { kind: "ended", trap: reason });
+  }
+}
+
+parentPort?.postMessage("ready");
+for (next = receive(); next?.start !== undefined;) {
+  const [command, first] = [next.start, next];
+  next = undefined as Reply | undefined;
+  try {
+    run(command, first);
+  } catch (error) {
+    if (next === undefined) throw error;
+  }
+}

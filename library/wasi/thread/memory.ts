@@ -1,0 +1,68 @@
+import { CallError } from "../abi.ts";
+import { MAX_MEMORY, MEBIBYTE, ProgramStopped } from "../limits.ts";
+import type { WasmMemory } from "../webassembly.ts";
+
+/** Reads the arguments of calls from a program's memory, and writes their results. A bad address is EFAULT. */
+export class Memory {
+  private memory: WasmMemory = { buffer: new ArrayBuffer(0) };
+  private whole: Buffer = Buffer.alloc(0);
+
+  attach(memory: WasmMemory): void {
+    this.memory = memory;
+  }
+
+  /** @throws ProgramStopped */
+  checkSize(): void {
+    // Growing a memory empties all views of it.
+    if (this.whole.length === 0) this.whole = Buffer.from(this.memory.buffer);
+    if (this.whole.length <= MAX_MEMORY) return;
+    throw new ProgramStopped(
+      `uses more than ${MAX_MEMORY / MEBIBYTE} MiB of memory; look for a leak, or shrink its caches`,
+    );
+  }
+
+  bytes(at: number, length: number): Buffer {
+    return this.checked(at, length).subarray(at, at + length);
+  }
+
+  text(at: number, length: number): string {
+    return this.bytes(at, length).toString();
+  }
+
+  set32(at: number, value: number): undefined {
+    this.checked(at, 4).writeUInt32LE(value, at);
+  }
+
+  set64(at: number, value: number | bigint): undefined {
+    this.checked(at, 8).writeBigInt64LE(BigInt(value), at);
+  }
+
+  /** Returns the buffers that a list of addresses and lengths names. */
+  vectors(at: number, count: number): Buffer[] {
+    const whole = this.checked(at, 8 * count);
+    const buffers: Buffer[] = [];
+    for (let entry = at; entry < at + 8 * count; entry += 8)
+      buffers.push(this.bytes(whole.readUInt32LE(entry), whole.readUInt32LE(entry + 4)));
+    return buffers;
+  }
+
+  private checked(at: number, length: number): Buffer {
+    if (at < 0 || length < 0 || at + length > this.whole.length) throw new CallError("EFAULT");
+    return this.whole;
+  }
+}
+
+export function sumLengths(buffers: readonly Buffer[]): number {
+  return buffers.reduce((sum, { length }) => sum + length, 0);
+}
+
+/** Fills buffers in turn, and returns how many bytes fitted. */
+export function scatter(data: Uint8Array, buffers: readonly Buffer[]): number {
+  let done = 0;
+  for (const buffer of buffers) {
+    const part = data.subarray(done, done + buffer.length);
+    buffer.set(part);
+    done += part.length;
+  }
+  return done;
+}

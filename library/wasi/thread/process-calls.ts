@@ -1,0 +1,94 @@
+/** The calls of WASI for arguments, variables, clocks, waiting, random numbers and the end of the program. */
+
+import { CallError, STDIN } from "../abi.ts";
+import type { Command } from "../turns.ts";
+import type { Guest, WasiCalls } from "./guest.ts";
+import type { Memory } from "./memory.ts";
+
+const CLOCK = { WALL: 0, LAST: 3 } as const;
+const EVENT = { CLOCK: 0, READ: 1 } as const;
+const [SUBSCRIPTION_BYTES, EVENT_BYTES] = [48, 32];
+
+/** The machine seems to have run for a day, because Rust panics if a program subtracts its way to a time below zero. */
+const UPTIME = 86_400_000_000_000n;
+/** The nanoseconds that reading a clock takes. Programs rely on two readings being different. */
+const READING_TIME = 100;
+
+export function createProcessCalls(guest: Guest, { args, env }: Command): WasiCalls {
+  const { memory } = guest;
+  return {
+    ...createListCalls(memory, "args", args),
+    ...createListCalls(memory, "environ", env),
+    clock_res_get(clock: number, result: number) {
+      offsetOf(guest, clock);
+      memory.set64(result, 1);
+    },
+    clock_time_get(clock: number, _precision: bigint, result: number) {
+      guest.countPoll();
+      guest.now += READING_TIME;
+      memory.set64(result, BigInt(guest.now) + offsetOf(guest, clock));
+    },
+    poll_oneoff(subscriptions: number, events: number, count: number, result: number) {
+      if (count === 0) throw new CallError("EINVAL");
+      memory.set32(result, poll(guest, memory.bytes(subscriptions, count * SUBSCRIPTION_BYTES), events));
+    },
+    proc_exit: (status: number) => void guest.ask({ kind: "ended", status }),
+    random_get(at: number, length: number) {
+      memory.bytes(at, length).set(guest.ask({ kind: "random", length }) as Uint8Array);
+    },
+    sched_yield() {
+      guest.countPoll();
+    },
+  };
+}
+
+function createListCalls(memory: Memory, name: string, list: readonly string[]): WasiCalls {
+  const texts = list.map((text) => Buffer.from(`${text}\0`));
+  return {
+    [`${name}_sizes_get`](count: number, size: number) {
+      memory.set32(count, texts.length);
+      memory.set32(size, Buffer.concat(texts).length);
+    },
+    [`${name}_get`](pointers: number, start: number) {
+      let at = start;
+      for (const [index, text] of texts.entries()) {
+        memory.set32(pointers + 4 * index, at);
+        at += text.copy(memory.bytes(at, text.length));
+      }
+    },
+  };
+}
+
+/** Returns how far a clock is ahead of `guest.now`. The clocks of processor time follow the monotonic one. */
+function offsetOf(guest: Guest, clock: number): bigint {
+  if (clock < 0 || clock > CLOCK.LAST) throw new CallError("EINVAL");
+  return clock === CLOCK.WALL ? guest.wallOffset : UPTIME;
+}
+
+/** Waits until one of the subscriptions is ready, writes an event for each that is, and returns their number. */
+function poll(guest: Guest, list: Buffer, events: number): number {
+  const subscriptions: { id: bigint; type: number; due: number; isInput: boolean }[] = [];
+  for (let at = 0; at < list.length; at += SUBSCRIPTION_BYTES) {
+    const [id, type, subject] = [list.readBigUInt64LE(at), list.readUInt8(at + 8), list.readUInt32LE(at + 16)];
+    const isInput = type === EVENT.READ && subject === STDIN;
+    // Files and the two outputs are always ready.
+    let due = isInput ? Infinity : 0;
+    if (type === EVENT.CLOCK) {
+      const [time, isAbsolute] = [list.readBigUInt64LE(at + 24), (list.readUInt8(at + 40) & 1) === 1];
+      due = isAbsolute ? Number(time - offsetOf(guest, subject)) : guest.now + Number(time);
+    }
+    subscriptions.push({ id, type, due, isInput });
+  }
+  const until = Math.min(...subscriptions.map(({ due }) => due));
+  const forInput = subscriptions.some(({ isInput }) => isInput);
+  guest.countPoll();
+  while (guest.now < until && !(forInput && guest.input.length > 0)) guest.wait(until, forInput);
+  const ready = subscriptions.filter(({ due, isInput }) => (isInput ? guest.input.length > 0 : due <= guest.now));
+  for (const [index, { id, type, isInput }] of ready.entries()) {
+    const event = guest.memory.bytes(events + index * EVENT_BYTES, EVENT_BYTES).fill(0);
+    event.writeBigUInt64LE(id, 0);
+    event.writeUInt8(type, 10);
+    if (isInput) event.writeUInt32LE(guest.input.length, 16);
+  }
+  return ready.length;
+}

@@ -1,0 +1,68 @@
+import type { Host } from "../../host/host.ts";
+import type { ProgramRun, TopologyNode } from "../../topologies/topology.ts";
+import { MaelstromNode } from "./maelstrom-node.ts";
+import { LinKv } from "./maelstrom.ts";
+import type { ProgramThread } from "./program-thread.ts";
+import type { Command } from "./turns.ts";
+
+interface RunSettings {
+  readonly name: string;
+  readonly command: Command;
+  readonly nodes: readonly string[];
+  /** The node that is the primary without reporting it. */
+  readonly primary: string | undefined;
+  readonly mount: "local" | "shared";
+  readonly strings: boolean;
+  /** Called if a node was restarted although the program has kept its data only in memory. */
+  readonly onMemoryLost: () => void;
+}
+
+/** What the nodes of one run share, and what outlives their restarts. No program can see it. */
+export class WasiRun implements ProgramRun {
+  readonly settings: RunSettings;
+  readonly workload: LinKv;
+  readonly nodeOfClient = new Map<string, string>();
+  stopped: ProgramRun["stopped"];
+  hasAnswered = false;
+  hasAcknowledged = false;
+  hasWrittenFile = false;
+  private hasRestarted = false;
+  private readonly threads: readonly ProgramThread[];
+  private lastId = 0;
+
+  /** @param threads one for each node */
+  constructor(settings: RunSettings, threads: readonly ProgramThread[]) {
+    this.settings = settings;
+    this.threads = threads;
+    this.workload = new LinKv(settings.strings);
+  }
+
+  startNode(host: Host): TopologyNode {
+    this.hasRestarted ||= host.incarnation > 1;
+    return new MaelstromNode(host, this);
+  }
+
+  threadOf(node: string): ProgramThread {
+    return this.threads[this.settings.nodes.indexOf(node)] as ProgramThread;
+  }
+
+  /** Ids are unique in a run, so that a reply to a request from before a restart matches no later one. */
+  nextId(): number {
+    return ++this.lastId;
+  }
+
+  addClient(node: string): string {
+    const client = `c${this.nodeOfClient.size + 1}`;
+    this.nodeOfClient.set(client, node);
+    return client;
+  }
+
+  stop(host: string, words: string): void {
+    this.stopped ??= { host, reason: `${this.settings.name} ${words}` };
+  }
+
+  async close(): Promise<void> {
+    if (this.hasRestarted && this.hasAcknowledged && !this.hasWrittenFile) this.settings.onMemoryLost();
+    await Promise.all(this.threads.map((thread) => thread.release()));
+  }
+}
