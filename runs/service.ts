@@ -5,6 +5,7 @@ import type { Host } from "../host/host.ts";
 import { fieldsOf } from "../host/message-name.ts";
 import { serveCalls } from "../topologies/blocks/calls.ts";
 import type { ServiceCalls } from "../topologies/blocks/services.ts";
+import { compareKeys } from "../topologies/key-order.ts";
 import type { ServiceName } from "../topologies/topology.ts";
 import { NOTHING } from "./describe-stored.ts";
 import type { HarnessEvent } from "./events.ts";
@@ -41,6 +42,10 @@ export function runService(host: Host, name: ServiceName, onStored: () => void):
     } satisfies HarnessEvent);
   }
 
+  function meetsCondition(key: string, ifVersion: number | undefined): boolean {
+    return ifVersion === undefined || ifVersion === (items.get(key)?.version ?? 0);
+  }
+
   function expire(session: number, node: string): void {
     expiries.delete(session);
     host.trace({ kind: "node-session-expired", node } satisfies HarnessEvent);
@@ -50,7 +55,7 @@ export function runService(host: Host, name: ServiceName, onStored: () => void):
   serveCalls<ServiceCalls>(host, {
     Get: ({ key }) => ({ value: items.get(key)?.value ?? null, version: items.get(key)?.version ?? 0 }),
     Put({ key, value = null, ifVersion, session }, from) {
-      if (ifVersion !== undefined && ifVersion !== (items.get(key)?.version ?? 0)) return false;
+      if (!meetsCondition(key, ifVersion)) return false;
       if (session !== undefined && !expiries.has(session)) return false;
       if (session === undefined) onStored();
       revision++;
@@ -59,18 +64,20 @@ export function runService(host: Host, name: ServiceName, onStored: () => void):
       record(key, from);
       return version;
     },
-    Delete({ key }, from) {
+    Delete({ key, ifVersion }, from) {
+      if (!meetsCondition(key, ifVersion)) return false;
       if (items.delete(key)) record(key, from);
       return true;
     },
     List: ({ prefix }) =>
       [...items]
         .flatMap(([key, { since }]) => (key.startsWith(prefix) ? { key, age: host.clock.monotonic() - since } : []))
-        .sort((one, other) => (one.key < other.key ? -1 : 1)),
-    KeepAlive({ session: known, timeout }, from) {
+        .sort((one, other) => compareKeys(one.key, other.key)),
+    KeepAlive({ session: known, timeout, lateBy = 0 }, from) {
       expiries.get(known)?.cancel();
       const session = expiries.has(known) ? known : ++lastSession;
-      const expiry = host.clock.timer(timeout, () => expire(session, from));
+      const delay = lateBy === 0 ? 0 : Math.round((lateBy * host.random("late expiry").between(0, 100)) / 100);
+      const expiry = host.clock.timer(timeout + delay, () => expire(session, from));
       expiries.set(session, expiry);
       return session;
     },

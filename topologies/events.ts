@@ -11,6 +11,8 @@ export type CommonEvent = Events<{
    */
   "epoch-began": { epoch: TraceValue; after?: number; follows?: number | undefined };
   "role-changed": { role: string; term: number; leader: string | undefined; reason: string | undefined; last: number };
+  /** `nodes` lists those whose replies formed the quorum. */
+  "quorum-answered": { call: string; nodes: string };
   "disk-full": { reason: string };
   "disk-failed": { reason: string };
   "database-opened": { database: string; sequence: number };

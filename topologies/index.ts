@@ -77,7 +77,8 @@ export {
   type WallTime,
 } from "../host/time.ts";
 export type { Reasons, TraceEvent, TraceValue } from "../host/trace.ts";
-export { createCaller, serveCalls, type Call, type CallHandlers } from "./blocks/calls.ts";
+export { createCaller, serveCalls, serveMessages } from "./blocks/calls.ts";
+export type { Call, Caller, CallHandlers, Send } from "./blocks/calls.ts";
 export { openLog, type DurableLog, type KeyEntry } from "./blocks/log.ts";
 export { connectCoordinator, connectObjectStore } from "./blocks/services.ts";
 export type { Coordinator, ServiceClient, Versioned } from "./blocks/services.ts";

@@ -6,6 +6,8 @@ import {
   connectObjectStore,
   openLog,
   openValues,
+  serveCalls,
+  serveMessages,
 } from "../../topologies/index.ts";
 import { SECOND, type Design, type Host } from "../../topologies/index.ts";
 import { clientDoing, planOf, read, runOn } from "../runs/support/scripted.ts";
@@ -109,4 +111,68 @@ test("a partition ends a session with its ephemeral keys, and the node gets a ne
 
 test("a service that the design has not asked for is an error, and no timeout", async () => {
   expect(await resultOf(connectCoordinator, undefined, { services: [] })).toContain("nor in the design's 'services'");
+});
+
+test.each([connectCoordinator, connectObjectStore])(
+  "a conditional delete spares a key that has changed",
+  async (connect) => {
+    const program = async (host: Host) => {
+      const service = await connect(host);
+      const results = [];
+      for (const version of [await service.put("a", 1), await service.put("a", 2)])
+        results.push(await service.delete("a", { ifVersion: Number(version) }), (await service.get("a"))?.value);
+      return results;
+    };
+    expect(await resultOf(program)).toEqual([false, 2, true, null]);
+  },
+);
+
+test("keys are listed in the order of their bytes", async () => {
+  const program = async (host: Host) => {
+    const store = connectObjectStore(host);
+    for (const key of ["😀", "～"]) await store.put(key, 1);
+    return (await store.list(""))?.map(({ key }) => key);
+  };
+  expect(await resultOf(program)).toEqual(["～", "😀"]);
+});
+
+test.each(["get", "put", "delete", "list"] as const)("%s refuses an option that it does not know", async (name) => {
+  const program = async (host: Host): Promise<unknown> =>
+    Reflect.apply(connectObjectStore(host)[name], undefined, ["a", { limit: 1 }, { limit: 1 }]);
+  expect(await resultOf(program)).toMatch(/TypeError: \w+ (has|takes) no option/);
+});
+
+test("a session that may end late outlives a partition that is longer than its timeout", async () => {
+  const program = async (host: Host) => {
+    const coordinator = await connectCoordinator(host, SECOND, { lateBy: 1000 * SECOND });
+    await coordinator.put("lock", 1, { ephemeral: true });
+    await host.clock.sleep(7 * SECOND);
+    return (await coordinator.get("lock"))?.value;
+  };
+  expect(await resultOf(program, { kind: "partition", shape: "from-nodes" })).toBe(1);
+});
+
+test("a quorum has the first replies, and fails if too few arrive in time", async () => {
+  const program = async (host: Host) => {
+    const delays = [3, 0.2, 0.1, 3, 0.2, 0.1];
+    const call = serveCalls(host, {
+      async Wait() {
+        const delay = Number(delays.shift());
+        await host.clock.sleep(delay * SECOND);
+        return delay;
+      },
+    });
+    const ask = (count: number) => call.quorum([host.name, host.name, host.name], count, "Wait", undefined);
+    return [await ask(2), await ask(3)];
+  };
+  expect(await resultOf(program)).toEqual([[0.1, 0.2].map((reply) => ({ from: "node-1", reply })), undefined]);
+});
+
+test.each([10, 100_000])("a message of %i bytes reaches its handler", async (length) => {
+  const program = (host: Host) =>
+    new Promise((resolve) => {
+      const send = serveMessages(host, { Note: (text: string, from: string) => resolve([text.length, from]) });
+      send(host.name, "Note", "x".repeat(length));
+    });
+  expect(await resultOf(program)).toEqual([length, "node-1"]);
 });

@@ -2,9 +2,14 @@ import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { fieldsOf } from "../../host/message-name.ts";
 import { isNetworkError } from "../../host/network-error.ts";
+import { MAX_DATAGRAM_BYTES, type Endpoint } from "../../host/network.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
+import type { CommonEvent } from "../events.ts";
+import { sendRequest } from "../send-request.ts";
 
 const CALL_PORT = 7900;
+const MESSAGE_PORT = 7901;
+const LONG_MESSAGE_PORT = 7902;
 
 /** What a node answers, by the name of the call. Requests and replies are plain values, as for {@link Codec}. */
 export type CallHandlers<Handlers> = Readonly<Record<keyof Handlers, (request: never, from: string) => unknown>>;
@@ -17,29 +22,88 @@ export type Call<Handlers extends CallHandlers<Handlers>> = <Name extends keyof 
   timeout?: Duration,
 ) => Promise<Awaited<ReturnType<Handlers[Name]>> | undefined>;
 
+/** Calls one node, or with `quorum` several. */
+export interface Caller<Handlers extends CallHandlers<Handlers>> extends Call<Handlers> {
+  /**
+   * Calls all `nodes` at once, and returns the first `count` replies. Returns undefined as soon as so many can no longer
+   * arrive in time. In both cases, the remaining calls go on.
+   */
+  quorum<Name extends keyof Handlers & string>(
+    nodes: readonly string[],
+    count: number,
+    name: Name,
+    request: Parameters<Handlers[Name]>[0],
+    timeout?: Duration,
+  ): Promise<{ from: string; reply: Awaited<ReturnType<Handlers[Name]>> }[] | undefined>;
+}
+
+/** Sends a message without waiting. It may be lost, arrive twice, or overtake an earlier one. */
+export type Send<Handlers extends CallHandlers<Handlers>> = <Name extends keyof Handlers & string>(
+  to: string,
+  name: Name,
+  message: Parameters<Handlers[Name]>[0],
+) => void;
+
 /**
  * Answers the calls of other nodes, each in its own task. A handler that returns nothing replies with null.
  *
  * @returns the function that calls the same handlers on any node; its default timeout is a second
  */
-export function serveCalls<Handlers extends CallHandlers<Handlers>>(host: Host, handlers: Handlers): Call<Handlers> {
-  const codec = new Codec();
-  host.net.serve(CALL_PORT, async (bytes, from) => {
-    const { type, request } = codec.decode(bytes) as { type: string; request: never };
-    const handler = (handlers as CallHandlers<Record<string, unknown>>)[type];
-    if (handler === undefined)
-      throw new TypeError(`${from.host} calls '${type}', but serveCalls has only ${Object.keys(handlers).join(", ")}`);
-    return codec.encode(await handler.call(handlers, request, from.host));
-  });
+export function serveCalls<Handlers extends CallHandlers<Handlers>>(host: Host, handlers: Handlers): Caller<Handlers> {
+  const [codec, dispatch] = [new Codec(), createDispatcher("serveCalls", handlers)];
+  host.net.serve(CALL_PORT, async (bytes, from) => codec.encode(await dispatch(bytes, from)));
   return createCaller(host);
 }
 
-/** Returns the function that calls nodes with other handlers than this one's. Its default timeout is a second. */
-export function createCaller<Handlers extends CallHandlers<Handlers>>(host: Host): Call<Handlers> {
+/**
+ * Handles the messages of other nodes, each in its own task. Unlike calls, messages have no reply.
+ *
+ * @returns the function that sends a message to the same handlers on any node
+ */
+export function serveMessages<Handlers extends CallHandlers<Handlers>>(host: Host, handlers: Handlers): Send<Handlers> {
+  const [codec, socket] = [new Codec(), host.net.bind(MESSAGE_PORT)];
+  const dispatch = createDispatcher("serveMessages", handlers);
+  const handle = (bytes: Uint8Array, from: Endpoint): void =>
+    void host.spawn("handle a message", async () => void (await dispatch(bytes, from)));
+  host.spawn("receive messages", async () => {
+    while (!host.stop.requested) {
+      const { bytes, from } = await socket.receive();
+      handle(bytes, from);
+    }
+  });
+  // A message that is too long for a datagram, such as a whole log, travels as a request whose reply is ignored.
+  host.net.serve(LONG_MESSAGE_PORT, (bytes, from) => {
+    handle(bytes, from);
+    return Promise.resolve(codec.encode(null));
+  });
+  return (to, name, message) => {
+    const bytes = encodeRequest(codec, name, message);
+    if (bytes.length <= MAX_DATAGRAM_BYTES) return socket.send({ host: to, port: MESSAGE_PORT }, bytes);
+    host.spawn(name, async () => void (await sendRequest(host, { host: to, port: LONG_MESSAGE_PORT }, bytes, SECOND)));
+  };
+}
+
+function createDispatcher(block: string, handlers: CallHandlers<Record<string, unknown>>) {
   const codec = new Codec();
-  return async (to, type, request, timeout = SECOND) => {
-    // Timelines name a message by its type and key.
-    const bytes = codec.encode({ type, key: fieldsOf(request)["key"], request });
+  return (bytes: Uint8Array, from: Endpoint): unknown => {
+    const { type, request } = codec.decode(bytes) as { type: string; request: never };
+    const handler = handlers[type];
+    if (handler === undefined)
+      throw new TypeError(`${from.host} calls '${type}', but ${block} has only ${Object.keys(handlers).join(", ")}`);
+    return handler.call(handlers, request, from.host);
+  };
+}
+
+/** Timelines name a message by its type and key. */
+function encodeRequest(codec: Codec, type: string, request: unknown): Uint8Array {
+  return codec.encode({ type, key: fieldsOf(request)["key"], request });
+}
+
+/** Returns the function that calls nodes with other handlers than this one's. Its default timeout is a second. */
+export function createCaller<Handlers extends CallHandlers<Handlers>>(host: Host): Caller<Handlers> {
+  const codec = new Codec();
+  const call: Call<Handlers> = async (to, type, request, timeout = SECOND) => {
+    const bytes = encodeRequest(codec, type, request);
     try {
       return codec.decode(await host.net.request({ host: to, port: CALL_PORT }, bytes, { deadline: timeout })) as never;
     } catch (error) {
@@ -50,4 +114,40 @@ export function createCaller<Handlers extends CallHandlers<Handlers>>(host: Host
       });
     }
   };
+  const quorum: Caller<Handlers>["quorum"] = async (nodes, count, name, request, timeout) => {
+    if (!Number.isInteger(count) || count < 0)
+      throw new TypeError(`call.quorum takes a whole number of replies after the nodes, not ${count}`);
+    const replies = await awaitReplies(host, nodes, count, (node) => call(node, name, request, timeout));
+    if (replies !== undefined && count > 0) {
+      const answered = replies.map(({ from }) => from).sort();
+      host.recorder?.trace({ kind: "quorum-answered", call: name, nodes: answered.join(", ") } satisfies CommonEvent);
+    }
+    return replies;
+  };
+  return Object.assign(call, { quorum });
+}
+
+function awaitReplies<Reply>(
+  host: Host,
+  nodes: readonly string[],
+  count: number,
+  ask: (node: string) => Promise<Reply | undefined>,
+): Promise<{ from: string; reply: Reply }[] | undefined> {
+  return new Promise((resolve) => {
+    const replies: { from: string; reply: Reply }[] = [];
+    let possible = nodes.length;
+    const settle = (): void => {
+      if (replies.length === count) resolve([...replies]);
+      else if (possible < count) resolve(undefined);
+    };
+    settle();
+    for (const from of nodes) {
+      host.spawn(`call ${from}`, async () => {
+        const reply = await ask(from);
+        if (reply === undefined) possible--;
+        else replies.push({ from, reply });
+        settle();
+      });
+    }
+  });
 }

@@ -5,6 +5,9 @@ import type { ServiceName } from "../topology.ts";
 import { createCaller } from "./calls.ts";
 import { every } from "./tasks.ts";
 
+/** An option that was ignored would let a design rely on a condition that no service checks. */
+const STRICT = { strict: true };
+
 /** What a service has under a key. A key that does not exist has the value null and the version 0. */
 export interface Versioned<Value> {
   readonly value: Value | null;
@@ -19,8 +22,9 @@ export interface ServiceClient<PutOptions = { readonly ifVersion?: number }> {
   get<Value>(key: string): Promise<Versioned<Value> | undefined>;
   /** Returns the new version, or false if the key does not have the version `ifVersion`. */
   put(key: string, value: unknown, options?: PutOptions): Promise<number | false | undefined>;
-  delete(key: string): Promise<true | undefined>;
-  /** Returns the keys with a prefix in order, each with the time since its last put. */
+  /** Returns false, and deletes nothing, if the key does not have the version `ifVersion`. */
+  delete(key: string, options?: { readonly ifVersion?: number }): Promise<boolean | undefined>;
+  /** Returns the keys with a prefix in the order of their UTF-8 bytes, each with the time since its last put. */
   list(prefix: string): Promise<{ readonly key: string; readonly age: Duration }[] | undefined>;
 }
 
@@ -33,10 +37,10 @@ export interface ServiceCalls {
     request: { key: string; value: unknown; ifVersion: number | undefined; session: number | undefined },
     from: string,
   ): number | false;
-  Delete(request: { key: string }, from: string): true;
+  Delete(request: { key: string; ifVersion: number | undefined }, from: string): boolean;
   List(request: { prefix: string }): { key: string; age: Duration }[];
   /** Returns the same session, or a new one if it has expired. */
-  KeepAlive(request: { session: number; timeout: Duration }, from: string): number;
+  KeepAlive(request: { session: number; timeout: Duration; lateBy: Duration | undefined }, from: string): number;
 }
 
 /** Returns a client of the service "object-store". Like an ETag of S3, a version depends only on the content. */
@@ -47,12 +51,22 @@ export function connectObjectStore(host: Host): ServiceClient {
 /**
  * Returns a client of the service "coordinator", where each put gets a higher version than all before it. A task keeps
  * a session alive, and opens a new one if the coordinator has not heard of it for `sessionTimeout`, by default a second.
+ *
+ * @param options with `lateBy`, a session outlives its timeout by a random time of up to that length. Default 0
  */
-export async function connectCoordinator(host: Host, sessionTimeout: Duration = SECOND): Promise<Coordinator> {
+export async function connectCoordinator(
+  host: Host,
+  sessionTimeout: Duration = SECOND,
+  options: { readonly lateBy?: Duration } = {},
+): Promise<Coordinator> {
+  checkKeys("connectCoordinator", options, { lateBy: 0 }, STRICT);
+  const { lateBy } = options;
+  if (![sessionTimeout, lateBy ?? 0].every((duration) => Number.isFinite(duration) && duration >= 0))
+    throw new TypeError("connectCoordinator takes durations, as in (host, SECOND, { lateBy: SECOND })");
   const call = createCaller<ServiceCalls>(host);
   let session = 0;
   const keepAlive = async (): Promise<void> => {
-    session = (await call("coordinator", "KeepAlive", { session, timeout: sessionTimeout })) ?? session;
+    session = (await call("coordinator", "KeepAlive", { session, timeout: sessionTimeout, lateBy })) ?? session;
   };
   await keepAlive();
   every(host, "keep the session alive", Math.ceil(sessionTimeout / 3), keepAlive);
@@ -62,14 +76,33 @@ export async function connectCoordinator(host: Host, sessionTimeout: Duration = 
 function connect(host: Host, service: ServiceName, session?: () => number): Coordinator {
   const call = createCaller<ServiceCalls>(host);
   return {
-    get: <Value>(key: string) => call(service, "Get", { key }) as Promise<Versioned<Value> | undefined>,
+    get<Value>(key: string, ...rest: unknown[]) {
+      refuseOptions("get", rest);
+      return call(service, "Get", { key }) as Promise<Versioned<Value> | undefined>;
+    },
     put(key, value, options = {}) {
-      checkKeys("put", options, { ifVersion: 0, ephemeral: 0 });
+      checkKeys("put", options, { ifVersion: 0, ephemeral: 0 }, STRICT);
       const { ifVersion, ephemeral = false } = options;
       if (ephemeral && session === undefined) throw new TypeError("only the coordinator has ephemeral keys");
       return call(service, "Put", { key, value, ifVersion, session: ephemeral ? session?.() : undefined });
     },
-    delete: (key) => call(service, "Delete", { key }),
-    list: (prefix) => call(service, "List", { prefix }),
+    delete(key, ...rest) {
+      const options = optionsAmong(rest) ?? {};
+      checkKeys("delete", options, { ifVersion: 0 }, STRICT);
+      return call(service, "Delete", { key, ifVersion: options.ifVersion });
+    },
+    list(prefix, ...rest: unknown[]) {
+      refuseOptions("list", rest);
+      return call(service, "List", { prefix });
+    },
   };
+}
+
+/** `keys.map(service.get)` passes an index and the array after each key, and those are no options. */
+function optionsAmong<Options>(rest: readonly Options[]): Options | undefined {
+  return Array.isArray(rest[1]) ? undefined : rest[0];
+}
+
+function refuseOptions(name: string, rest: readonly unknown[]): void {
+  if (optionsAmong(rest) !== undefined) throw new TypeError(`${name} takes no options`);
 }
