@@ -8,6 +8,8 @@ export type Reported<Table> = { readonly [Name in keyof Table]?: Table[Name] | u
 export type CommonFields = Reported<{
   /** The node has given up after an error, and serves again only after a restart. */
   failed: boolean;
+  /** See `Topology.reportsRecovery`. */
+  recovered: boolean;
   full: boolean;
   spare: boolean;
   /** Epochs can be compared only among nodes of the same cluster and group. */

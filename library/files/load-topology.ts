@@ -131,6 +131,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   leaderless: 0,
   fileSystem: 0,
   wasiProgram: 0,
+  reportsRecovery: 0,
   place: 0,
   copies: 0,
   cores: 0,
@@ -275,6 +276,7 @@ const topologySchema = v.partial(
       tracesChanges: v.boolean(),
       leaderless: v.boolean(),
       fileSystem: v.picklist(["posix", "ext4"]),
+      reportsRecovery: v.boolean(),
       services: v.array(v.picklist(SERVICES), required("topology-list")),
       faultModel: v.looseObject(
         { within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit) },

@@ -15,6 +15,8 @@ export class FaultAtlas {
   private readonly struck = new Map<FaultKind, Map<string, number>>();
   /** Hosts that have ever suffered lasting damage. */
   private readonly damaged = new Set<string>();
+  /** Hosts that count against every limit until they report that they have recovered. */
+  private readonly recovering = new Set<string>();
 
   /**
    * @param nodes the number of nodes
@@ -46,7 +48,7 @@ export class FaultAtlas {
       definitionOf(kind).damage !== undefined
         ? this.damaged
         : new Set(this.struck.get(toleratedAs(kind))?.keys() ?? []);
-    const all = new Set([...already, ...hosts]);
+    const all = new Set([...already, ...this.recovering, ...hosts]);
     if (limit !== "minority") return all.size <= limit;
     if (electorates.length === 0) return all.size <= minorityOf(this.nodes);
     // Check only electorates that one of the hosts belongs to: the others lose nothing.
@@ -56,13 +58,21 @@ export class FaultAtlas {
     );
   }
 
-  began(kind: FaultKind, hosts: readonly string[]): void {
+  /** @param reportsRecovery whether {@link recovered} will be called for these hosts */
+  began(kind: FaultKind, hosts: readonly string[], reportsRecovery = false): void {
+    const { crash = false, damage } = definitionOf(kind);
+    const awaitsRecovery = reportsRecovery && crash && this.model.within.get(kind) !== "any";
     const now = this.struck.get(toleratedAs(kind)) ?? new Map<string, number>();
     this.struck.set(toleratedAs(kind), now);
     for (const host of hosts) {
       now.set(host, (now.get(host) ?? 0) + 1);
-      if (definitionOf(kind).damage !== undefined) this.damaged.add(host);
+      if (awaitsRecovery) this.recovering.add(host);
+      else if (damage !== undefined) this.damaged.add(host);
     }
+  }
+
+  recovered(host: string): void {
+    this.recovering.delete(host);
   }
 
   ended(kind: FaultKind, hosts: readonly string[]): void {

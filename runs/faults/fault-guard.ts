@@ -1,4 +1,5 @@
 import type { FaultKind, FaultModel } from "../../topologies/fault-model.ts";
+import type { CommonFields } from "../../topologies/fields.ts";
 import type { NodeState } from "../../topologies/topology.ts";
 import type { Effect } from "./effect.ts";
 import { futureElectorates, isMinorityOf, type Electorate, type MemberStep } from "./electorates.ts";
@@ -38,6 +39,7 @@ export class FaultGuard {
 
   /** Whether the fault model allows a fault to strike these hosts now. */
   allows(fault: Fault, hosts: readonly string[]): boolean {
+    this.noteRecoveries();
     const own = this.stepsOf(fault, hosts);
     // Operators do not check disks before they change members, so count hidden damage too: every electorate that can follow
     // must survive it.
@@ -59,7 +61,9 @@ export class FaultGuard {
       if (damage === "erased") this.nodes.forget(host);
       if (damage === "hidden") this.nodes.markDamaged(host);
     }
-    this.atlas.began(fault.kind, effect.hosts);
+    // The server of a shared disk can crash too, but it reports nothing.
+    const areNodes = effect.hosts.every((host) => this.world.population.nodes.includes(host));
+    this.atlas.began(fault.kind, effect.hosts, areNodes && this.world.reportsRecovery);
     const steps = this.stepsOf(fault, effect.hosts);
     if (steps.length > 0) this.steps.set(effect, steps);
   }
@@ -67,6 +71,12 @@ export class FaultGuard {
   ended(fault: Fault, effect: Effect): void {
     this.atlas.ended(fault.kind, effect.hosts);
     this.steps.delete(effect);
+  }
+
+  private noteRecoveries(): void {
+    for (const [host, { fields }] of this.world.reportsRecovery === true ? this.world.population.states() : []) {
+      if ((fields as CommonFields).recovered === true) this.atlas.recovered(host);
+    }
   }
 
   private get stepsUnderWay(): MemberStep[] {

@@ -20,6 +20,8 @@ export interface TargetCluster {
   readonly sharedDisk: SharedDisk | undefined;
   /** See the topology's function of the same name. */
   readonly electorates?: (nodes: ReadonlyMap<string, NodeState>) => readonly (readonly string[])[];
+  /** See the topology's field of the same name. */
+  readonly reportsRecovery?: boolean;
   /** What an operator can do to the cluster, by name. */
   readonly actions: ReadonlyMap<string, RunnableAction>;
 }
