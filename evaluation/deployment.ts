@@ -91,11 +91,13 @@ export function hasOwnDisk({ mounts }: NodePlacement): boolean {
 export function frequencyOf(kind: FailureKind, topology: Topology, system: System): number {
   const { failuresAYear, machines } = system;
   if (!canStrike(kind, topology, system)) return 0;
-  const primaries = primariesOf(topology, system);
+  const isLeaderless = topology.leaderless === true;
+  const primaries = isLeaderless ? placementOf(topology, system).nodes.length : primariesOf(topology, system);
   if (kind === "zone") return failuresAYear.zone * Math.min(primaries, machines.zones);
   const isShared = kind === "sharedDisk" || (kind === "disk" && !placementOf(topology, system).nodes.some(hasOwnDisk));
   if (isShared) return failuresAYear.sharedDisk;
   if (kind !== "replica") return failuresAYear[kind] * primaries;
+  if (isLeaderless) return 0;
   const others = isSharded(topology) ? machinesOf(topology, system) - primaries : replicasOf(topology, system);
   return failuresAYear.machine * others;
 }

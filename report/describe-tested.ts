@@ -96,7 +96,7 @@ function promisesLine({ promises, invariants }: Tested, seeds: number, words: Wo
   return { title: say("tested-title-promises"), count: judged.size, text };
 }
 
-function operationsLine({ operations, errors }: Tested, { say, list, clauses }: Words): TestedLine {
+function operationsLine({ operations, errors, writtenAt }: Tested, { say, list, clauses }: Words): TestedLine {
   const working = new Set(operations.flatMap(({ op, succeeded }) => (succeeded > 0 ? [op] : [])));
   const never = operations.flatMap(({ op, attempted }) => (attempted > 0 && !working.has(op) ? [op] : []));
   const skipped = operations.filter((each) => each.skipped > 0);
@@ -110,6 +110,7 @@ function operationsLine({ operations, errors }: Tested, { say, list, clauses }: 
     ...(never.length === 0 ? [] : [say("tested-never-succeeded", { names: list(never) })]),
     ...(codes.length === 0 ? [] : [say("tested-errors", { codes: list(codes) })]),
     ...(skipped.length === 0 ? [] : [say("tested-skipped", left)]),
+    ...(writtenAt?.length === 1 ? [say("tested-one-writer", { node: list(writtenAt) })] : []),
   ]);
   return { title: say("tested-title-operations"), count: total(operations, ({ succeeded }) => succeeded), text };
 }

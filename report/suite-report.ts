@@ -62,6 +62,7 @@ const tested = v.strictObject({
   missedFaults: rows({ class: v.string(), reason: missReason, lacks: v.string(), count }),
   messages: v.exactOptional(rows({ kind: v.string(), sent: count, held: count })),
   actions: v.exactOptional(rows({ name: v.string(), count })),
+  writtenAt: v.exactOptional(v.pipe(v.array(v.string()), v.readonly())),
 }) satisfies v.GenericSchema<unknown, Tested>;
 
 const counts = v.strictObject({

@@ -89,6 +89,8 @@ export interface Tested {
   readonly messages?: readonly MessageCount[];
   /** Of the same runs: every action that the design declares. */
   readonly actions?: readonly ActionCount[];
+  /** The nodes that acknowledged changes. Only of a user's design on several nodes, without `failover` or `leaderless`. */
+  readonly writtenAt?: readonly string[];
 }
 
 /** The evidence of a run that was not judged. */
@@ -147,11 +149,21 @@ export function testedBy({
     // A user's design is not type-checked, and reports must stay readable whatever it gave as a code.
     errors: [...errors].map(([code, count]) => ({ code: String(code as unknown), count })),
     missedFaults: faults.flatMap((fault) => missOf(fault, topology) ?? []),
+    ...(hasFixedPrimary(topology, plan) && {
+      writtenAt: operations.flatMap(({ readOnly, outcome, node }) =>
+        !readOnly && outcome === "ok" ? (node ?? []) : [],
+      ),
+    }),
     ...(sentKinds && {
       messages: [...sentKinds].map((kind) => messageCount(kind, faults)),
       actions: topology.actions.map(({ name }) => actionCount(name, faults)),
     }),
   });
+}
+
+/** The built-in designs leave `failover` undefined, and users' designs get false by default. */
+function hasFixedPrimary(topology: Topology, { cluster }: Plan): boolean {
+  return topology.failover === false && topology.leaderless !== true && topology.place(cluster).nodes.length > 1;
 }
 
 function messageCount(kind: string, faults: readonly FaultReport[]): MessageCount {
@@ -196,6 +208,7 @@ export function addTested(one: Tested, other: Tested): Tested {
     (a, b) => ({ kind: a.kind, sent: a.sent + b.sent, held: a.held + b.held }),
   );
   const actions = summed([...(one.actions ?? []), ...(other.actions ?? [])], ({ name }) => name, addCounts);
+  const writtenAt = [...new Set([...(one.writtenAt ?? []), ...(other.writtenAt ?? [])])].sort();
   return {
     promises: summed(
       [...one.promises, ...other.promises],
@@ -221,6 +234,7 @@ export function addTested(one: Tested, other: Tested): Tested {
       addCounts,
     ),
     ...((one.messages ?? other.messages) === undefined ? {} : { messages, actions }),
+    ...(writtenAt.length === 0 ? {} : { writtenAt }),
   };
 }
 

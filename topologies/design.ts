@@ -109,6 +109,7 @@ export function completeTopology(design: Design): Topology {
     roles: design.startNode === undefined ? roles : [...roles, COORDINATOR],
     invariants: [],
     actions: [],
+    failover: false,
     place: (config) => onLocalDisks(nodeNames(config)),
     cores(config) {
       const { sharedDisk } = topology.place(config);

@@ -15,6 +15,7 @@ export const outlineSchema = v.object({
   promises: v.array(v.custom<ModePromise>((given) => v.is(v.object({ property: v.string() }), given))),
   tolerates: v.array(v.tuple([v.picklist(FAULT_KINDS), v.union([v.picklist(["any", "minority"]), v.number()])])),
   needsOperator: v.boolean(),
+  leaderless: v.exactOptional(v.boolean()),
   /** The machines, and the copies of each shard, on the system that the design was measured on. */
   nodes: v.array(v.object({ name: v.string(), mounts: v.array(v.picklist(["local", "shared"])) })),
   sharedDisk: v.nullable(v.string()),
@@ -31,6 +32,7 @@ export function outlineOf(topology: Topology, system: System): Outline {
     promises: [...topology.promises],
     tolerates: [...topology.faultModel.within],
     needsOperator: topology.onCall !== undefined,
+    ...(topology.leaderless === true && { leaderless: true }),
     nodes: nodes.map(({ name, mounts }) => ({ name, mounts: [...mounts] })),
     sharedDisk: sharedDisk ?? null,
     copies: topology.copies?.(clusterOf(topology, system)) ?? null,
@@ -50,6 +52,7 @@ export function outlinedDesign(outline: Outline): Topology {
     faultModel: { within: new Map(outline.tolerates) },
     place: () => ({ nodes, sharedDisk: sharedDisk ?? undefined }),
     startNode: refuse,
+    leaderless: outline.leaderless === true,
     ...(outline.needsOperator ? { onCall: refuse } : {}),
     ...(copies === null ? {} : { copies: () => copies }),
   });

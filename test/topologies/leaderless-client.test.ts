@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { testedText } from "../../report/describe-tested.ts";
 import type { PlannedFault } from "../../runs/faults/fault.ts";
 import { completeTopology, failed, MILLISECOND, SECOND, uncertain } from "../../topologies/index.ts";
 import type { ClientReply, Design } from "../../topologies/index.ts";
@@ -22,7 +23,7 @@ async function runWrites(
     planOf([clientDoing("client", writes)], { cluster: { replicas: 2, engine: {} }, faults }),
   );
   const done = run.operations.filter(({ outcome }) => outcome === "ok");
-  return { ...run, errors: writes.length - done.length, nodes: [...new Set(done.map(({ node }) => node))].sort() };
+  return { ...run, errors: writes.length - done.length, nodes: [...new Set(done.map(({ node = "" }) => node))].sort() };
 }
 
 function crash(kind: "kill" | "power-loss", role: "primary" | "replica", at = 0, choice = 0): PlannedFault {
@@ -45,4 +46,14 @@ test.each([
 test("a fault for the primary can strike any node, and one for a replica strikes the next", async () => {
   const { faults } = await runWrites([crash("kill", "primary", 0, 2), crash("kill", "replica", MILLISECOND)]);
   expect(faults.map(({ strike }) => strike?.hosts)).toEqual([["node-3"], ["node-2"]]);
+});
+
+test.each([
+  [{}, true],
+  [{ leaderless: true }, false],
+])("whether the output for %o says that one node got all writes: %s", async (design, says) => {
+  const { tested } = await runWrites([], answered(), design);
+  expect(/all writes went to node-1.*leaderless/.test(testedText({ seeds: 1, faults: [], tested }, "en").join())).toBe(
+    says,
+  );
 });
