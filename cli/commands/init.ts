@@ -26,7 +26,7 @@ import { shellWord } from "../../report/replay-command.ts";
 const TEMPLATES = new URL("../../cli/project/templates/", import.meta.url);
 const DESIGNS = new Map(
   readdirSync(new URL("designs/", TEMPLATES)).map((file) => [file.replace(/\.ts$/, ""), `designs/${file}`]),
-);
+).set("quorum", "../../../examples/quorum/quorum.ts");
 
 interface NewFile {
   readonly path: string;

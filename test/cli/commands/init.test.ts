@@ -40,7 +40,7 @@ test.each([
   expect([(await answer(`init ${folder}`)).code, read(folder, ".gitignore")]).toEqual([0, after]);
 });
 
-test.each(["chain", "failover"])("the template %s has no types, and one line to break", async (name) => {
+test.each(["chain", "failover", "quorum"])("the template %s has no types, and one line to break", async (name) => {
   const folder = newFolder();
   await answer(`init ${folder} --template ${name}`);
   const design = read(folder, "design.mjs");

@@ -1,0 +1,3 @@
+import { quorumStore } from "./quorum.ts";
+
+export default quorumStore({ writesBack: false });
