@@ -1,4 +1,6 @@
 import type { Message } from "../../host/text/message.ts";
+import type { StrikeReport } from "../../runs/faults/fault-report.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import { messageOf } from "../timeline/record-message.ts";
 import { storyMessage, Weight, type Clue } from "./clues.ts";
@@ -15,16 +17,26 @@ export function lossesAt(run: Pick<ToldRun, "trace">, { host, time }: StoryRecor
 }
 
 /**
- * Says what files lost in the last power losses among the faults of a story, in one step for each disk. A machine that
+ * Says what files lost in the power losses that a finding needs, in one step for each disk. A machine that
  * was still down at the marked step has not read its files again, so what they lost cannot matter. Nor can the
  * losses of a disk whose whole content is replaced.
+ *
+ * @param write the change that the story is about. The first losses after it are preferred, and then the last ones.
  */
-export function lostFileClues(run: ToldRun, faults: readonly Clue[], at: StoryRecord | undefined): Clue[] {
+export function lostFileClues(
+  run: ToldRun,
+  strikes: readonly StrikeReport[],
+  at: StoryRecord | undefined,
+  write: RecordedOperation | undefined,
+): Clue[] {
   const past = recordsIn(run, 0, at?.time ?? 0);
   const starts = past.filter((record) => is(record, "host-started", "disk-server-restarted"));
   const replaced = past.filter((record) => is(record, "disk-wiped", "disk-restored"));
-  return past
-    .filter((crash) => is(crash, "disk-crashed") && faults.some(({ record }) => record.time === crash.time))
+  const clues = past
+    .filter((crash) => is(crash, "disk-crashed"))
+    .filter(({ host, time }) =>
+      strikes.some(({ hosts, from, to }) => hosts.includes(host) && from <= time && time <= to),
+    )
     .filter((crash) => starts.some(({ host, index }) => host === crash.host && index > crash.index))
     .filter((crash) => !replaced.some(({ host, time }) => host === crash.host && time === crash.time))
     .flatMap((crash) => {
@@ -32,8 +44,10 @@ export function lostFileClues(run: ToldRun, faults: readonly Clue[], at: StoryRe
       if (record === undefined) return [];
       const losses = listLosses(record, others, MAX_LOSSES);
       return { record, weight: Weight.ESSENTIAL, message: storyMessage("losses", { host: crash.host }, { losses }) };
-    })
-    .slice(-MAX_DISKS);
+    });
+  // The order decides which steps a full story leaves out.
+  const afterWrite = clues.filter(({ record }) => write !== undefined && record.time >= write.invoked);
+  return [...new Set([...afterWrite, ...clues.reverse()])].slice(0, MAX_DISKS);
 }
 
 function listLosses(loss: StoryRecord, [next, ...others]: readonly StoryRecord[], room: number): Message {

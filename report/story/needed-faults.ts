@@ -35,7 +35,8 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
   // A reader would blame the wrong fault for a message that was lost to a partition which is no step.
   const isOfOmittedFault = ({ record: { time, data } }: Clue): boolean =>
     data.cause === "rule" && isPartitioned(struck, time) && !isPartitioned(shown, time);
-  return { faults, clues: shown.flatMap((fault) => faultClue(run, fault)), isOfOmittedFault };
+  const strikes = needed.map(({ strike }) => strike);
+  return { faults, strikes, clues: shown.flatMap((fault) => faultClue(run, fault)), isOfOmittedFault };
 }
 
 function isPartitioned(faults: readonly Struck[], time: number): boolean {

@@ -80,6 +80,7 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
   return {
     trace: trace as StoryTrace,
     thrownAt: traced.thrownAt,
+    isCompiled: topology.wasiProgram !== undefined,
     operations: report.operations,
     machines: {
       nodes: lanesOf(topology, plan).filter((name) => !disks.includes(name)),

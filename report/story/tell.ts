@@ -18,6 +18,7 @@ import { storeClues } from "./follow-stores.ts";
 import { followValue } from "./follow-value.ts";
 import { lostFileClues } from "./lost-files.ts";
 import { neededFaults } from "./needed-faults.ts";
+import { followProgramEnd, programClues } from "./program-steps.ts";
 import { followProtection } from "./protection/follow-protection.ts";
 import { decisiveStep, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
@@ -50,7 +51,16 @@ const OF_STATE: ReadonlySet<FindingKind> = new Set([
 const TOO_OLD: ReadonlySet<FindingKind> = new Set(["nonlinearizable", "session-broken", "stale-read"]);
 
 /** The causes that a more exact title exists for than that of the finding. */
-const TITLED = ["twice", "refused-but-stored", "torn", "changed-meanwhile", "threw", "threw-at"] as const;
+const TITLED = [
+  "twice",
+  "refused-but-stored",
+  "torn",
+  "changed-meanwhile",
+  "threw",
+  "threw-at",
+  "ended",
+  "no-start",
+] as const;
 
 /**
  * Tells the story of a finding.
@@ -76,7 +86,12 @@ export async function tellFinding(
   const event = at?.event ?? 0;
   const write = run.operations[Number((trail.seen ?? trail.why)?.params["operation"] ?? finding.related?.[0])];
   const stores = storeClues(run, write, at);
-  const { faults, clues: struck, isOfOmittedFault } = await neededFaults(run, finding, [...followed, ...stores]);
+  const {
+    faults,
+    strikes,
+    clues: struck,
+    isOfOmittedFault,
+  } = await neededFaults(run, finding, [...followed, ...stores]);
   const own = followed.filter(
     (clue) => clue.wrong === true || !(isOfOmittedFault(clue) || struck.some(({ record }) => record === clue.record)),
   );
@@ -95,9 +110,14 @@ export async function tellFinding(
     trail.why === undefined ||
     finding.kind === "node-crashed" ||
     own.some(({ record }) => is(record, "database-opened"));
-  const losses = mayConcernFiles ? lostFileClues(run, struck, at) : [];
+  const losses = mayConcernFiles ? lostFileClues(run, strikes, at, write) : [];
+  const ofProgram = run.isCompiled && at !== undefined ? programClues(run, at, write, losses) : [];
   const sources = { ...run, fields, reported: finding.message };
-  const story = compose(sources, { ...trail, clues: [...struck, ...steps, ...losses, ...behind] }, MAX_STEPS);
+  const story = compose(
+    sources,
+    { ...trail, clues: [...struck, ...own, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind] },
+    MAX_STEPS,
+  );
   return {
     ...story,
     faults,
@@ -163,7 +183,7 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   const { kind, operation } = finding;
   const special = followFiles(run, finding) ?? (await followContents(run, finding));
   if (special !== undefined) return special;
-  if (kind === "node-crashed") return followCrash(run, finding);
+  if (kind === "node-crashed") return followProgramEnd(run, finding) ?? followCrash(run, finding);
   if (isStall(finding)) return followStall(run, finding);
   return operation === undefined || OF_STATE.has(kind) ? followState(run, finding) : followValue(run, finding);
 }

@@ -14,6 +14,8 @@ export interface ToldRun {
   readonly machines: Machines;
   /** The place that threw the error of a crash, as FILE:LINE:COLUMN. */
   readonly thrownAt?: string | undefined;
+  /** Whether the nodes run a compiled program, whose stores and decisions the trace does not show. */
+  readonly isCompiled: boolean;
   readonly faults: readonly FaultReport[];
   /** Repeats the run, and returns how the nodes' states changed up to a kernel event. Roles alone take much less time. */
   fieldsUntil(event: number, only?: "roles"): Promise<readonly FieldChange[]>;

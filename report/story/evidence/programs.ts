@@ -1,0 +1,26 @@
+import type { Evidence, Proofs } from "./evidence.ts";
+import { changeOf } from "./stores.ts";
+
+/** Proves sentences about compiled programs. Each absence is one of events that Faultline itself records. */
+export const PROGRAM_PROOFS: Proofs = {
+  "story-why-ended": requireEnd,
+  "story-why-no-start": (t) => {
+    requireEnd(t);
+    const { host, index } = t.find({ host: t.at.host, kind: "host-started" }, 0, t.at.index);
+    t.none({ host, kind: "node-ready" }, index, t.at.index);
+  },
+  "story-before-sync": (t) => {
+    const { key, invoked } = changeOf(t);
+    t.that(key === t.text("key") && invoked <= t.at.time);
+    t.none({ host: t.at.host, kind: "file-synced" }, t.indexAt(invoked - 1) + 1, t.at.index);
+  },
+  "story-answers-alone": (t) => {
+    const { host } = t.cite(t.at, { host: t.text("host"), kind: "message-sent", to: t.text("client") });
+    const { index } = t.named("arrivalRecord", { host, kind: "message-delivered", from: t.text("client") });
+    for (const from of t.sources.machines.nodes) t.none({ host, kind: "message-delivered", from }, index, t.at.index);
+  },
+};
+
+function requireEnd(t: Evidence): void {
+  t.cite(t.at, { host: t.text("host"), kind: "program-ended" });
+}

@@ -1,0 +1,123 @@
+/**
+ * Steps for a compiled program. The trace has its messages, its calls on files and its log, but not what it stores or
+ * decides, so these steps state nothing about that.
+ */
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import { clueAt, endOf, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
+import { is, isDown, type StoryRecord } from "./events.ts";
+import { lossesAt } from "./lost-files.ts";
+import { messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
+
+const MAX_LINES = 3;
+const MAX_ANSWERS = 2;
+
+/** Tells how a program ended by itself; undefined if the node crashed in another way. */
+export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail | undefined {
+  const own = recordsIn(run, 0, time).filter((record) => record.host === host);
+  const end = own.findLast((record) => record.time === time && is(record, "program-ended"));
+  if (end === undefined) return undefined;
+  const start = own.findLast((record) => is(record, "host-started"));
+  const isStarting = !own.some((record) => is(record, "node-ready") && record.incarnation === end.incarnation);
+  const said = end.data.panic === undefined ? linesBefore(run, host, end).at(-1) : end;
+  const event = eventAt(said?.time === time ? said : end);
+  return {
+    clues: [
+      { record: end, weight: Weight.ESSENTIAL, wrong: true },
+      ...clueAt(isStarting ? start : messageBehind(run, end), Weight.ESSENTIAL),
+    ],
+    why: storyMessage(isStarting ? "why-no-start" : "why-ended", { host }, { event }),
+  };
+}
+
+/**
+ * Returns what programs did on the way to the marked step.
+ *
+ * @param write the change that the story is about, if there is one
+ * @param losses the steps that say what files lost
+ */
+export function programClues(
+  run: ToldRun,
+  at: StoryRecord,
+  write: RecordedOperation | undefined,
+  losses: readonly Clue[],
+): Clue[] {
+  const { nodes } = run.machines;
+  const node = nodes.find((each) => each === at.host || each === at.data.node);
+  const lines = (node === undefined ? nodes : [node]).flatMap((host) =>
+    linesBefore(run, host, at).slice(node === undefined ? -1 : -MAX_LINES),
+  );
+  const lost = losses.flatMap(({ record }) => lossesAt(run, record));
+  return [
+    ...(write === undefined ? fileClues(run, lost) : unsyncedAnswerClues(run, at, write, lost)),
+    ...(write === undefined ? [] : loneAnswerClue(run, at)),
+    ...lines.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
+  ];
+}
+
+/** Returns the lines that a program has logged since it started, without a panic and the stack that follows it. */
+function linesBefore(run: ToldRun, host: string, at: StoryRecord): StoryRecord[] {
+  const own = run.trace.records.slice(0, at.index + 1).filter((record) => record.host === host);
+  const life = own.slice(own.findLastIndex((record) => is(record, "host-started")) + 1);
+  const lines = life.filter((record) => is(record, "program-logged"));
+  const panic = life.find((record) => is(record, "program-ended"))?.data.panic;
+  const first = lines.findLastIndex(({ data }) => panic?.startsWith(data.line) === true);
+  return first < 0 ? lines : lines.slice(0, first);
+}
+
+/** Returns the creation of the youngest file that lost something, and the last rename, or else sync, after it. */
+function fileClues(run: ToldRun, lost: readonly StoryRecord[]): Clue[] {
+  const [last] = lost;
+  if (last === undefined) return [];
+  const own = recordsIn(run, 0, last.time).filter(({ host }) => host === last.host);
+  const paths = lost
+    .filter((each) => each.time === last.time && own.includes(each) && is(each, "disk-lost-name", "disk-lost-bytes"))
+    .map(({ data }) => data.path);
+  const created = own.findLast((record) => is(record, "file-created") && paths.includes(record.data.path));
+  const later = own.filter(({ index }) => index > (created?.index ?? Infinity));
+  const published =
+    later.findLast((record) => is(record, "file-renamed")) ?? later.findLast((record) => is(record, "file-synced"));
+  return [created, published].flatMap((record) => clueAt(record, Weight.ESSENTIAL));
+}
+
+/**
+ * Returns what nodes sent during a write before any sync, if they later lost bytes or went down without a sync. This
+ * goes by time, because a message that arrives while a program waits for its disk is the recorded cause of nothing.
+ */
+function unsyncedAnswerClues(
+  run: ToldRun,
+  at: StoryRecord,
+  write: RecordedOperation,
+  lost: readonly StoryRecord[],
+): Clue[] {
+  // The syncs of a shared disk are recorded on its server.
+  if (write.outcome !== "ok" || write.key === undefined || run.machines.disks.length > 0) return [];
+  const params = { key: write.key, operation: write.index };
+  const clues = run.machines.nodes.flatMap((host) => {
+    const own = recordsIn(run, write.invoked, at.time).filter((record) => record.host === host);
+    const to = host === write.node ? endOf(run, write)?.host : write.node;
+    const sent = own.findLast((each) => each.time < write.completed && is(each, "message-sent") && each.data.to === to);
+    const next = own.find((record) => is(record, "file-synced") || isDown(record));
+    if (sent === undefined || next === undefined || next.index < sent.index) return [];
+    if (!isDown(next) && !lost.some((each) => is(each, "disk-lost-bytes") && own.includes(each))) return [];
+    return clueAt(sent, Weight.ESSENTIAL, storyMessage("before-sync", params, { event: eventAt(sent) }));
+  });
+  return clues.slice(0, MAX_ANSWERS);
+}
+
+/** Says that a node answered a read although no message of another node reached it meanwhile. */
+function loneAnswerClue(run: ToldRun, at: StoryRecord): Clue[] {
+  const { nodes, disks } = run.machines;
+  const read = run.operations.find(({ process, completed }) => process === at.data.process && completed === at.time);
+  if (read?.op !== "read" || nodes.length === 1 || disks.length > 0) return [];
+  const own = recordsIn(run, read.invoked, at.time).filter(({ host }) => host === read.node);
+  const sent = own.findLast((record) => is(record, "message-sent") && record.data.to === at.host);
+  const arrivals = own
+    .filter((record) => record.index < (sent?.index ?? 0))
+    .filter((record) => is(record, "message-delivered"));
+  const request = arrivals.find(({ data }) => data.from === at.host && data.name !== undefined);
+  if (request === undefined || arrivals.some(({ index, data }) => index > request.index && nodes.includes(data.from)))
+    return [];
+  const params = { host: request.host, client: at.host, arrivalRecord: request.index };
+  return clueAt(sent, Weight.ESSENTIAL, storyMessage("answers-alone", params));
+}
