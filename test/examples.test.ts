@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { kafka } from "../examples/kafka/kafka.ts";
+import quorum, { quorumStore } from "../examples/quorum/quorum.ts";
 import { slateDb } from "../examples/slatedb/slatedb.ts";
 import { assertHolds } from "../library/test/index.ts";
 import { render } from "../report/messages/render.ts";
@@ -13,17 +14,17 @@ import { outcomeOf, recorded } from "./report/support/recorded.ts";
 
 const [SEEDS, SLOW] = [10, { tags: ["slow"] }];
 
-/** Records the first seed in which a design loses a write. */
-async function findLoss(scenario: string, id: string, design: Design) {
+/** Records the first seed in which a design loses a write, or has another kind of finding. */
+async function findLoss(scenario: string, id: string, design: Design, sought = "lost-write") {
   ownTopologies.add(id, completeTopology({ ...design, id }));
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { findings, healedAt } = await outcomeOf(scenario, id, seed, "verdict");
-    if (!findings.some(({ kind }) => kind === "lost-write")) continue;
+    if (!findings.some(({ kind }) => kind === sought)) continue;
     const run = await recorded(scenario, id, seed);
     expect([...liesOfStory(run, run.story as Story, healedAt)]).toEqual([]);
     return { run, steps: run.story?.steps.map(({ message }) => render(message)).join("\n") };
   }
-  throw new Error(`${scenario} finds no lost write of ${id}`);
+  throw new Error(`${scenario} finds no ${sought} of ${id}`);
 }
 
 test("a Kafka follower truncates a write and takes over, in the story and in the picture", SLOW, async () => {
@@ -48,6 +49,16 @@ test("a stalled SlateDB writer takes the place of a fence that the collector has
 });
 
 test.for([
+  ["wall-clock", { usesWallClock: true }],
+  ["no-write-back", { writesBack: false }],
+] as const)("the story of the flaw %s names the replicas of a quorum, and no primary", SLOW, async ([name, flaw]) => {
+  const { steps } = await findLoss("hot-key", `./${name}.ts`, quorumStore(flaw), "nonlinearizable");
+  expect(steps).toMatch(/has a quorum for Fetch: node-\d, node-\d/);
+  expect(steps).not.toContain("primary");
+});
+
+test.for([
+  ["the store with quorums", quorum],
   ["Kafka with leader epochs", kafka("leader-epoch")],
   ["SlateDB with kept fences", slateDb("kept")],
   ["the template with a failover", failover],

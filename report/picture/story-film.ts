@@ -18,6 +18,8 @@ export class StoryFilm extends Film {
   /** The records in which a node stores one of the keys. */
   private readonly stored: readonly TraceRecord[];
   private readonly wipes: readonly TraceRecord[];
+  /** Whether the story has a write that no node ever stored. */
+  private readonly isUnstored: boolean;
   /** If the story's write is lost: the moments at which a node may have had it. */
   private readonly sightings: readonly (readonly [moment: number, scene: Scene])[];
 
@@ -42,6 +44,7 @@ export class StoryFilm extends Film {
     const copied = this.stored.filter(
       ({ data }) => write !== undefined && eventField(data, "value") === resultOf(write),
     );
+    this.isUnstored = write?.op === "write" && copied.length === 0;
     const moments = [...steps.map(({ record }) => record), ...copied.map(({ index }) => index)];
     const isLost = steps.length > 0 && story.harm?.harm === "lost-writes";
     this.sightings = isLost ? moments.map((moment) => [moment, super.stillAt(moment)]) : [];
@@ -128,6 +131,11 @@ export class StoryFilm extends Film {
     const logged = isWiped ? undefined : this.entryIn(store);
     const hasIt = values.some((pair) => this.isTheWrite(pair));
     if (logged !== undefined && !hasIt) copies.push(logged);
+    // Without this entry, a node that has only a log would look empty, although it has kept another value.
+    if (this.isUnstored && index.run.hasUnrelatedLogs === true && !isWiped && copies.length === 0) {
+      const pair = loggedPairs(store).findLast(({ key }) => key === write?.key);
+      if (pair !== undefined) copies.push({ pair, state: "logged" });
+    }
     const hadIt = this.sightings.some(([at, scene]) => {
       const earlier = at <= moment ? storeIn(scene) : undefined;
       return earlier && (this.entryIn(earlier) !== undefined || earlier.values.some((pair) => this.isTheWrite(pair)));
@@ -158,11 +166,14 @@ export class StoryFilm extends Film {
   }
 
   /** Finds the story's write in a replicated log. */
-  private entryIn({ log = [] }: StoreScene): CopyScene | undefined {
-    const kept = log.filter(({ term, state }) => term !== undefined && state !== "lost");
-    const pair = kept.flatMap(({ pairs }) => pairs).find((each) => this.isTheWrite(each));
+  private entryIn(store: StoreScene): CopyScene | undefined {
+    const pair = loggedPairs(store).find((each) => this.isTheWrite(each));
     return pair && { pair, state: "logged" };
   }
+}
+
+function loggedPairs({ log = [] }: StoreScene): Pair[] {
+  return log.filter(({ term, state }) => term !== undefined && state !== "lost").flatMap(({ pairs }) => pairs);
 }
 
 /** Returns the numbers of the tables that a step names. The inputs of a compaction are bare numbers. */

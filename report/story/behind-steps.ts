@@ -69,8 +69,8 @@ function isOfStore(run: ToldRun, record: StoryRecord): boolean {
 }
 
 /** Follows a record back through what scheduled it, also across machines, but not beyond a client's request. The nearest is first. */
-export function causesOf(run: ToldRun, { time, event }: StoryRecord): StoryRecord[] {
-  const recent = recordsIn(run, time - MAX_REACTION, time);
+export function causesOf(run: ToldRun, { time, event }: StoryRecord, span = MAX_REACTION): StoryRecord[] {
+  const recent = recordsIn(run, time - span, time);
   const events = new Set<number>();
   for (let step = event; step >= (recent[0]?.event ?? event); step = run.trace.causesOf(step)[0] ?? -1)
     events.add(step);

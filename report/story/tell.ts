@@ -11,6 +11,7 @@ import { PROOFS, prove } from "./evidence/prove.ts";
 import type { FieldChange } from "./field-history.ts";
 import { followContents } from "./follow-contents.ts";
 import { followFiles, trailOf } from "./follow-files.ts";
+import { quorumClues } from "./follow-quorums.ts";
 import { roleClues } from "./follow-roles.ts";
 import { followStall } from "./follow-stall.ts";
 import { followCrash, followState } from "./follow-state.ts";
@@ -112,10 +113,14 @@ export async function tellFinding(
     own.some(({ record }) => is(record, "database-opened"));
   const losses = mayConcernFiles ? lostFileClues(run, strikes, at, write) : [];
   const ofProgram = run.isCompiled && at !== undefined ? programClues(run, at, write, losses) : [];
+  const quorums = quorumClues(run, own);
   const sources = { ...run, fields, reported: finding.message };
   const story = compose(
     sources,
-    { ...trail, clues: [...struck, ...own, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind] },
+    {
+      ...trail,
+      clues: [...struck, ...own, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...quorums, ...behind],
+    },
     MAX_STEPS,
   );
   return {

@@ -45,7 +45,10 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
       const isTrue = write?.outcome === "ok" && write.completed <= step.time && caption.includes(String(written));
       if (caption.includes(" = ") && !isTrue) lies.push(`"${caption}" is not about the acknowledged ${written}`);
     }
-    const isMissed = isLoss || story.harm?.harm === "stale-reads";
+    // A read can also miss a write that only an earlier read has shown. No mark may call that write acknowledged.
+    const began = run.operations.find(({ completed }) => completed === step.time)?.invoked ?? step.time;
+    const isPending = write !== undefined && write.completed > began;
+    const isMissed = isLoss || (story.harm?.harm === "stale-reads" && !isPending);
     if (isMissed && (step.wrong || step === openingStep(film)) && marks[0]?.caption?.includes(String(written)) !== true)
       lies.push(`no mark names ${written}`);
     yield* lies.map((lie) => `step ${place + 1}: ${lie}`);
