@@ -103,6 +103,7 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
     String(file).startsWith("file:") ? fileURLToPath(file) : resolve(String(file)),
   );
   const [name, mounted] = [basename(path), disk === "shared" ? "shared" : "local"] as const;
+  const sharedDisk = disk === "shared" && mount.posix !== true ? "disk" : undefined;
   const listNodes = ({ replicas }: ClusterConfig): readonly string[] =>
     typeof nodes === "object" ? nodes : Array.from({ length: nodes ?? replicas + 1 }, (_, index) => `n${index}`);
   // Maelstrom's network never duplicates a message, so a correct program may apply a forwarded write each time it arrives.
@@ -136,11 +137,13 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
     faultModel: fields.faultModel ?? tolerates(...COMMON_FAULTS.filter((kind) => !spared.includes(kind))),
     operations: fields.operations ?? OPERATIONS,
     leaderless: clients === "any",
-    roles: clients === "any" ? OPTIONAL_ROLES : ROLES,
+    roles: (clients === "any" ? OPTIONAL_ROLES : ROLES).map((rule) =>
+      rule.role === "disk" && sharedDisk !== undefined ? { ...rule, holders: () => [sharedDisk] } : rule,
+    ),
     wasiProgram: { path, hash, open },
     place: (config) => ({
       nodes: listNodes(config).map((id) => ({ name: id, mounts: [mounted] })),
-      sharedDisk: disk === "shared" && mount.posix !== true ? "disk" : undefined,
+      sharedDisk,
       mount,
     }),
     nameMessage,
