@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { OutputError } from "../../library/files/output-file.ts";
+import { adaptToGo, GO_TEMPLATE } from "../project/go-template.ts";
 import { foldersUp, PNPM } from "../project/package-managers.ts";
 import { projectOf, type Project } from "../project/project-of.ts";
 import { oneOf } from "../../library/terminal/arguments.ts";
@@ -26,7 +27,9 @@ import { shellWord } from "../../report/replay-command.ts";
 const TEMPLATES = new URL("../../cli/project/templates/", import.meta.url);
 const DESIGNS = new Map(
   readdirSync(new URL("designs/", TEMPLATES)).map((file) => [file.replace(/\.ts$/, ""), `designs/${file}`]),
-).set("quorum", "../../../examples/quorum/quorum.ts");
+)
+  .set("quorum", "../../../examples/quorum/quorum.ts")
+  .set("go", GO_TEMPLATE.design);
 
 interface NewFile {
   readonly path: string;
@@ -53,7 +56,8 @@ export const init = defineCommand({
   run({ words: [folder = "."], values: { template = "chain", typescript } }, { out }) {
     const project = projectOf(folder);
     const design = typescript === true ? "design.ts" : "design.mjs";
-    const files = filesFor(project, oneOf("template", template, DESIGNS), design);
+    const source = oneOf("template", template, DESIGNS);
+    const files = filesFor(project, source, design);
     const taken = files.flatMap(({ path, appends = false }) => (!appends && exists(path) ? path : []));
     if (taken.length > 0)
       throw new UsageError(text("init-exists", { paths: taken.join(", ") }), text("init-elsewhere"));
@@ -63,40 +67,52 @@ export const init = defineCommand({
       out,
       files.map(({ path, purpose }) => [path, out.say(purpose)]),
     );
-    printNextSteps(out, project, design);
+    printNextSteps(out, project, design, source === GO_TEMPLATE.design);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });
 
 /** @param design the name of the file to which the template `source` is written */
 function filesFor(project: Project, source: string, design: string): NewFile[] {
-  const template = (name: string): string =>
-    readFileSync(new URL(name, TEMPLATES), "utf8").replaceAll("./design.mjs", `./${design}`);
+  const isGo = source === GO_TEMPLATE.design;
+  const template = (name: string): string => {
+    const content = readFileSync(new URL(name, TEMPLATES), "utf8").replaceAll("./design.mjs", `./${design}`);
+    return isGo ? adaptToGo(content) : content;
+  };
   const code = design.endsWith(".ts") ? template(source) : toJavaScript(template(source));
-  const copy = (name: string, purpose: MessageId): NewFile => ({
+  const copy = (name: string, purpose: MessageId, from = ""): NewFile => ({
     path: join(project.folder, name),
-    content: template(name),
+    content: template(from + name),
     purpose,
   });
   return [
-    { path: join(project.folder, design), content: `// ${design}\n${code}`, purpose: "init-design" },
+    ...(isGo ? GO_TEMPLATE.files.map(({ name, purpose }) => copy(name, purpose, "go/")) : []),
+    {
+      path: join(project.folder, design),
+      content: `// ${design}\n${code}`,
+      purpose: isGo ? "init-go-design" : "init-design",
+    },
     copy("scenario.mjs", "init-scenario"),
     copy("design.test.mjs", "init-test"),
     { path: workflowPath(project), content: fillWorkflow(template("workflow.yml"), project), purpose: "init-workflow" },
-    ...ignoreReports(join(project.folder, ".gitignore")),
+    ...ignoreOutputs(join(project.folder, ".gitignore"), isGo ? ["*.wasm"] : []),
   ];
 }
 
-/** Returns what a .gitignore lacks to keep reports out of the repository. */
-function ignoreReports(path: string): NewFile[] {
+/** Returns what a .gitignore lacks to keep reports and compiled programs out of the repository. */
+function ignoreOutputs(path: string, programs: readonly string[]): NewFile[] {
   const purpose = "init-gitignore";
-  if (!exists(path)) return [{ path, content: "node_modules/\n/out/\n", purpose }];
+  if (!exists(path)) return [{ path, content: ["node_modules/", "/out/", ...programs, ""].join("\n"), purpose }];
   // Git reads no .gitignore that is a link.
   if (!lstatSync(path).isFile()) return [];
   const present = readFileSync(path, "utf8");
-  if (present.split("\n").some((line) => /^!?\/?out\/?\*?$/.test(line.trim()))) return [];
+  const lines = present.split("\n").map((line) => line.trim());
+  const namesReports = lines.some((line) => /^!?\/?out\/?\*?$/.test(line));
+  const missing = [...(namesReports ? [] : ["/out/"]), ...programs.filter((pattern) => !lines.includes(pattern))];
+  if (missing.length === 0) return [];
   const newline = present.includes("\r\n") ? "\r\n" : "\n";
-  return [{ path, content: `${/[^\n]$/.test(present) ? newline : ""}/out/${newline}`, purpose, appends: true }];
+  const content = `${/[^\n]$/.test(present) ? newline : ""}${missing.join(newline)}${newline}`;
+  return [{ path, content, purpose, appends: true }];
 }
 
 /** Removes the types of a template, and the spaces and empty lines that they leave. */
@@ -163,7 +179,8 @@ function writeAll(files: readonly NewFile[]): void {
   }
 }
 
-function printNextSteps(out: Terminal, { folder, home, manager }: Project, design: string): void {
+function printNextSteps(out: Terminal, { folder, home, manager }: Project, design: string, isGo: boolean): void {
+  const build = isGo ? [GO_TEMPLATE.build] : [];
   const hunt = `${manager.exec} faultline hunt ./${design}`;
   const above = foldersUp(home);
   const isInstalled = (name: string): boolean => above.some((each) => existsSync(join(each, "node_modules", name)));
@@ -171,15 +188,21 @@ function printNextSteps(out: Terminal, { folder, home, manager }: Project, desig
   const nearest = above.find((each) => existsSync(join(each, "package.json"))) ?? home;
   const isWorkspaceRoot = manager === PNPM && existsSync(join(nearest, "pnpm-workspace.yaml"));
   const step = (id: MessageId, ...commands: readonly string[]): void => {
-    out.write(`\n${wrap(out.say(id, { design }), out.width, "").join("\n")}\n`);
+    out.write(`\n${wrap(out.say(id, { design: isGo ? "main.go" : design }), out.width, "").join("\n")}\n`);
     for (const command of commands) out.write(`  ${out.cyan(command)}\n`);
   };
   if (!isInstalled("faultline")) step("init-not-installed");
-  step("init-next-hunt", ...(relative(".", folder) === "" ? [] : [`cd ${shellWord(folder)}`]), `${hunt} --time 10s`);
-  step("init-next-break", hunt);
+  step(
+    "init-next-hunt",
+    ...(relative(".", folder) === "" ? [] : [`cd ${shellWord(folder)}`]),
+    ...build,
+    `${hunt} --time 10s`,
+  );
+  step("init-next-break", ...build, hunt);
   step(
     "init-next-test",
     ...(isInstalled("vitest") ? [] : [`${manager.add}${isWorkspaceRoot ? " --workspace-root" : ""} vitest`]),
+    ...build,
     `${manager.exec} vitest run design.test.mjs`,
   );
 }

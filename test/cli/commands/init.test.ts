@@ -31,6 +31,18 @@ test("writes five files into a new folder, and says what to do next", async () =
   expect(out).toContain("npx faultline hunt ./design.mjs");
 });
 
+test("a Go project is built in its own folder before the workflow runs it, and Git ignores the program", async () => {
+  const top = newFolder();
+  spawnSync("git", ["init", "--quiet", top]);
+  mkdirSync(join(top, "store"));
+  writeFileSync(join(top, "store/.gitignore"), "out");
+  const { out } = await answer(`init ${join(top, "store")} --template go`);
+  expect(out).toMatch(/BREAK ME in main.go.*\n.*go build.*\n.*faultline hunt/);
+  expect(read(top, "store/main.go")).toContain("BREAK ME");
+  expect(read(top, "store/.gitignore")).toBe("out\n*.wasm\n");
+  expect(read(top, WORKFLOW)).toMatch(/setup-go[^]*go build.*\n +working-directory: "store"[^]*faultline run/);
+});
+
 test.each([
   ["dist\r\nlogs", "dist\r\nlogs\r\n/out/\r\n"],
   ["out\n", "out\n"],
