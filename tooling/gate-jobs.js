@@ -35,6 +35,7 @@ export const FIRST_TIER = [
     checksPlatform: true,
   },
   { name: "package", commands: ["node test/package/run.js first-tier"], checksPlatform: true },
+  { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
   { name: "suite-ci", commands: ["faultline run --suite ci"] },
   { name: "determinism", commands: ["npm run test:determinism -- --quick"], checksPlatform: true },
   { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
@@ -76,6 +77,11 @@ export const SECOND_TIER = [
     covers: "the package from a git URL, with other package managers and versions, and the examples of Node programs",
     commands: ["node test/package/run.js second-tier"],
     checksPlatform: true,
+  },
+  {
+    name: "wasi-full",
+    covers: "longer hunts in etcd's Raft and goleveldb, and more seeds of their rows of the table",
+    commands: ["node test/wasi/run.js second-tier"],
   },
   {
     name: "many-seeds",

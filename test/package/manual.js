@@ -10,6 +10,9 @@ export const GUIDES = HAND_WRITTEN.filter(
   (page) => !page.endsWith(".zh-CN.md") && stepsOf(readPage(page)).some(({ kind }) => kind === "run"),
 );
 
+/** test/wasi/run.js follows such pages. @param {string} page */
+export const needsCompilers = (page) => page.startsWith("docs/wasi");
+
 /** The pages must not depend on the language or the CI service of this machine. */
 const ENVIRONMENT = { LC_ALL: "C", GITHUB_ACTIONS: "", npm_config_audit: "false", npm_config_fund: "false" };
 
@@ -46,6 +49,14 @@ export async function copyProject(home, archive) {
  */
 export async function followPage(page, home, archive) {
   await copyProject(home, archive);
+  await followSteps(page, home);
+}
+
+/**
+ * @param {string} page
+ * @param {string} home a project in which the package is installed
+ */
+export async function followSteps(page, home) {
   let printed = "";
   for (const step of stepsOf(readPage(page))) {
     if (step.kind === "save") {

@@ -5,7 +5,7 @@
  * supported version of fast-check.
  *
  * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "managers", "init", "crash-test",
- * "node-programs", "rust-core", "fast-check", "weight", or a page of the manual such as "docs/running.md". "first-tier" and
+ * "node-programs", "fast-check", "weight", or a page of the manual such as "docs/running.md". "first-tier" and
  * "second-tier" stand for the parts that each tier of the gate runs.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -15,22 +15,20 @@ import { otherNodes } from "../support/other-nodes.js";
 import { run } from "../support/run.js";
 import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
-import { checkRustCore } from "./own-designs.js";
 import { checkTestRunners } from "./test-runners.js";
 import { checkFirstSteps } from "./first-steps.js";
-import { followPage, GUIDES } from "./manual.js";
+import { followPage, GUIDES, needsCompilers } from "./manual.js";
 import { checkNodePrograms } from "./node-programs.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall, checkOtherManagers } from "./other-installs.js";
+import { pack } from "./tools.js";
 
 const root = join(import.meta.dirname, "../..");
 
 const nodes = [process.execPath, ...otherNodes()];
 const folder = mkdtempSync(join(tmpdir(), "faultline-package-"));
 try {
-  // Without scripts, because a new build would replace dist/ under the other checks of the gate. The git URL tests the build.
-  const packed = await run(["npm", "pack", "--ignore-scripts", "--silent", "--pack-destination", folder], root);
-  const archive = join(folder, packed.stdout.trim().split("\n").at(-1) ?? "");
+  const archive = await pack(folder);
 
   /** Those that take longest come first. @type {Map<string, (home: string) => Promise<void>>} */
   const parts = new Map([
@@ -39,7 +37,6 @@ try {
     ["test-runners", (home) => checkTestRunners(home, archive)],
     ["init", (home) => checkFirstSteps(home, archive)],
     ["crash-test", (home) => checkCrashTest(home, archive)],
-    ["rust-core", (home) => checkRustCore(home, archive)],
     ["fast-check", (home) => checkFastCheck(home, archive)],
     ["managers", (home) => checkOtherManagers(home, archive)],
     ["weight", (home) => checkWeight(home, archive)],
@@ -50,7 +47,7 @@ try {
     parts.set(version, (home) => checkNodeVersion(node, version, home, archive));
     if (node !== process.execPath) secondTier.push(version);
   }
-  for (const page of GUIDES) parts.set(page, (home) => followPage(page, home, archive));
+  for (const page of GUIDES) if (!needsCompilers(page)) parts.set(page, (home) => followPage(page, home, archive));
   parts.set("global", (home) => checkGlobalInstall(home, archive));
 
   const tiers = new Map([

@@ -1,3 +1,14 @@
+import { join } from "node:path";
+import { run } from "../support/run.js";
+
+/** Packs the package into a folder, and returns the archive's path. @param {string} folder */
+export async function pack(folder) {
+  // Without scripts, because a new build would replace dist/ under the other checks of the gate. The git URL tests the build.
+  const command = ["npm", "pack", "--ignore-scripts", "--silent", "--pack-destination", folder];
+  const { stdout } = await run(command, join(import.meta.dirname, "../.."));
+  return join(folder, stdout.trim().split("\n").at(-1) ?? "");
+}
+
 /** For npm install. */
 export const QUIET = ["--no-audit", "--no-fund", "--silent"];
 

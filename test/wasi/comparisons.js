@@ -1,0 +1,89 @@
+/** Compares the runs of the compiled examples with the table of hazards, and with each other. */
+import { check } from "../package/tools.js";
+import { readPage } from "../support/manual.js";
+import { otherNodes } from "../support/other-nodes.js";
+import { run } from "../support/run.js";
+
+/** @typedef {import("../../report/suite-report.ts").SuiteReport["entries"][number]} Entry */
+
+const ROWS = [
+  { row: 2, mode: "shared-disk:as-written", design: "./goleveldb/shared-disk.mjs" },
+  { row: 9, mode: "raft:read-index", design: "./etcd-raft/store.wasm" },
+];
+
+const COLUMNS = {
+  A: "hazard-compaction",
+  B: "hazard-manifest",
+  C: "primary-partition",
+  D: "primary-crash",
+  E: "primary-disk-lost",
+};
+
+/**
+ * The harms that only one side may show. docs/benchmarks.md must give the cause of each.
+ *
+ * @type {Record<string, readonly string[]>}
+ */
+const DIFFERENCES = { A2: ["stale-reads"], E2: ["failed-reads"] };
+
+/**
+ * @param {string} project
+ * @param {string} words those after `faultline run`
+ * @returns {Promise<Entry[]>}
+ */
+async function runSeeds(project, words, node = process.execPath) {
+  const command = [node, "node_modules/faultline/cli/faultline.js", "run", ...words.split(" "), "--json"];
+  const { status, stdout } = await run(command, project);
+  if (status !== 0 && status !== 1) throw new Error(`faultline run ${words} has exited with ${status}\n${stdout}`);
+  return JSON.parse(stdout).entries;
+}
+
+/**
+ * Requires each cell of the real libraries to show the harms that the table has recorded for our own design.
+ *
+ * @param {string} project
+ * @param {number} seeds
+ */
+export async function compareWithTable(project, seeds) {
+  /** @type {Entry[]} */
+  const table = JSON.parse(readPage("report/recorded-hazards.json"));
+  for (const { row, mode, design } of ROWS) {
+    const real = await runSeeds(project, `${Object.values(COLUMNS).join(" ")} --design ${design} --seeds ${seeds}`);
+    const ours = table.filter(({ topology }) => topology === mode);
+    for (const [column, scenario] of Object.entries(COLUMNS)) {
+      const cell = `${column}${row}`;
+      const describe = (/** @type {Entry[]} */ entries) => {
+        const data = entries.find((entry) => entry.scenario === scenario)?.data;
+        if (data === undefined) throw new Error(`${cell} has no runs`);
+        const harms = data.harms.map(({ harm, all }) => (all ? "lost-all" : harm));
+        const compared = new Set(harms.filter((harm) => !DIFFERENCES[cell]?.includes(harm)));
+        return [...compared].sort().join(", ") || data.state;
+      };
+      check(`${cell}: ${design} shows ${describe(ours)}`, describe(real) === describe(ours), describe(real));
+    }
+  }
+}
+
+/**
+ * Requires the same fingerprints with several workers, and on each other version of Node. A report has the fingerprint
+ * of the first seed of each entry, so this runs several entries with one seed.
+ *
+ * @param {string} project
+ */
+export async function compareFingerprints(project) {
+  const designs = ROWS.map(({ design }) => `--design ${design}`).join(" ");
+  const fingerprintsOf = async (/** @type {string} */ node, /** @type {number} */ workers) => {
+    const entries = await runSeeds(
+      project,
+      `hazard-crash hazard-compaction ${designs} --seed 1 --workers ${workers}`,
+      node,
+    );
+    return entries.map(({ data }) => data?.fingerprint);
+  };
+  const expected = await fingerprintsOf(process.execPath, 3);
+  check("four runs on three workers have four fingerprints", new Set(expected).size === 4, expected.join());
+  for (const node of [process.execPath, ...otherNodes()]) {
+    const seen = (await fingerprintsOf(node, 1)).join();
+    check(`one worker of ${node} gets the same`, seen === expected.join(), `${seen} instead of ${expected.join()}`);
+  }
+}

@@ -1,0 +1,36 @@
+/** Provides the compilers for WASI. Go comes from conda-forge, and `.ci/run` installs Debian's Rust and clang. */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { fromCondaForge } from "../support/conda-forge.js";
+
+const GO = "go-nocgo=1.26.3";
+
+/** Debian 12 has Rust 1.63, in which the target still has its old name. */
+const DEBIAN_RUST_TARGET = "/usr/lib/rustlib/wasm32-wasi";
+const DEBIAN_RUSTC = '#!/bin/bash\nexec /usr/bin/rustc "${@/wasm32-wasip1/wasm32-wasi}"\n';
+
+/**
+ * Returns the variables with which `go`, `rustc` and `clang` work as the guides show them.
+ *
+ * @param {string} folder a folder to create
+ * @throws if a compiler is missing
+ */
+export function provideCompilers(folder) {
+  mkdirSync(folder, { recursive: true });
+  if (existsSync(DEBIAN_RUST_TARGET)) writeFileSync(join(folder, "rustc"), DEBIAN_RUSTC, { mode: 0o755 });
+  const variables = {
+    PATH: [folder, dirname(fromCondaForge([GO], "go")), process.env["PATH"]].join(delimiter),
+    GOPROXY: "off",
+    // Without the temporary paths, a program is the same in each run of the gate, and Go can reuse what it compiled.
+    GOFLAGS: "-trimpath -buildvcs=false",
+  };
+  for (const compiler of ["rustc", "clang"]) {
+    try {
+      execFileSync(compiler, ["--version"], { env: { ...process.env, ...variables } });
+    } catch (cause) {
+      throw new Error(`${compiler} is missing; on Debian 12, '.ci/run wasi' installs it`, { cause });
+    }
+  }
+  return variables;
+}

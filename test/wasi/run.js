@@ -1,0 +1,86 @@
+/**
+ * Builds programs in Go, Rust and C, and runs them with the packed package, in folders outside the checkout.
+ *
+ * `node test/wasi/run.js [PART...]` runs only some of the parts below, or "first-tier" or "second-tier" of the gate.
+ */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { copyProject, followPage, followSteps, GUIDES, needsCompilers } from "../package/manual.js";
+import { check, pack } from "../package/tools.js";
+import { run } from "../support/run.js";
+import { compareFingerprints, compareWithTable } from "./comparisons.js";
+import { provideCompilers } from "./compilers.js";
+import { addDebianModules } from "./go-modules.js";
+
+const EXAMPLES = ["etcd-raft", "goleveldb"];
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-wasi-"));
+process.on("exit", () => rmSync(folder, { recursive: true }));
+Object.assign(process.env, provideCompilers(join(folder, "bin")));
+const archive = await pack(folder);
+const project = join(folder, "project");
+
+/** @typedef {Record<string, () => Promise<void>>} Parts */
+
+/** @type {Parts} */
+const FIRST_TIER = {
+  async guides() {
+    for (const page of GUIDES.filter(needsCompilers)) await followPage(page, join(folder, page), archive);
+  },
+  async workflow() {
+    const workflow = readFileSync(join(project, ".github/workflows/faultline.yml"), "utf8");
+    const commands = workflow.match(/(?<=run: )(?!npm ci).*/g) ?? [];
+    check("the workflow builds, runs and hunts", commands.length === 3, workflow);
+    for (const command of commands)
+      await shell(command.replace(/--seeds \d+/, "--seeds 3").replace(" hunt ", " hunt --seed 1 --runs 3 "));
+  },
+  table: () => compareWithTable(project, 3),
+  fingerprints: () => compareFingerprints(project),
+};
+
+/** @type {Parts} */
+const SECOND_TIER = {
+  async examples() {
+    for (const name of EXAMPLES) await followSteps(`examples/${name}/README.md`, project);
+  },
+  "table-full": () => compareWithTable(project, 10),
+  "template-tests": () => shell("GOOS=wasip1 GOARCH=wasm go build -o store.wasm . && npx vitest run design.test.mjs"),
+};
+
+/** Runs a command in the project, and requires it to succeed. @param {string} command */
+async function shell(command) {
+  const { status, stdout } = await run(["bash", "-c", `exec 2>&1\n${command}`], project, { GITHUB_ACTIONS: "" });
+  check(command, status === 0, stdout);
+}
+
+async function buildExamples() {
+  await copyProject(project, archive);
+  await shell("npx faultline init --template go");
+  await shell(`cp -r node_modules/faultline/examples/{${EXAMPLES.join()}} .`);
+  addDebianModules(project);
+  await shell("go mod vendor && cp goleveldb/_storage/*.go vendor/github.com/syndtr/goleveldb/leveldb/storage/");
+  for (const name of EXAMPLES) await shell(`GOOS=wasip1 GOARCH=wasm go build -o ${name}/store.wasm ./${name}`);
+}
+
+const parts = { ...FIRST_TIER, ...SECOND_TIER };
+const tiers = new Map([
+  ["first-tier", Object.keys(FIRST_TIER)],
+  ["second-tier", Object.keys(SECOND_TIER)],
+]);
+const given = process.argv.slice(2).flatMap((word) => tiers.get(word) ?? word);
+const unknown = given.find((name) => !Object.hasOwn(parts, name));
+if (unknown !== undefined) throw new Error(`unknown part '${unknown}'; known: ${Object.keys(parts).join(", ")}`);
+
+await buildExamples();
+for (const [name, part] of Object.entries(parts)) {
+  if (given.length > 0 && !given.includes(name)) continue;
+  const start = performance.now();
+  try {
+    await part();
+    console.log(`✔ ${name}: ${((performance.now() - start) / 1000).toFixed(0)} s`);
+  } catch (error) {
+    console.error(`✘ ${name}:`, error);
+    process.exitCode = 1;
+  }
+}
