@@ -47,7 +47,7 @@ const DESIGN_DEFINITIONS = [
 
 /** Folders whose code runs on one platform only, and the folders that may import from them. */
 const PLATFORMS = [
-  { path: "host/nodejs", importers: ["host/nodejs", "library", "cli", "test", "bench"] },
+  { path: "host/nodejs", importers: ["host/nodejs", "library", "cli", "test", "bench", "tooling"] },
   { path: "host/browser", importers: ["host/browser", "report-ui", "test", "bench"] },
 ];
 
