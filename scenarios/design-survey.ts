@@ -50,7 +50,12 @@ const KEY = "survey1";
 export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
   const failsOver = design.failover === true || design.onCall !== undefined || design.takeover !== undefined;
   const everyNode = [0, 1, 2].map((choice): FaultSubject => ({ role: "node", choice }));
-  if (!failsOver) return observe(design, everyNode, OUTAGE, options);
+  if (!failsOver) {
+    const seen = await observe(design, everyNode, OUTAGE, options);
+    // A WASI program does not declare whether it has a leader, and many take up to four seconds to notice its loss.
+    const mayElectSlowly = design.wasiProgram !== undefined && design.leaderless === true && !seen.movesPrimary;
+    return mayElectSlowly && seen.hasStalled ? observe(design, everyNode, 3 * OUTAGE, options) : seen;
+  }
   const brief = await observe(design, [PRIMARY, PRIMARY], OUTAGE, options);
   return brief.movesPrimary ? brief : observe(design, [PRIMARY, PRIMARY], progressBound(design), options);
 }
@@ -60,7 +65,7 @@ async function observe(
   victims: readonly FaultSubject[],
   outage: Duration,
   { beforeRun, ...options }: DesignSurveyOptions,
-): Promise<DesignSurvey> {
+): Promise<DesignSurvey & { readonly hasStalled: boolean }> {
   const plan = surveyPlan(design, victims, outage);
   await beforeRun?.(plan);
   const nodes = design.place(plan.cluster).nodes.map(({ name }) => name);
@@ -102,6 +107,10 @@ async function observe(
   const promotion = longestWaitFor(promotions);
   return {
     takeover: promotion ?? longestWaitFor(written.map(({ completed }) => completed)),
+    hasStalled: faults.some(
+      ({ strike: struck }) =>
+        struck && !written.some(({ completed }) => completed > struck.from && completed < struck.to),
+    ),
     movesPrimary: promotion !== undefined,
     opensEngine: trace.records.some(({ data }) => data.kind === "recovery-finished"),
     usual: [...usual.values()],

@@ -56,18 +56,20 @@ export function replayJson({ plan, report, story, timeline, against }: Replayed,
       })),
       story: story === undefined ? null : storyJson(story, language),
       explanation: story === undefined ? null : textOf(story.why),
-      events: (timeline?.rows ?? steps).map(({ time: at, host, message, violation }) => ({
-        time: at,
-        host,
-        violation,
-        text: textOf(message),
-      })),
+      events: eventsJson(timeline?.rows ?? steps, language),
       earlierEvents: timeline?.omitted ?? 0,
       against,
     },
     undefined,
     2,
   );
+}
+
+export function eventsJson(
+  rows: readonly (Pick<Timeline["rows"][number], "time" | "message" | "violation"> & { host: string | undefined })[],
+  language: Language,
+): object[] {
+  return rows.map(({ time, host, message, violation }) => ({ time, host, violation, text: render(message, language) }));
 }
 
 export function storyJson(story: Story, language: Language): object {
@@ -122,7 +124,12 @@ export function storyJson(story: Story, language: Language): object {
 }
 
 /** Formats a run that could not be judged. */
-export function failureJson({ scenario, topology, seed }: Plan, reason: string, against?: object): string {
+export function failureJson(
+  { scenario, topology, seed }: Plan,
+  reason: string,
+  against?: object,
+  events?: object[],
+): string {
   const failed = {
     schema: SCHEMA,
     build,
@@ -132,6 +139,7 @@ export function failureJson({ scenario, topology, seed }: Plan, reason: string, 
     data: UNJUDGED,
     verdict: "failed",
     error: { reason },
+    events,
     against,
   };
   return JSON.stringify(failed, undefined, 2);

@@ -111,7 +111,7 @@ export class ListReporter implements Reporter {
       out.write(`\n${out.red(lines.join("\n"))}\n`);
       const seen = this.failures.find((result) => result.seed === seed && result.failure?.message === message);
       const events = seen?.failure?.place.lastEvents ?? [];
-      if (events.length > 0) printLastEvents(out, events);
+      printLastEvents(out, events);
     }
   }
 

@@ -4,6 +4,7 @@ import type { Terminal } from "../../library/terminal/terminal.ts";
 
 /** Prints the last events of a failed run, one per line. */
 export function printLastEvents(terminal: Terminal, events: readonly RecentEvent[]): void {
+  if (events.length === 0) return;
   terminal.write(`  ${terminal.say("run-last-events")}\n`);
   for (const { event, time, host, task, kind } of events) {
     const who = host === "" ? "world" : `${host} (${task})`;

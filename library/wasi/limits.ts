@@ -4,6 +4,8 @@ export const MEBIBYTE = 1 << 20;
 
 /** Real seconds between two calls that reach the simulator. The watchdog of a seed, which says less, waits for 20. */
 export const MAX_BUSY_SECONDS = 10;
+/** The limit for a program that has exceeded that before, so that a hundred seeds do not wait for a quarter of an hour. */
+export const MAX_BUSY_SECONDS_AGAIN = 1;
 export const MAX_MEMORY = 512 * MEBIBYTE;
 
 /** These three count from the last time that the program slept or received input. */

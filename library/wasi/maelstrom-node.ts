@@ -1,5 +1,5 @@
 import type { Host } from "../../host/host.ts";
-import { MAX_DATAGRAM_BYTES, type DatagramSocket } from "../../host/network.ts";
+import { MAX_DATAGRAM_BYTES, type Datagram, type DatagramSocket } from "../../host/network.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
 import { trace } from "../../topologies/events.ts";
@@ -32,6 +32,14 @@ const ROLES = new Map<unknown, Role>([
   ["replica", "replica"],
 ]);
 
+const WITHOUT_CAS = ` (if it knows no cas, give wasiDesign the option operations: ["read", "write"])`;
+
+interface PendingRequest {
+  readonly id: number;
+  readonly type: unknown;
+  readonly resolve: (reply: Body) => void;
+}
+
 /** One incarnation of a node: it runs the program, carries its messages, and passes it the operations of clients. */
 export class MaelstromNode implements TopologyNode {
   readonly isTimeless = true;
@@ -41,7 +49,7 @@ export class MaelstromNode implements TopologyNode {
   private readonly process: WasiProcess;
   private readonly log: ProgramLog;
   /** The request that each client waits for. As in Maelstrom, a client has only one at a time. */
-  private readonly pending = new Map<string, { readonly id: number; readonly resolve: (reply: Body) => void }>();
+  private readonly pending = new Map<string, PendingRequest>();
   private readonly idleClients: string[] = [];
   private isReady = false;
   private role: Role;
@@ -71,10 +79,10 @@ export class MaelstromNode implements TopologyNode {
     await this.stopOnMisuse(this.initialize());
     // Until now, messages have waited in the socket: many programs cannot handle one before they know their own id.
     host.spawn("receive", async () => {
-      for (;;) this.receive((await this.socket.receive()).bytes);
+      for (;;) this.receive(await this.socket.receive());
     });
-    host.net.serve(PORTS.longMessages, (bytes) => {
-      this.receive(bytes);
+    host.net.serve(PORTS.longMessages, (bytes, from) => {
+      this.receive({ bytes, from });
       return Promise.resolve(new Uint8Array());
     });
     if (host.incarnation === 1) await this.awaitFirstAnswer();
@@ -97,7 +105,9 @@ export class MaelstromNode implements TopologyNode {
     const { host, shared } = this;
     // Programs often seed their election timeouts from the clock. If all started at the same instant, no vote would succeed.
     await host.clock.sleep(host.random("start of the program").below(MILLISECOND));
-    const words = this.log.reportEnd(await this.process.run(shared.threadOf(host.name), shared.settings.command));
+    const ending = await this.process.run(shared.threadOf(host.name), shared.settings.command);
+    const mayLackCas = !shared.answered.has("cas") && [...this.pending.values()].some(({ type }) => type === "cas");
+    const words = this.log.reportEnd(ending) + (mayLackCas ? WITHOUT_CAS : "");
     // A program that ends before any client or fault has reached it was not tested. A later end is a finding.
     throw host.incarnation === 1 && !this.isReady ? new ProgramStopped(words) : new Error(`the program ${words}`);
   }
@@ -118,11 +128,11 @@ export class MaelstromNode implements TopologyNode {
   /** Reads an unused key until some node answers. A short scenario would otherwise be over before the first election. */
   private async awaitFirstAnswer(): Promise<void> {
     const { host, shared } = this;
-    const probe = async (): Promise<void> => {
-      if ((await this.execute({ op: "read", key: "faultline-ready" })).ok) shared.hasAnswered = true;
-    };
-    while (!shared.hasAnswered && host.clock.monotonic() < FIRST_ELECTION) {
-      host.spawn("probe", () => this.stopOnMisuse(probe()));
+    while (!shared.answered.has("read") && host.clock.monotonic() < FIRST_ELECTION) {
+      host.spawn(
+        "probe",
+        async () => void (await this.stopOnMisuse(this.execute({ op: "read", key: "faultline-ready" }))),
+      );
       await host.clock.sleep(PROBE_INTERVAL);
     }
   }
@@ -132,7 +142,7 @@ export class MaelstromNode implements TopologyNode {
     const body = shared.workload.encodeRequest(operation);
     if (body === undefined) return failed("bad-request", "Maelstrom's lin-kv has no such request");
     const reply = shared.workload.decodeReply(operation.op, await this.request(body));
-    if (reply.ok && operation.op === "write") shared.hasAcknowledged = true;
+    if (reply.ok) shared.answered.add(operation.op);
     return reply;
   }
 
@@ -141,7 +151,7 @@ export class MaelstromNode implements TopologyNode {
     const { host, shared } = this;
     const [src, id] = [this.idleClients.pop() ?? shared.addClient(host.name), shared.nextId()];
     this.process.writeLine(JSON.stringify({ id, src, dest: host.name, body: { ...body, msg_id: id } }));
-    return new Promise((resolve) => void this.pending.set(src, { id, resolve }));
+    return new Promise((resolve) => void this.pending.set(src, { id, type: body["type"], resolve }));
   }
 
   private settle({ dest, body }: Message): void {
@@ -162,10 +172,8 @@ export class MaelstromNode implements TopologyNode {
       throw new ProgramStopped(
         `called Maelstrom's service ${dest}, which Faultline does not offer; the nodes must keep the data themselves`,
       );
-    if (!CLIENT_ID.test(dest))
-      throw new ProgramStopped(
-        `sent a message to '${excerpt(dest, 40)}'; the nodes are ${shared.settings.nodes.join(", ")}`,
-      );
+    // Programs often forward to a leader that they do not know yet. That loses a message, which any network may do.
+    if (!CLIENT_ID.test(dest)) shared.unknownNode ??= excerpt(dest, 40);
     // Any node may answer a client. The answer then travels to the node that was asked.
     const asked = shared.nodeOfClient.get(dest);
     if (asked === host.name) this.settle(message);
@@ -182,7 +190,8 @@ export class MaelstromNode implements TopologyNode {
     );
   }
 
-  private receive(bytes: Uint8Array): void {
+  private receive({ bytes, from }: Datagram): void {
+    if (!this.shared.settings.nodes.includes(from.host)) return;
     const line = decodeUtf8(bytes);
     const message = parseMessage(line);
     if (message.dest !== this.host.name) return this.settle(message);

@@ -24,13 +24,17 @@ export type Stat = Omit<FileStat, "type"> & { readonly type: keyof typeof FILE_T
 export type DirectoryEntry = Pick<Stat, "type" | "inode"> & { readonly name: string };
 
 /** The position is undefined after an append, because finding the end of the file would cost a call to the disk. */
-type File = {
+interface File {
   readonly type: "file";
   readonly handle: FileHandle;
   readonly appends: boolean;
   position: number | undefined;
-};
-type Directory = { readonly type: "directory"; path: string; entries?: DirectoryEntry[] };
+}
+interface Directory {
+  readonly type: "directory";
+  path: string;
+  entries?: DirectoryEntry[];
+}
 type Descriptor = (File | Directory | { readonly type: "stream" }) & { flags: number; readonly rights: number };
 
 /** The descriptors of one program on a simulated file system. Methods throw a CallError or a FileSystemError. */
@@ -90,11 +94,13 @@ export class OpenFiles {
   }
 
   async write(fd: number, data: Uint8Array, position: number | undefined): Promise<number> {
-    const [file, { flags }] = [this.findFile(fd), this.find(fd)];
+    const [file, { flags, rights }] = [this.findFile(fd), this.find(fd)];
     const whence = (flags & FD_FLAG.APPEND) === 0 ? WHENCE.CURRENT : WHENCE.END;
     const from = file.appends ? 0 : checkOffset(position ?? (await this.seek(fd, 0, whence)));
     const done = await file.handle.write(data, 0, data.length, from);
     if (position === undefined) file.position = file.appends ? undefined : from + done;
+    // A later read must begin at this end of the file, even if another descriptor has moved the end by then.
+    if (file.appends && (rights & RIGHT.READ) !== 0) await this.seek(fd, 0, WHENCE.CURRENT);
     if ((flags & FD_FLAG.SYNC) !== 0) await file.handle.sync();
     else if ((flags & FD_FLAG.DSYNC) !== 0) await file.handle.datasync();
     return done;

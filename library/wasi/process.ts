@@ -45,7 +45,7 @@ export class WasiProcess {
     for (let result: Result = { start: command }; ;) {
       const reply = { monotonic: clock.monotonic(), wall: clock.wall(), stdin: this.stdin, ...result };
       this.stdin = "";
-      const { call, stdout, stderr } = thread.resume(reply);
+      const { call, stdout, stderr } = thread.resume(command.module, reply);
       if (call.kind === "stopped") throw new ProgramStopped(call.reason);
       this.emitLines("stderr", call.kind === "ended" ? `${stderr}\n` : stderr);
       this.emitLines("stdout", stdout);

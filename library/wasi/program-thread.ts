@@ -1,14 +1,16 @@
 import { once } from "node:events";
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { wasiThreadProgram } from "../files/worker-program.ts";
-import { MAX_BUSY_SECONDS, ProgramStopped } from "./limits.ts";
+import { MAX_BUSY_SECONDS, MAX_BUSY_SECONDS_AGAIN, ProgramStopped } from "./limits.ts";
 import { TURN, type Reply, type Request, type ThreadData } from "./turns.ts";
+import type { CompiledModule } from "./webassembly.ts";
 
 /** A run replaces `Atomics.wait` by a function that throws, so the original is taken before any run. */
 const sleep = Atomics.wait.bind(Atomics);
 
 /** Threads that no run uses. Starting one takes longer than many runs do. */
 const idle: ProgramThread[] = [];
+const hungBefore = new WeakSet<CompiledModule>();
 
 /** The simulator's end of a thread on which one node's program runs. */
 export class ProgramThread {
@@ -39,17 +41,19 @@ export class ProgramThread {
   }
 
   /** Lets the program run until its next request, and blocks in the meantime. @throws ProgramStopped */
-  resume(reply: Reply): Request {
+  resume(module: CompiledModule, reply: Reply): Request {
     const { turn, channel } = this;
     channel.port1.postMessage(reply);
     Atomics.store(turn, 0, TURN.PROGRAM);
     Atomics.notify(turn, 0);
+    const limit = hungBefore.has(module) ? MAX_BUSY_SECONDS_AGAIN : MAX_BUSY_SECONDS;
     // Timeouts are counted, so that a process which was suspended for long loses only one second of its limit.
     for (let seconds = 0; Atomics.load(turn, 0) === TURN.PROGRAM;) {
-      if (sleep(turn, 0, TURN.PROGRAM, 1000) !== "timed-out" || ++seconds < MAX_BUSY_SECONDS) continue;
+      if (sleep(turn, 0, TURN.PROGRAM, 1000) !== "timed-out" || ++seconds < limit) continue;
       this.isHung = true;
+      hungBefore.add(module);
       throw new ProgramStopped(
-        `computed for ${MAX_BUSY_SECONDS} s of real time without waiting; look for an endless loop`,
+        `computed without waiting for ${MAX_BUSY_SECONDS} s of real time (${MAX_BUSY_SECONDS_AGAIN} s in further runs); look for an endless loop`,
       );
     }
     return receiveMessageOnPort(channel.port1)?.message as Request;

@@ -1,4 +1,5 @@
 import type { Host } from "../../host/host.ts";
+import { warnings } from "../../host/warnings.ts";
 import type { ProgramRun, TopologyNode } from "../../topologies/topology.ts";
 import { MaelstromNode } from "./maelstrom-node.ts";
 import { LinKv } from "./maelstrom.ts";
@@ -23,8 +24,9 @@ export class WasiRun implements ProgramRun {
   readonly workload: LinKv;
   readonly nodeOfClient = new Map<string, string>();
   stopped: ProgramRun["stopped"];
-  hasAnswered = false;
-  hasAcknowledged = false;
+  /** The kinds of operations that have succeeded. */
+  readonly answered = new Set<string>();
+  unknownNode: string | undefined;
   hasWrittenFile = false;
   private hasRestarted = false;
   private readonly threads: readonly ProgramThread[];
@@ -62,7 +64,10 @@ export class WasiRun implements ProgramRun {
   }
 
   async close(): Promise<void> {
-    if (this.hasRestarted && this.hasAcknowledged && !this.hasWrittenFile) this.settings.onMemoryLost();
+    const { name, nodes: known } = this.settings;
+    if (this.unknownNode !== undefined)
+      warnings.add({ kind: "unknown-host", where: `${name}: dest`, key: this.unknownNode, known });
+    if (this.hasRestarted && this.answered.has("write") && !this.hasWrittenFile) this.settings.onMemoryLost();
     await Promise.all(this.threads.map((thread) => thread.release()));
   }
 }

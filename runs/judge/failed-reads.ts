@@ -76,11 +76,16 @@ function keepUnexplained(reads: readonly RecordedOperation[], evidence: Evidence
     // A measuring load may ask more than any cluster can do.
     if (mayBeTimeout && (isSlowed || request !== undefined || overlaps(strikes, invoked, ended))) return false;
     // A node that is starting refuses at once, so one that has worked on a read for long is past its start.
-    const hasStarted = hasWaited && !mayBeTimeout && topology.failover !== true && services.has(nameService(read));
+    const hasStarted = hasWaited && !mayBeTimeout && !mayElect(topology) && services.has(nameService(read));
     const upSince = lastServed.get(nameService(read)) ?? (hasStarted ? 0 : undefined);
     if (upSince === undefined || overlaps(disturbances, upSince, ended)) return false;
     return answersNull || key === undefined || (keysOnNodes.has(`${node} ${key}`) && !deleted.has(key));
   });
+}
+
+/** A WASI program without a fixed primary may hold elections without saying so. */
+function mayElect({ failover, leaderless, wasiProgram }: Evidence["topology"]): boolean {
+  return failover === true || (leaderless === true && wasiProgram !== undefined);
 }
 
 /** A node that serves as a replica may still refuse what is meant for the primary, so the two count separately. */
@@ -90,7 +95,7 @@ function nameService({ node, readOnly, role }: RecordedOperation): string {
 
 /** Lists the periods after which any node may have to recover, or may have another role. */
 function listDisturbances({ topology, strikes = [], crashes, observed, damageFrom }: Evidence): Period[] {
-  const aftermath = topology.failover === true ? ELECTION : 0;
+  const aftermath = mayElect(topology) ? ELECTION : 0;
   const faults = strikes.filter(
     ({ kind, from, to }) => !SLOWING.has(kind) && !(STALLING.has(kind) && to - from < SHORTEST_TIMEOUT),
   );
