@@ -1,4 +1,4 @@
-import type { ClusterConfig, ProgramRun, Topology } from "../topologies/topology.ts";
+import type { ClusterConfig, NodeState, ProgramRun, RoleRule, Topology } from "../topologies/topology.ts";
 
 /** Calls `use` with a design that is ready for one run. If its nodes run a compiled program, that is opened and closed. */
 export async function withProgram<Result>(
@@ -8,8 +8,12 @@ export async function withProgram<Result>(
 ): Promise<Result> {
   if (topology.wasiProgram === undefined) return use(topology);
   const program = await topology.wasiProgram.open(config);
+  const roles = topology.roles.map((rule): RoleRule => ({
+    ...rule,
+    holders: (nodes) => rule.holders(withLeader(nodes, program.likelyLeader)),
+  }));
   const design = Object.setPrototypeOf(
-    { ...topology, startNode: program.startNode.bind(program) },
+    { ...topology, roles, startNode: program.startNode.bind(program) },
     topology,
   ) as Topology;
   try {
@@ -17,4 +21,9 @@ export async function withProgram<Result>(
   } finally {
     await program.close();
   }
+}
+
+function withLeader(nodes: ReadonlyMap<string, NodeState>, leader = ""): ReadonlyMap<string, NodeState> {
+  const state = nodes.get(leader);
+  return state === undefined ? nodes : new Map(nodes).set(leader, { ...state, role: "leader" });
 }

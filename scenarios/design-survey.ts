@@ -50,14 +50,27 @@ const KEY = "survey1";
 export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
   const failsOver = design.failover === true || design.onCall !== undefined || design.takeover !== undefined;
   const everyNode = [0, 1, 2].map((choice): FaultSubject => ({ role: "node", choice }));
-  if (!failsOver) {
-    const seen = await observe(design, everyNode, OUTAGE, options);
-    // A WASI program does not declare whether it has a leader, and many take up to four seconds to notice its loss.
-    const mayElectSlowly = design.wasiProgram !== undefined && design.leaderless === true && !seen.movesPrimary;
-    return mayElectSlowly && seen.hasStalled ? observe(design, everyNode, 3 * OUTAGE, options) : seen;
-  }
+  if (design.wasiProgram !== undefined && design.leaderless === true) return surveyProgram(design, everyNode, options);
+  if (!failsOver) return observe(design, everyNode, OUTAGE, options);
   const brief = await observe(design, [PRIMARY, PRIMARY], OUTAGE, options);
   return brief.movesPrimary ? brief : observe(design, [PRIMARY, PRIMARY], progressBound(design), options);
+}
+
+/** A WASI program need not say whether it has a leader. If it seems to elect one, faults aim at the run's guess of it. */
+async function surveyProgram(
+  design: Topology,
+  victims: readonly FaultSubject[],
+  options: DesignSurveyOptions,
+): Promise<DesignSurvey> {
+  const brief = await observe(design, victims, OUTAGE, options);
+  if (brief.movesPrimary) return brief;
+  // Many programs take up to four seconds to notice the loss of their leader.
+  const outage = brief.hasStalled ? 3 * OUTAGE : OUTAGE;
+  const seen = brief.hasStalled ? await observe(design, victims, outage, options) : brief;
+  if (seen.movesPrimary || seen.takeover === undefined) return seen;
+  // Without an election, a failure costs the client one write at most, and causes no new kind of message.
+  const hasPaused = seen.takeover > (2.5 * outage) / WRITES_PER_OUTAGE;
+  return { ...seen, movesPrimary: hasPaused || seen.rare.some((step) => "message" in step) };
 }
 
 async function observe(

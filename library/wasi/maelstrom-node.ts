@@ -141,7 +141,10 @@ export class MaelstromNode implements TopologyNode {
     const { shared } = this;
     const body = shared.workload.encodeRequest(operation);
     if (body === undefined) return failed("bad-request", "Maelstrom's lin-kv has no such request");
+    const guessLeader = shared.guess?.watchOperation(this.host.name);
     const reply = shared.workload.decodeReply(operation.op, await this.request(body));
+    // Any node may answer a read by itself, so a read counts only until there is a first guess.
+    if (reply.ok && (operation.op !== "read" || shared.likelyLeader === undefined)) guessLeader?.();
     if (reply.ok) shared.answered.add(operation.op);
     return reply;
   }
@@ -182,6 +185,7 @@ export class MaelstromNode implements TopologyNode {
 
   private send(node: string, line: string): void {
     const { host } = this;
+    this.shared.guess?.countSent(host.name);
     const bytes = encodeUtf8(line.trim());
     if (bytes.length <= MAX_DATAGRAM_BYTES) return this.socket.send({ host: node, port: PORTS.datagrams }, bytes);
     host.spawn(
@@ -192,6 +196,7 @@ export class MaelstromNode implements TopologyNode {
 
   private receive({ bytes, from }: Datagram): void {
     if (!this.shared.settings.nodes.includes(from.host)) return;
+    this.shared.guess?.countReceived(this.host.name);
     const line = decodeUtf8(bytes);
     const message = parseMessage(line);
     if (message.dest !== this.host.name) return this.settle(message);
@@ -207,6 +212,7 @@ export class MaelstromNode implements TopologyNode {
         `reported ${excerpt(JSON.stringify(body), 80)}; use the type report, and a role among ${roles}`,
       );
     }
+    this.shared.guess = undefined;
     const epoch = typeof body["epoch"] === "number" ? body["epoch"] : this.epoch;
     if (role !== "replica" && (role !== this.role || epoch !== this.epoch))
       trace(this.host, { kind: "epoch-began", epoch });

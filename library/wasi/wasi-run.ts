@@ -1,6 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { warnings } from "../../host/warnings.ts";
 import type { ProgramRun, TopologyNode } from "../../topologies/topology.ts";
+import { LeaderGuess } from "./leader-guess.ts";
 import { MaelstromNode } from "./maelstrom-node.ts";
 import { LinKv } from "./maelstrom.ts";
 import type { ProgramThread } from "./program-thread.ts";
@@ -26,6 +27,8 @@ export class WasiRun implements ProgramRun {
   stopped: ProgramRun["stopped"];
   /** The kinds of operations that have succeeded. */
   readonly answered = new Set<string>();
+  /** Undefined if the roles are known. */
+  guess: LeaderGuess | undefined;
   unknownNode: string | undefined;
   hasWrittenFile = false;
   private hasRestarted = false;
@@ -37,6 +40,11 @@ export class WasiRun implements ProgramRun {
     this.settings = settings;
     this.threads = threads;
     this.workload = new LinKv(settings.strings);
+    this.guess = settings.primary === undefined ? new LeaderGuess() : undefined;
+  }
+
+  get likelyLeader(): string | undefined {
+    return this.guess?.leader;
   }
 
   startNode(host: Host): TopologyNode {

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { copyProject, followPage, followSteps, GUIDES, needsCompilers } from "../package/manual.js";
 import { check, pack } from "../package/tools.js";
 import { run } from "../support/run.js";
+import { compareCalls } from "./calls/compare.js";
 import { compareFingerprints, compareWithTable } from "./comparisons.js";
 import { provideCompilers } from "./compilers.js";
 import { addDebianModules } from "./go-modules.js";
@@ -25,6 +26,7 @@ const project = join(folder, "project");
 
 /** @type {Parts} */
 const FIRST_TIER = {
+  calls: () => compareCalls(project),
   async guides() {
     for (const page of GUIDES.filter(needsCompilers)) await followPage(page, join(folder, page), archive);
   },

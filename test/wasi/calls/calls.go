@@ -22,6 +22,8 @@ func main() {
 	}
 	show(os.MkdirAll("/data/db/tables", 0o755), os.WriteFile("db/log", []byte("one"), 0o644))
 	log, err := os.OpenFile("/data/db/log", os.O_RDWR|os.O_APPEND, 0)
+	// With node:wasi, a file that Go has opened with O_APPEND is overwritten from its start. calls.c tests appending.
+	show(log.Seek(0, io.SeekEnd))
 	show(log.WriteString("two"))
 	show(log.Seek(-4, io.SeekCurrent))
 	show(err, log.Truncate(8), log.Sync(), os.Rename("/data/db/log", "/data/db/old"), os.Remove("/data/db/old"))

@@ -1,0 +1,31 @@
+/**
+ * Guesses the leader of a program that reports no role, so that faults can aim at it. A leader sends more messages than
+ * any follower. Without a leader, the guess is the latest coordinator. No verdict or story uses the guess.
+ */
+export class LeaderGuess {
+  leader: string | undefined;
+  private readonly sent = new Map<string, number>();
+  private readonly lastReceived = new Map<string, number>();
+  private received = 0;
+
+  countSent(node: string): void {
+    this.sent.set(node, (this.sent.get(node) ?? 0) + 1);
+  }
+
+  countReceived(node: string): void {
+    this.lastReceived.set(node, ++this.received);
+  }
+
+  /** Call this when a node is asked, and the returned function if the operation has succeeded. */
+  watchOperation(asked: string): () => void {
+    const { sent, received: before } = this;
+    return () => {
+      this.leader = asked;
+      // A former leader that is cut off sends much too, but it has received nothing during the operation.
+      for (const [node, count] of sent)
+        if ((this.lastReceived.get(node) ?? 0) > before && count > (sent.get(this.leader) ?? 0)) this.leader = node;
+      // Older messages count less, so that the guess follows an election soon but does not change with each reply.
+      for (const [node, count] of sent) sent.set(node, Math.floor(count / 2));
+    };
+  }
+}
