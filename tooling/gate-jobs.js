@@ -80,7 +80,7 @@ export const SECOND_TIER = [
   },
   {
     name: "wasi-full",
-    covers: "longer hunts in etcd's Raft and goleveldb, and more seeds of their rows of the table",
+    covers: "hunts in etcd's Raft and goleveldb, more seeds of their rows of the table, and all versions of Node",
     commands: ["node test/wasi/run.js second-tier"],
   },
   {

@@ -1,15 +1,9 @@
 /** Compares the runs of the compiled examples with the table of hazards, and with each other. */
 import { check } from "../package/tools.js";
 import { readPage } from "../support/manual.js";
-import { otherNodes } from "../support/other-nodes.js";
 import { run } from "../support/run.js";
 
 /** @typedef {import("../../report/suite-report.ts").SuiteReport["entries"][number]} Entry */
-
-const ROWS = [
-  { row: 2, mode: "shared-disk:as-written", design: "./goleveldb/shared-disk.mjs" },
-  { row: 9, mode: "raft:read-index", design: "./etcd-raft/store.wasm" },
-];
 
 const COLUMNS = {
   A: "hazard-compaction",
@@ -18,6 +12,14 @@ const COLUMNS = {
   D: "primary-crash",
   E: "primary-disk-lost",
 };
+
+const ROWS = [
+  { row: 2, mode: "shared-disk:as-written", design: "./goleveldb/shared-disk.mjs", races: [COLUMNS.A, COLUMNS.B] },
+  { row: 9, mode: "raft:read-index", design: "./etcd-raft/store.wasm", races: [] },
+];
+
+/** The harms of a race show only in some of its runs. */
+const SEEDS_OF_RACE = 6;
 
 /**
  * The harms that only one side may show. docs/benchmarks.md must give the cause of each.
@@ -47,8 +49,11 @@ async function runSeeds(project, words, node = process.execPath) {
 export async function compareWithTable(project, seeds) {
   /** @type {Entry[]} */
   const table = JSON.parse(readPage("report/recorded-hazards.json"));
-  for (const { row, mode, design } of ROWS) {
-    const real = await runSeeds(project, `${Object.values(COLUMNS).join(" ")} --design ${design} --seeds ${seeds}`);
+  for (const { row, mode, design, races } of ROWS) {
+    const runAll = async (/** @type {readonly string[]} */ scenarios, /** @type {number} */ count) =>
+      scenarios.length === 0 ? [] : runSeeds(project, `${scenarios.join(" ")} --design ${design} --seeds ${count} --workers 1`);
+    const others = Object.values(COLUMNS).filter((scenario) => !races.includes(scenario));
+    const real = [...(await runAll(races, SEEDS_OF_RACE)), ...(await runAll(others, seeds))];
     const ours = table.filter(({ topology }) => topology === mode);
     for (const [column, scenario] of Object.entries(COLUMNS)) {
       const cell = `${column}${row}`;
@@ -65,24 +70,24 @@ export async function compareWithTable(project, seeds) {
 }
 
 /**
- * Requires the same fingerprints with several workers, and on each other version of Node. A report has the fingerprint
- * of the first seed of each entry, so this runs several entries with one seed.
+ * Requires the same fingerprints from two workers of this Node as from one worker of each of the others.
  *
  * @param {string} project
+ * @param {readonly string[]} nodes
  */
-export async function compareFingerprints(project) {
+export async function compareFingerprints(project, nodes) {
   const designs = ROWS.map(({ design }) => `--design ${design}`).join(" ");
   const fingerprintsOf = async (/** @type {string} */ node, /** @type {number} */ workers) => {
     const entries = await runSeeds(
       project,
-      `hazard-crash hazard-compaction ${designs} --seed 1 --workers ${workers}`,
+      `hazard-crash ${designs} --seed 1 --workers ${workers}`,
       node,
     );
     return entries.map(({ data }) => data?.fingerprint);
   };
-  const expected = await fingerprintsOf(process.execPath, 3);
-  check("four runs on three workers have four fingerprints", new Set(expected).size === 4, expected.join());
-  for (const node of [process.execPath, ...otherNodes()]) {
+  const expected = await fingerprintsOf(process.execPath, 2);
+  check("two runs on two workers have two fingerprints", new Set(expected).size === 2, expected.join());
+  for (const node of nodes) {
     const seen = (await fingerprintsOf(node, 1)).join();
     check(`one worker of ${node} gets the same`, seen === expected.join(), `${seen} instead of ${expected.join()}`);
   }

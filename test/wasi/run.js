@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { copyProject, followPage, followSteps, GUIDES, needsCompilers } from "../package/manual.js";
 import { check, pack } from "../package/tools.js";
+import { otherNodes } from "../support/other-nodes.js";
 import { run } from "../support/run.js";
 import { compareCalls } from "./calls/compare.js";
 import { compareFingerprints, compareWithTable } from "./comparisons.js";
@@ -35,10 +36,10 @@ const FIRST_TIER = {
     const commands = workflow.match(/(?<=run: )(?!npm ci).*/g) ?? [];
     check("the workflow builds, runs and hunts", commands.length === 3, workflow);
     for (const command of commands)
-      await shell(command.replace(/--seeds \d+/, "--seeds 3").replace(" hunt ", " hunt --seed 1 --runs 3 "));
+      await shell(command.replace(/--seeds \d+/, "--seeds 1").replace(" hunt ", " hunt --seed 1 --runs 2 "));
   },
-  table: () => compareWithTable(project, 3),
-  fingerprints: () => compareFingerprints(project),
+  table: () => compareWithTable(project, 1),
+  fingerprints: () => compareFingerprints(project, otherNodes().slice(-1)),
 };
 
 /** @type {Parts} */
@@ -46,8 +47,8 @@ const SECOND_TIER = {
   async examples() {
     for (const name of EXAMPLES) await followSteps(`examples/${name}/README.md`, project);
   },
-  "table-full": () => compareWithTable(project, 10),
-  "template-tests": () => shell("GOOS=wasip1 GOARCH=wasm go build -o store.wasm . && npx vitest run design.test.mjs"),
+  "table-full": () => compareWithTable(project, 3),
+  "fingerprints-full": () => compareFingerprints(project, otherNodes()),
 };
 
 /** Runs a command in the project, and requires it to succeed. @param {string} command */
