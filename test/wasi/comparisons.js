@@ -51,7 +51,9 @@ export async function compareWithTable(project, seeds) {
   const table = JSON.parse(readPage("report/recorded-hazards.json"));
   for (const { row, mode, design, races } of ROWS) {
     const runAll = async (/** @type {readonly string[]} */ scenarios, /** @type {number} */ count) =>
-      scenarios.length === 0 ? [] : runSeeds(project, `${scenarios.join(" ")} --design ${design} --seeds ${count} --workers 1`);
+      scenarios.length === 0
+        ? []
+        : runSeeds(project, `${scenarios.join(" ")} --design ${design} --seeds ${count} --workers 1`);
     const others = Object.values(COLUMNS).filter((scenario) => !races.includes(scenario));
     const real = [...(await runAll(races, SEEDS_OF_RACE)), ...(await runAll(others, seeds))];
     const ours = table.filter(({ topology }) => topology === mode);
@@ -78,11 +80,7 @@ export async function compareWithTable(project, seeds) {
 export async function compareFingerprints(project, nodes) {
   const designs = ROWS.map(({ design }) => `--design ${design}`).join(" ");
   const fingerprintsOf = async (/** @type {string} */ node, /** @type {number} */ workers) => {
-    const entries = await runSeeds(
-      project,
-      `hazard-crash ${designs} --seed 1 --workers ${workers}`,
-      node,
-    );
+    const entries = await runSeeds(project, `hazard-crash ${designs} --seed 1 --workers ${workers}`, node);
     return entries.map(({ data }) => data?.fingerprint);
   };
   const expected = await fingerprintsOf(process.execPath, 2);
