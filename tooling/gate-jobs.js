@@ -11,6 +11,35 @@
 /** The unit tests of code that uses Node's own modules. They run under the oldest supported version. */
 const PLATFORM_TESTS = ["test/host/", "test/library/", "test/cli/", "test/tooling/"];
 
+/** These few files take most of the time of all unit tests, so their slow tests are left to the second tier. */
+const LONG_TESTS = [
+  "test/evaluation/experiments.test.ts",
+  "test/evaluation/performance.test.ts",
+  "test/report-ui/challenges/prospects.test.ts",
+  "test/report-ui/lesson/sentences.test.ts",
+  "test/report-ui/picture/picture.test.ts",
+  "test/report-ui/story/story-pictures.test.ts",
+  "test/report/story/every-story.test.ts",
+  "test/report/story/planted-bugs.test.ts",
+  "test/report/story/planted-shard-bugs.test.ts",
+  "test/report/twin/modes.test.ts",
+  "test/runs/crash/engine/bugs.test.ts",
+  "test/scenarios/aims/aims.test.ts",
+  "test/scenarios/hazards/sharp.test.ts",
+  "test/topologies/faults.test.ts",
+  "test/topologies/raft/core/planted.test.ts",
+  "test/topologies/sharded/moves.test.ts",
+];
+const LONG_PLATFORM_TESTS = [
+  "test/cli/commands/compare.test.ts",
+  "test/cli/commands/start.test.ts",
+  "test/cli/replay/twin/against.test.ts",
+  "test/cli/run/run-and-report.test.ts",
+];
+
+/** @param {readonly string[]} paths files, or folders that end in a slash */
+const exclude = (paths) => paths.map((path) => `--exclude '${path.replace(/\/$/, "/**")}'`).join(" ");
+
 /** Where `faultline start` writes the report that several checks read. */
 const START = "out/renew/start";
 
@@ -27,11 +56,17 @@ const SHORT_OUTPUT = "--reporter ./tooling/short-reporter.js";
 export const FIRST_TIER = [
   {
     name: "tests",
-    commands: [`npm test -- --mode slow ${PLATFORM_TESTS.map((folder) => `--exclude '${folder}**'`).join(" ")}`],
+    commands: [
+      `npm test -- --mode slow ${exclude([...PLATFORM_TESTS, ...LONG_TESTS])}`,
+      `vitest run --tagsFilter '!slow' ${SHORT_OUTPUT} ${[...LONG_TESTS, ...LONG_PLATFORM_TESTS].join(" ")}`,
+    ],
   },
   {
     name: "platform-tests",
-    commands: [`vitest run --mode thorough ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")}`, "npm run test:node-versions"],
+    commands: [
+      `vitest run --mode thorough ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")} ${exclude(LONG_PLATFORM_TESTS)}`,
+      "npm run test:node-versions",
+    ],
     checksPlatform: true,
   },
   { name: "package", commands: ["node test/package/run.js first-tier"], checksPlatform: true },
@@ -59,13 +94,15 @@ export const FIRST_TIER = [
  * @type {readonly (Job & { readonly covers: string })[]}
  */
 export const SECOND_TIER = [
-  { name: "sweep-full", covers: `all ${SWEEP_PARTS} parts of the sweep`, commands: [SWEEP] },
   {
     name: "tests-full",
-    covers: "property tests of clusters at full size, and the stories of planted sharding bugs",
-    // Only the tests that import this file do more in thorough mode.
-    commands: [`vitest related test/support/thorough.ts --run --passWithNoTests=false --mode thorough ${SHORT_OUTPUT}`],
+    covers: `property tests of clusters at full size, and ${LONG_TESTS.length} long files, such as the stories of planted bugs`,
+    // Only the tests that import thorough.ts do more in thorough mode.
+    commands: [
+      `vitest related test/support/thorough.ts ${LONG_TESTS.join(" ")} --run --passWithNoTests=false --mode thorough ${SHORT_OUTPUT}`,
+    ],
   },
+  { name: "sweep-full", covers: `all ${SWEEP_PARTS} parts of the sweep`, commands: [SWEEP] },
   {
     name: "determinism-full",
     covers: "fingerprints on the versions of Node between the oldest and the newest",
@@ -74,8 +111,14 @@ export const SECOND_TIER = [
   },
   {
     name: "package-full",
-    covers: "the package from a git URL, with other package managers and versions, and the examples of Node programs",
+    covers: "a git URL, other versions, package managers and test runners, the workflow of init, and the Node examples",
     commands: ["node test/package/run.js second-tier"],
+    checksPlatform: true,
+  },
+  {
+    name: "platform-tests-full",
+    covers: `${LONG_PLATFORM_TESTS.length} long files of tests of the command line`,
+    commands: [`vitest run --mode thorough ${SHORT_OUTPUT} ${LONG_PLATFORM_TESTS.join(" ")}`],
     checksPlatform: true,
   },
   {

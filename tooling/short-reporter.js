@@ -21,12 +21,10 @@ export default class ShortReporter extends DefaultReporter {
     const tests = outcome[0].flatMap(({ children }) => [...children.allTests()]);
     const skipped = tests.filter((test) => test.result().state === "skipped");
     const left = skipped.filter(({ tags }) => tags.includes("slow") && this.ctx.config.tagsFilter?.includes("!slow"));
-    if (left.length > 0) this.log(`${left.length} skipped tests are slow: npm run test:thorough and .ci/run run them.`);
+    if (left.length > 0)
+      this.log(`${left.length} skipped tests are slow: npm run test:thorough and .ci/run --full run them.`);
     const others = skipped.length - left.length;
-    if (others > 0)
-      this.log(
-        `${others} skipped tests need --mode thorough, do not apply here, were filtered out, or follow a failed setup.`,
-      );
+    if (others > 0) this.log(`${others} skipped tests do not apply here, were filtered out, or follow a failed setup.`);
 
     this.log("\nThe slowest tests:");
     const timed = tests.map((test) => ({ test, seconds: (test.diagnostic()?.duration ?? 0) / 1000 }));

@@ -41,7 +41,7 @@ try {
     ["managers", (home) => checkOtherManagers(home, archive)],
     ["weight", (home) => checkWeight(home, archive)],
   ]);
-  const secondTier = ["node-programs", "git", "fast-check", "managers"];
+  const secondTier = ["node-programs", "git", "init", "test-runners", "crash-test", "fast-check", "managers"];
   for (const node of nodes) {
     const version = (await run([node, "--print", "process.versions.node"], folder)).stdout.trim();
     parts.set(version, (home) => checkNodeVersion(node, version, home, archive));

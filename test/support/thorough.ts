@@ -1,5 +1,5 @@
 /** Whether the tests run at their full size, as in `npm run test:thorough` and `.ci/run --full`. */
-export const THOROUGH = process.env["MODE"] === "thorough";
+const THOROUGH = process.env["MODE"] === "thorough";
 
 /** Returns how many plans a property test of whole clusters tries. FAULTLINE_PLANS sets any other number. */
 export function plansToTry(usually: number, thoroughly: number): number {

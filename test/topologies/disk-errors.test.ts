@@ -134,7 +134,7 @@ describe("disk errors", () => {
         expect(await refusal(client.execute({ op: "increment", key: "c", delta: 1 }))).toBe("failed: database-failed");
         expect((await client.read("k", PRIMARY)).value).toBe("before");
         await world.restart(host);
-        expect(world.state?.fields["failed"]).toBeUndefined();
+        expect(world.state?.fields.failed).toBeUndefined();
         expect(["before", "lost?"]).toContain(
           (await client.read("k", PRIMARY).catch(() => client.read("k", PRIMARY))).value,
         );
@@ -179,7 +179,7 @@ describe("disk errors", () => {
       world.disk.faults.remove(full);
       await host.clock.sleep(2 * SECOND);
       await client.write("k", "v");
-      expect(world.state?.fields["full"]).toBeUndefined();
+      expect(world.state?.fields.full).toBeUndefined();
     });
     expect(crashes).toEqual([]);
   });

@@ -33,7 +33,7 @@ export function keptTable(run: SafeRun): Protection | undefined {
     );
     const read = readBehind(run, used);
     if ((deleted?.index ?? Infinity) < index || read === undefined) continue;
-    const params = { host, file, deleter: replaced.host, version: Number(data.version) };
+    const params = { host, file, deleter: replaced.host, version: data.version };
     return {
       titles: ["kept-table"],
       clues: [

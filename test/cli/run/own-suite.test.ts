@@ -67,7 +67,9 @@ test(
       `run --suite ci --design ${design} --time 0.001s --workers 1 --reporter json=${json}`,
     );
     const names = readSuiteReport(JSON.parse(readFileSync(json, "utf8"))).entries.map(({ scenario }) => scenario);
-    expect(names, out + err).toEqual(expect.arrayContaining(["register", "hot-key", "hard-failover", "repeated-failovers"]));
+    expect(names, out + err).toEqual(
+      expect.arrayContaining(["register", "hot-key", "hard-failover", "repeated-failovers"]),
+    );
     for (const other of ["bank", "raft-chaos", "steady-load", "stopped-clock"]) expect(names).not.toContain(other);
     const said = err.replaceAll(/\s+/g, " ");
     expect(said).toMatch(/goes beyond its fault model: stopped-clock/);

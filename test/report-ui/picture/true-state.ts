@@ -137,10 +137,10 @@ function membersOf(node: NodeState | undefined): TrueNode["members"] {
     if (log === undefined || store === undefined) continue;
     members.set(group, {
       role: core?.role ?? role,
-      term: core?.term ?? fields["epoch"],
+      term: core?.term ?? fields.epoch,
       vote: core?.vote === undefined ? undefined : hostOf(core.vote),
       isVoter: core?.configuration.configuration.voters.includes(core.id) ?? false,
-      commit: core?.commit ?? fields["published"] ?? fields["applied"],
+      commit: core?.commit ?? fields.published ?? fields.applied,
       synced: log.synced,
       last: log.last.lsn,
       entries: entriesOf(log),
