@@ -8,7 +8,6 @@ import type { HuntResult } from "../../report/hunt/hunt-result.ts";
 import { render } from "../../report/messages/render.ts";
 import { ENOUGH_PLANNED, judgeCounts } from "../../runs/agreement.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { fitScenario } from "../../scenarios/repeated-failovers/scenario.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { activationsOf, type FaultActivation } from "../../runs/faults/fault-report.ts";
 import { conclusionOf, type Gap } from "../../runs/gaps.ts";
@@ -31,6 +30,7 @@ import {
   checkPlans,
   describeBriefly,
   describeFailure,
+  fitScenario,
   designNamed,
   huntOnThisThread,
   isScenarioModule,
