@@ -1,12 +1,15 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import { declarationsIn, SPECIFIER } from "./trim-declarations.js";
 
 /** The file that takes the joined declarations, in the library's folder. */
 const JOINED = "internal.d.ts";
 
+/** Modules of these folders never need Node's types, even if only an entry for Node leads to them. */
+const PORTABLE_FOLDERS = ["engine", "topologies", "sim", "runs", "report"];
+
 /**
- * Joins the declarations that the portable entries lead to into one file of ambient modules. Most of them are far smaller
+ * Joins the portable declarations into one file of ambient modules. Most of them are far smaller
  * than the block that each would take on a disk. Those that need Node's types or a package stay files of their own,
  * because every user's compiler reads the whole joined file.
  *
@@ -20,6 +23,8 @@ export function joinDeclarations(library, types, portable) {
     (texts.get(path)?.match(SPECIFIER) ?? []).map((specifier) => resolve(path, specifier));
 
   const joined = new Set(portable.flatMap((name) => importsOf(join(library, `${name}.d.ts`))));
+  for (const path of texts.keys())
+    if (PORTABLE_FOLDERS.some((folder) => path.startsWith(join(library, types, folder, sep)))) joined.add(path);
   for (const path of joined) for (const each of importsOf(path)) joined.add(each);
   const staysApart = (/** @type {string} */ path) =>
     !texts.has(path) || importsOf(path).some((each) => !joined.has(each));
@@ -43,7 +48,8 @@ export function joinDeclarations(library, types, portable) {
       writeFileSync(path, `/// <reference path="./${reference}" />\n${renamed}`);
     }
   }
-  writeFileSync(join(library, JOINED), modules.join(""));
+  // Tabs take less space than the compiler's indentation.
+  writeFileSync(join(library, JOINED), modules.join("").replaceAll(/(?<=^ *) {4}/gm, "\t"));
 }
 
 /**
