@@ -112,3 +112,4 @@ export { serveClients } from "./serve.ts";
 export { resolveSettings, SettingError } from "./settings.ts";
 export { StoredValueError, type StoredKind } from "./stored-values.ts";
 export * from "./topology.ts";
+export type { CommonFields, Reported } from "./fields.ts";

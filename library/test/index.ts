@@ -49,7 +49,8 @@ export type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outc
 export type { RecordedOperation } from "../../runs/operation-log.ts";
 export type { Verdict } from "../../runs/run.ts";
 export type { FailureOptions } from "./failure.ts";
-export type { Design, FindingKind, HuntResult, Plan, ScenarioFile };
+export type { HuntResult } from "../../report/hunt/hunt-result.ts";
+export type { Design, FindingKind, Plan, ScenarioFile };
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */
 export type ScenarioGiven = string | ScenarioFile;

@@ -22,6 +22,7 @@ const BUNDLING = "faultline: bundling the sources\n";
 const ENTRIES = [
   ...Object.values(SHARED_MODULES),
   "library/files/typescript.ts",
+  "library/wasi/thread/main.ts",
   ...["worker", "crash-worker", "check-program", "record-program"].map((name) => `cli/${name}.ts`),
 ];
 
