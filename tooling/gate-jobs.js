@@ -33,6 +33,7 @@ const LONG_TESTS = [
 const LONG_PLATFORM_TESTS = [
   "test/cli/commands/compare.test.ts",
   "test/cli/commands/start.test.ts",
+  "test/cli/own-design.test.ts",
   "test/cli/replay/twin/against.test.ts",
   "test/cli/run/run-and-report.test.ts",
 ];

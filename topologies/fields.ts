@@ -1,5 +1,5 @@
 /** Declares the `fields` of a node's state. Each may be missing, for example while the node starts. */
-export type Reported<Declared> = { readonly [Name in keyof Declared]?: Declared[Name] | undefined };
+export type Reported<FieldTypes> = { readonly [Name in keyof FieldTypes]?: FieldTypes[Name] | undefined };
 
 /**
  * The fields of the single node, and those that invariants and reports read whatever the design is. A user's design may

@@ -57,13 +57,13 @@ test.each([
   expect(err.match(warning), err).toHaveLength(1);
 });
 
-test("start neither measures a broken design nor recommends another, and offers more seeds", SLOW, async () => {
+test("start neither measures a broken design nor recommends another, and offers a hunt", SLOW, async () => {
   const design = project(CHAIN.replace("sync: true", "sync: false"));
   const { code, out } = await start(design);
   expect(code).toBe(1);
   expect(out).toMatch(/Your design[^]*broke\s+a\s+promise[^]*see a violation/);
   expect(out).not.toMatch(/Measuring|Choose/);
-  expect(out).toContain(`start ${design} --seeds 10 --out ${design}.out\n`);
+  expect(out).toContain(`faultline hunt ${design}\n`);
 });
 
 test("start tells what happened to a sound design before it measures it, and then puts it first", SLOW, async () => {
