@@ -52,6 +52,8 @@ function settle(): void {
     "library",
     "library/files",
     "library/test",
+    "library/wasi",
+    "library/wasi/thread",
     "report",
     "report/messages",
     ...ENTRIES,
