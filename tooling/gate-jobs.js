@@ -53,7 +53,7 @@ const SWEEP_PART = `$((16#0$(git rev-parse --short=7 HEAD) % ${SWEEP_PARTS} + 1)
 
 const SHORT_OUTPUT = "--reporter ./tooling/short-reporter.js";
 
-/** What `.ci/run` runs: every kind of check, within 30 minutes on two cores. @type {readonly Job[]} */
+/** What `.ci/run` runs: every kind of check, with a sample of the longest. @type {readonly Job[]} */
 export const FIRST_TIER = [
   {
     name: "tests",
@@ -71,14 +71,14 @@ export const FIRST_TIER = [
     checksPlatform: true,
   },
   { name: "package", commands: ["node test/package/run.js first-tier"], checksPlatform: true },
-  { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
   { name: "suite-ci", commands: ["faultline run --suite ci"] },
   { name: "determinism", commands: ["npm run test:determinism -- --quick"], checksPlatform: true },
+  { name: "crash", commands: ["faultline crash"] },
+  { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
   { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
   { name: "figures", commands: ["npm run renew -- --check --quick figures"] },
   // Without a blob, a part that found nothing would exit as undecided, because the other parts are missing.
   { name: "sweep", commands: [`${SWEEP} --shard ${SWEEP_PART} --blob out/sweep.blob`] },
-  { name: "crash", commands: ["faultline crash"] },
   {
     name: "page",
     commands: ["npm run renew -- --check start pictures", `npm run test:browser -- ${START}`],
