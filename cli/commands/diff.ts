@@ -11,7 +11,7 @@ import { scenarioWord, type SuiteReport } from "../../report/suite-report.ts";
 import { build } from "../../library/files/build.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, findingTitle, problemText } from "../../report/describe-problem.ts";
-import { entryName } from "../reporters/wording.ts";
+import { entryName } from "../../report/describe-entry.ts";
 import { readSavedReport } from "../files/saved-report.ts";
 import { wrap, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
 import { text, UsageError } from "../../library/terminal/usage-error.ts";

@@ -9,7 +9,7 @@ import { suites } from "../../scenarios/suites.ts";
 import { didYouMean } from "../../library/terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { counted } from "../../report/describe-problem.ts";
-import { expectationText } from "../reporters/wording.ts";
+import { expectationText } from "../../report/describe-entry.ts";
 import { printRows, type Row } from "../terminal/rows.ts";
 import { printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
 import { text, UsageError } from "../../library/terminal/usage-error.ts";

@@ -9,7 +9,7 @@ import { scenarioWord } from "../../report/suite-report.ts";
 import { didYouMean, oneOf } from "../../library/terminal/arguments.ts";
 import { ExitCode } from "../terminal/exit-code.ts";
 import { counted, findingTitle, problemText } from "../../report/describe-problem.ts";
-import { dataTexts } from "../reporters/wording.ts";
+import { dataTexts } from "../../report/describe-entry.ts";
 import { topologyFound } from "../files/found-again.ts";
 import { readSavedReport, REPORT_PATH } from "../files/saved-report.ts";
 import { printWrapped, type Terminal } from "../../library/terminal/terminal.ts";

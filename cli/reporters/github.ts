@@ -16,15 +16,12 @@ import {
   agreementText,
   claimText,
   dataTexts,
-  partFailures,
   entryName,
-  markedState,
   markProblems,
   outOfTimeTexts,
-  replayOf,
   untestedTexts,
-  verdictText,
-} from "./wording.ts";
+} from "../../report/describe-entry.ts";
+import { partFailures, markedState, replayOf, verdictText } from "./wording.ts";
 
 /** GitHub shows at most ten errors and ten warnings of each step. */
 const MAX_OF_A_LEVEL = 10;

@@ -12,13 +12,12 @@ import { counted, findingTitle, problemText } from "../../report/describe-proble
 import {
   claimText,
   dataTexts,
-  partFailures,
   expectationText,
   markProblems,
   outOfTimeTexts,
-  replayOf,
   worstSeed,
-} from "./wording.ts";
+} from "../../report/describe-entry.ts";
+import { partFailures, replayOf } from "./wording.ts";
 
 /**
  * Writes JUnit XML that Jenkins and most other tools accept. There is one test case for each scenario on each topology

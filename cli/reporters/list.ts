@@ -19,13 +19,11 @@ import {
   agreementText,
   crashTexts,
   entryName,
-  markedState,
   markProblems,
-  nextCommand,
   outOfTimeTexts,
   untestedTexts,
-  verdictText,
-} from "./wording.ts";
+} from "../../report/describe-entry.ts";
+import { markedState, nextCommand, verdictText } from "./wording.ts";
 
 const FAILURES_SHOWN = 3;
 /** The number of names to print of entries that did not run, or were not as expected. */

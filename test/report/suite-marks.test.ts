@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { markProblems } from "../../cli/reporters/wording.ts";
+import { markProblems } from "../../report/describe-entry.ts";
 import { ENGINE_MARKS } from "../../engine/marks.ts";
 import { mergeReports } from "../../report/merge-reports.ts";
 import marksEnglish from "../../report/messages/en/marks.json" with { type: "json" };
