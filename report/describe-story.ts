@@ -57,30 +57,32 @@ export function plainHost({ names = [] }: Pick<Story, "names">, host: string): s
   return renamed("host", host, names);
 }
 
-/** Returns a sentence of a story in its plain names, and without the reasons of a decision, which {@link notesOf} has. */
-export function plainMessage({ names = [] }: Pick<Story, "names">, { id, params }: Message): Message {
+/**
+ * Returns a sentence of a story in its plain names. A decision keeps its reasons only where a reader needs them: if a user
+ * has recorded them, or if the cause of a broken promise is still to be found.
+ */
+export function plainMessage(story: Partial<Story>, { id, params }: Message): Message {
+  const { names = [], finding, explained } = story;
+  const keepsReasons =
+    params["event.decided"] === "decided-as-traced" || (finding !== undefined && explained === false);
   const plain = Object.entries(params).map(([param, value]) => {
-    if (param === "event" && value === "decided-with-reasons")
+    if (param === "event" && value === "decided-with-reasons" && !keepsReasons)
       return [param, params["event.decided"] ?? value] as const;
     return [param, typeof value === "string" ? renamed(param, value, names) : value] as const;
   });
   return { id, params: Object.fromEntries(plain) };
 }
 
-/** Returns what stands below the steps: what the search for faults has to add, and the reasons of decisions. */
+/** Returns what stands below the steps: what the search for faults has to add. */
 export function notesOf(story: Story): Message[] {
   const { needed, shown = 0, complete = true, alikeWithout = false } = story.faults ?? {};
+  const calm = story.faults?.needless === true ? "note-needless-faults" : "note-no-fault";
   const more = (needed ?? 0) - shown;
   return [
-    ...(alikeWithout ? [storyMessage("note-alike")] : needed === 0 ? [storyMessage("note-no-fault")] : []),
+    ...(alikeWithout ? [storyMessage("note-alike")] : needed === 0 ? [storyMessage(calm)] : []),
     ...(complete ? [] : [storyMessage("note-untried")]),
     ...(more > 0 ? [storyMessage("note-more-faults", { more })] : []),
     ...(story.ext4 === undefined ? [] : [describeExt4(story.ext4)]),
-    ...story.steps.flatMap(({ message: { params } }, at) =>
-      params["event"] === "decided-with-reasons"
-        ? plainMessage(story, storyMessage("note-reasons", { step: at + 1, reasons: params["event.reasons"] ?? "" }))
-        : [],
-    ),
   ];
 }
 

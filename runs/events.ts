@@ -21,7 +21,7 @@ export type HarnessEvent = Events<{
   "client-invoked": Call & { value: TraceValue };
   "client-answered": Call & { value: TraceValue; node: string | undefined };
   "client-refused": Call & { outcome: string; code: string; node: string | undefined };
-  "fault-began": { fault: string };
+  "fault-began": { fault: string; clockStepNs?: number; ppm?: number };
   "fault-ended": { fault: string };
   "operator-done": { subject: string };
   "operator-refused": { subject: string; code: string; reason: string };

@@ -7,8 +7,6 @@ import { MECHANISMS, type Mechanism } from "./bugs/mechanisms.ts";
 export interface Repair {
   readonly message: Message;
   readonly topology: string;
-  /** Whether the advice is about the proven cause. If not, the repair is worth naming only if it cures. */
-  readonly fits: boolean;
   /** Whether the clients change instead of the mode: all their reads ask for the primary. */
   readonly readsPrimary?: true;
 }
@@ -56,6 +54,9 @@ const DELETED_FILES = ["table-vanished", "table-stale", "file-deleted", "file-dr
 
 /** The causes that each advice cures. A mode differs from its repair in several ways, and the advice names only some. */
 const CURES: Readonly<Record<string, readonly string[]>> = {
+  replicate: ["only-disk"],
+  "fail-over": ["only-node", "no-successor"],
+  "follow-leader": ["successor-unused"],
   "keep-tables": DELETED_FILES,
   "all-mitigations": [
     ...DELETED_FILES,
@@ -125,12 +126,12 @@ const STRONGEST: ReadonlyMap<string, string> = new Map([
   ["sharded", "sharded:read-index"],
 ]);
 
-/** What that mode does about a harm. */
-const STRONGEST_ADVICE: Partial<Record<Harm, string>> = {
-  "lost-writes": "commit-first",
-  "wrong-answers": "commit-and-confirm",
-  offline: "careful",
-  "stale-reads": "confirm-and-wait",
+/** What that mode does about a harm. The advice that fits the cause is given. */
+const STRONGEST_ADVICE: Partial<Record<Harm, readonly string[]>> = {
+  "lost-writes": ["replicate", "commit-first"],
+  "wrong-answers": ["commit-and-confirm"],
+  offline: ["fail-over", "follow-leader"],
+  "stale-reads": ["confirm-and-wait"],
 };
 
 /** The switches that do without a mechanism, and are no planted bugs. */
@@ -157,7 +158,6 @@ export function repairsFor(mode: string, { finding, harm, isReplicaRead = false,
   const repair = (advice: string, topology: string): Repair => ({
     message: { id: `story-remedy-${fits(advice) ? advice : "careful"}`, params: {} },
     topology,
-    fits: fits(advice),
   });
   const rules = WITHIN_DESIGN.filter((rule) => rule.of.includes(base)).sort(
     (a, b) => Number(fits(b.advice)) - Number(fits(a.advice)),
@@ -169,7 +169,6 @@ export function repairsFor(mode: string, { finding, harm, isReplicaRead = false,
     repairs.push({
       message: { id: "story-remedy-read-primary", params: {} },
       topology: mode,
-      fits: true,
       readsPrimary: true,
     });
   }
@@ -177,7 +176,7 @@ export function repairsFor(mode: string, { finding, harm, isReplicaRead = false,
     // A mode that has some mitigations already needs no advice about one of them, and a sound one was spoilt by its switch.
     repairs.push(
       general === undefined
-        ? { message: withoutSwitches(switches), topology: base, fits: false }
+        ? { message: withoutSwitches(switches), topology: base }
         : repair(general.advice, general.topology),
     );
   } else {
@@ -189,5 +188,7 @@ export function repairsFor(mode: string, { finding, harm, isReplicaRead = false,
   // A careful mode that breaks its own promise has a bug, which is no reason to change the design.
   if (finding !== undefined && general === undefined && strongest?.startsWith(design) !== true) return repairs;
   const isNew = strongest !== mode && repairs.every(({ topology }) => topology !== strongest);
-  return strongest !== undefined && advice !== undefined && isNew ? [...repairs, repair(advice, strongest)] : repairs;
+  return strongest !== undefined && advice !== undefined && isNew
+    ? [...repairs, repair(advice.find(fits) ?? "careful", strongest)]
+    : repairs;
 }

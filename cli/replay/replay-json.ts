@@ -114,8 +114,8 @@ export function storyJson(story: Story, language: Language): object {
         : {
             text: render(remedy.message, language),
             topology: remedy.topology,
-            holds: remedy.holds ?? null,
-            cures: remedy.cures ?? null,
+            holds: remedy.holds,
+            cures: remedy.cures,
             result: render(remedy.result, language),
           },
     machines,

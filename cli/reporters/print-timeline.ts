@@ -18,11 +18,13 @@ const NAMES_GROUP: ReadonlySet<string> = new Set(["event-replica-began", "event-
 /**
  * Prints a timeline with one column for each machine, within the maximum width. If there are more machines than columns, those that
  * matter least share the first column, in which each text begins with the machine's name. Similar rows are folded.
+ *
+ * @param all prints every row in full: none is folded, cut short, or left out because another implies it
  */
-export function printTimeline(out: Terminal, timeline: Timeline, lanes: readonly string[]): void {
-  const rows = folded(timeline.rows.filter(({ implied }) => implied !== true));
+export function printTimeline(out: Terminal, timeline: Timeline, lanes: readonly string[], all = false): void {
+  const rows = all ? timeline.rows : folded(timeline.rows.filter(({ implied }) => implied !== true));
   const moments = rows.map((row) => formatMoment(row.time));
-  const momentWidth = Math.max(4, ...moments.map((moment) => moment.length)) + GAP;
+  const momentWidth = moments.reduce((widest, { length }) => Math.max(widest, length), 4) + GAP;
   const room = out.width - momentWidth;
   const used = new Set(rows.map((row) => row.host));
   const machines = [...new Set([...lanes.filter((lane) => used.has(lane)), ...used])];
@@ -43,7 +45,8 @@ export function printTimeline(out: Terminal, timeline: Timeline, lanes: readonly
     // A machine without a column of its own has the index -1, which leads to the shared column before the others.
     const indent = " ".repeat((lane + shared.length) * (width + GAP));
     const whole = (lane < 0 ? row.host + out.colon : "") + textOf(out, row) + (row.violation ? " ✘" : "");
-    for (const [line, text] of cellLines(whole, room - GAP - indent.length).entries()) {
+    const cell = room - GAP - indent.length;
+    for (const [line, text] of (all ? wrap(whole, cell, "  ") : cellLines(whole, cell)).entries()) {
       const moment = (line === 0 ? (moments[index] ?? "") : "").padStart(momentWidth);
       out.write(`${out.dim(moment)}  ${indent}${row.violation ? out.red(text) : text}\n`);
     }

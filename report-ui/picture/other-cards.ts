@@ -107,15 +107,12 @@ export function diskCard(
 }
 
 /** Draws the key space as a bar that is divided among the groups. A range that moves has the colours of both. */
-export function rangesCard(width: number, { scene: { ranges, nodes }, words }: Drawing): Content {
+export function rangesCard(width: number, { scene: { ranges }, words }: Drawing): Content {
   const x = scaleBand(ranges.keys(), [52, width]).paddingInner(ranges.length > 24 ? 0 : 0.02);
   const size = x.bandwidth();
-  const shapes = ranges.flatMap(({ from, to, group, move, isOrdered, keys }, place): Shape[] => {
+  const shapes = ranges.flatMap(({ from, to, group, leaders, move, isOrdered, keys }, place): Shape[] => {
     const box = { x: x(place) ?? 0, y: 4, width: size, height: 32 };
-    const leaders = nodes.filter(
-      ({ power, stores }) => power === "on" && stores.some((each) => each.group === group && each.role === "leader"),
-    );
-    const name = [`g${group}`, ...(size < 120 ? [] : leaders.map(({ host }) => `★${host}`))].join(" ");
+    const name = [`g${group}`, ...(size < 120 ? [] : leaders.map((host) => `★${host}`))].join(" ");
     const owner = move === undefined ? name : `g${move.from} → g${move.to} ${words.word("move", move.phase)}`;
     const bounds = [from && `≥ ${from}`, to && `< ${to}`].filter(Boolean).join(", ");
     const title = `${owner} ${bounds}`;

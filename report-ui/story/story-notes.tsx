@@ -47,8 +47,7 @@ export function StoryNotes({
         <>
           <h2>{page.say("told-remedy")}</h2>
           <p>
-            {page.words(remedy.message)}{" "}
-            <span class={remedy.cures === true ? undefined : "warn"}>{page.words(remedy.result)}</span>
+            {page.words(remedy.message)} {page.words(remedy.result)}
           </p>
         </>
       )}

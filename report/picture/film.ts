@@ -169,7 +169,7 @@ export class Film {
         (one, other) => !cut.has(linkName(one, other)) && !cut.has(linkName(other, one)),
         (host) => index.power.of(host).at(moment) === "on",
       ),
-      ranges: this.rangesAt(moment),
+      ranges: this.rangesAt(moment, nodes),
       timers: [],
     };
   }
@@ -198,6 +198,8 @@ export class Film {
     const own = this.stores.filter((store) => store.host === host);
     // After an upgrade to a sharded cluster, the data is in groups.
     const hasGroups = own.some((store) => store.group !== undefined && store.databases.placeAt(moment) >= 0);
+    // In Chinese, the word for a replica says that it follows a primary.
+    const nameRole = (role: string): string => (role === "replica" && index.run.isLeaderless === true ? "peer" : role);
     const stores = own
       .filter(
         ({ group }) =>
@@ -214,7 +216,7 @@ export class Film {
         const peers = groupOf(group);
         return {
           group,
-          role,
+          role: nameRole(role),
           term,
           isClosed,
           ...peers.votesOf(store),
@@ -229,7 +231,7 @@ export class Film {
     return {
       host,
       power,
-      role: role ?? state?.role ?? "none",
+      role: role ?? nameRole(state?.role ?? "none"),
       fields,
       faults: index.faults.get(host)?.at(moment) ?? [],
       stores,
@@ -271,7 +273,7 @@ export class Film {
     return { host, power, faults: index.faults.get(host)?.at(moment) ?? [], files };
   }
 
-  private rangesAt(moment: number): RangeScene[] {
+  private rangesAt(moment: number, nodes: readonly NodeScene[]): RangeScene[] {
     const map = this.maps.at(moment);
     if (map === undefined) return [];
     const moves = map.procedures.flatMap((procedure) => (procedure.kind === "move" ? [procedure] : []));
@@ -282,9 +284,13 @@ export class Film {
     return map.routes.map(([from, to, , group]) => {
       const move = moves.find(({ route }) => route[0] === from);
       const range = { from, to: to ?? undefined };
+      const leaders = nodes.filter(
+        ({ power, stores }) => power === "on" && stores.some((each) => each.group === group && each.role === "leader"),
+      );
       return {
         ...range,
         group,
+        leaders: leaders.map(({ host }) => host),
         isOrdered,
         keys: keys.filter((key) => this.tokens.has(key) && contains(range, this.tokens.get(key) as string)),
         move: move && { from: move.route[3], to: move.target, phase: move.phase },

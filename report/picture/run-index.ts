@@ -18,6 +18,7 @@ export interface RecordedRun {
   readonly insides: Insides;
   /** Whether the same place in the engines' logs may hold another write on each node. Default false. */
   readonly hasUnrelatedLogs?: boolean;
+  readonly isLeaderless?: boolean;
 }
 
 const POWER: ReadonlyMap<string, Power> = new Map([

@@ -192,6 +192,8 @@ export interface MessageScene {
 
 /** A part of the key space, and the group that owns it according to the coordinator. */
 export interface RangeScene {
+  /** The running nodes that take themselves for the leader of its group. */
+  readonly leaders: readonly string[];
   readonly from: string;
   readonly to: string | undefined;
   readonly group: number;

@@ -103,7 +103,11 @@ export class StoryFilm extends Film {
         files: disk.files.filter(({ path }) => tables.includes(Number(/(\d+)\.sst$/.exec(path)?.[1]))),
       })),
       sides: scene.nodes.length > MAX_NODES ? scene.sides : [],
-      ranges: groups.size > 1 ? scene.ranges.filter(({ keys }) => keys.length > 0) : [],
+      // A ring of hashes has dozens of ranges, so one range stands for each group that has none of the keys.
+      ranges: scene.ranges.filter((range) => {
+        const own = scene.ranges.filter(({ group }) => group === range.group);
+        return range.keys.length > 0 || (range === own[0] && own.every(({ keys }) => keys.length === 0));
+      }),
     };
   }
 

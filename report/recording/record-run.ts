@@ -148,6 +148,7 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCr
     causes: causalGraph((trace.records.at(-1)?.event ?? 0) + 1, (event) => trace.causesOf(event)),
     machines: { nodes, disks, clients },
     insides: trace.insides,
+    isLeaderless: topology.leaderless === true,
     hasUnrelatedLogs: isOwnDesign(plan.topology),
     states: recorder.states,
     operations: report.operations,

@@ -70,6 +70,7 @@ export interface Recording {
   readonly insides: Insides;
   /** Whether each node may apply writes in an order of its own, as those of a user's design may. */
   readonly hasUnrelatedLogs?: boolean;
+  readonly isLeaderless?: boolean;
   /** The operations of clients and of the verifier, ordered by invocation. */
   readonly operations: readonly RecordedOperation[];
   /** The story of a finding; undefined if there is nothing to explain. */

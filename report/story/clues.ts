@@ -17,6 +17,8 @@ export interface Clue {
   readonly weight: number;
   /** The machine of a step that left no record of its own. */
   readonly host?: string;
+  /** The time of such a step. */
+  readonly time?: number;
   /** What the step says; by default, the record's event. */
   readonly message?: Message | undefined;
   /** Whether the finding shows in it. */

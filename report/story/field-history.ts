@@ -14,6 +14,8 @@ export type StatePath =
 export interface FieldChange {
   /** The number of the kernel event that changed it. */
   readonly event: number;
+  /** The true time of that event, which may have left no record in the trace. */
+  readonly time: number;
   readonly host: string;
   /** The path to the field, such as "role", "fields.term" or "groups.2.core.vote". */
   readonly path: string;
@@ -43,6 +45,7 @@ export class FieldHistory {
   private readonly known = new Map<string, Field>();
   private running = new Set<string>();
   private event = 0;
+  private time = 0;
   private readonly only: "roles" | undefined;
 
   constructor(only?: "roles") {
@@ -55,8 +58,9 @@ export class FieldHistory {
    * @param event the number of the last step
    * @param ran the host whose code ran in it
    */
-  sample(event: number, ran: string | undefined, states: ReadonlyMap<string, NodeState>): void {
+  sample(event: number, time: number, ran: string | undefined, states: ReadonlyMap<string, NodeState>): void {
     this.event = event;
+    this.time = time;
     for (const host of new Set([...this.running, ...states.keys()])) {
       const state = states.get(host);
       if (host !== ran && (state !== undefined) === this.running.has(host)) continue;
@@ -75,7 +79,8 @@ export class FieldHistory {
     const members = depth < MAX_DEPTH ? membersOf(found) : undefined;
     if (members === undefined && field.members === undefined) {
       const after = (field.value = leafOf(found));
-      if (!Object.is(before, after)) this.changes.push({ event: this.event, host, path, before, after });
+      if (!Object.is(before, after))
+        this.changes.push({ event: this.event, time: this.time, host, path, before, after });
       return;
     }
     const known = (field.members ??= new Map<string, Field>());

@@ -3,7 +3,7 @@ import { isTakeover } from "./events.ts";
 import type { FieldChange } from "./field-history.ts";
 import type { ToldRun } from "./told-run.ts";
 
-const leads = ({ after }: FieldChange): boolean => after === "primary" || after === "leader";
+export const leads = ({ after }: FieldChange): boolean => after === "primary" || after === "leader";
 
 /** Returns the last changes of role between the first step and the marked one, including restarts into the same role. */
 export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], clues: readonly Clue[]): Clue[] {
@@ -44,6 +44,6 @@ export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], cl
       since,
     });
     const message = rival ? storyMessage("role-shared", { ...role.params, host: rival.host }, { taken: role }) : role;
-    return { record, host, message, weight: leads(change) ? Weight.ESSENTIAL : Weight.IMPORTANT };
+    return { record, host, time: change.time, message, weight: leads(change) ? Weight.ESSENTIAL : Weight.IMPORTANT };
   });
 }

@@ -7,6 +7,7 @@ import { clueAt, eventAt, listOf, readsTheSame, storyMessage, Weight, type Clue,
 import { isDown, isTakeover, beginsWith, type StoryRecord } from "./events.ts";
 import type { FieldChange, StatePath } from "./field-history.ts";
 import { latestKinds } from "./state-events.ts";
+import { describeAbsence } from "./state-steps.ts";
 import { lastRecord, messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
 
 /** Something that happens again and again. */
@@ -100,7 +101,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     3,
   ).filter((record) => !loops.some((loop) => repetitionKey(loop.record) === repetitionKey(record)));
   const fields = await run.fieldsUntil(past.at(-1)?.event ?? 0);
-  const roles = listOf(nodes.map((host) => standingOf(fields, host)));
+  const roles = listOf(nodes.map((host) => standingOf(fields, host) ?? describeAbsence(run, host, at.time)));
   const leaders = nodes.filter((host) => ["leader", "primary"].includes(String(fieldOf(fields, host, "role"))));
   const isLockedOut = stalled.some(({ data }) => data.kind === "flock-failed");
   const lock = isLockedOut ? past.findLast(({ data }) => data.kind === "lock-taken") : undefined;
@@ -109,14 +110,14 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
       record: at,
       weight: Weight.ESSENTIAL,
       wrong: true,
-      message: storyMessage("with-states", {}, { finding: finding.message, states: roles }),
+      message: storyMessage("with-states", { stateTime: at.time }, { finding: finding.message, states: roles }),
     },
     ...clueAt(refusal?.record, Weight.ESSENTIAL, refusal && timesOf(refusal)),
     ...loops.map(({ record, message }) => ({ record, weight: Weight.ESSENTIAL, message })),
     ...clueAt(lock, Weight.IMPORTANT),
     ...turns.map((record) => ({ record, weight: Weight.IMPORTANT })),
   ];
-  // That something is repeated, or that a node is not reached, says only that the cluster is stuck. A failure that lasts says why.
+  // A failure that lasts says most, but the trace does not prove that it is the cause of the stall and not an effect.
   const loop = loops.find(
     ({ record: { time, data }, message }) =>
       time > (from + finding.time) / 2 &&
@@ -134,7 +135,8 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
   );
   return {
     clues,
-    why: failure === undefined ? why : storyMessage("why-failed-before", {}, { why, event: eventAt(failure) }),
+    why: undefined,
+    seen: failure === undefined ? why : storyMessage("why-failed-before", {}, { why, event: eventAt(failure) }),
   };
 }
 
@@ -199,8 +201,8 @@ function fieldOf(fields: readonly FieldChange[], host: string, path: StatePath):
   return fields.findLast((each) => each.host === host && each.path === path)?.after;
 }
 
-/** Says what role a node has, and in which term or epoch. */
-function standingOf(fields: readonly FieldChange[], host: string): Message {
+/** Says what role a node has, and in which term or epoch; undefined if it reports no state. */
+function standingOf(fields: readonly FieldChange[], host: string): Message | undefined {
   const [role, inRaft, term, epoch, last, failed, voters] = (
     [
       "role",
@@ -212,14 +214,17 @@ function standingOf(fields: readonly FieldChange[], host: string): Message {
       "core.configuration.configuration.voters",
     ] as const
   ).map((path) => fieldOf(fields, host, path));
-  if (role === undefined || failed === true || role === "none")
-    return storyMessage(role === undefined ? "is-down" : failed === true ? "has-failed" : "has-no-role", { host });
+  if (role === undefined) return undefined;
+  if (failed === true || role === "none") return storyMessage(failed === true ? "has-failed" : "has-no-role", { host });
   const params = {
     host,
     role: String(inRaft ?? role),
-    number: Number(term ?? epoch ?? 0),
+    number: Number((last === undefined ? epoch : term) ?? 0),
     last: Number(last ?? 0),
     voters: String(voters ?? ""),
   };
-  return storyMessage(term !== undefined ? "role-in-term" : epoch !== undefined ? "role-in-epoch" : "role", params);
+  return storyMessage(
+    last !== undefined ? "role-in-term" : typeof epoch === "number" ? "role-in-epoch" : "role",
+    params,
+  );
 }

@@ -3,12 +3,12 @@ import type { Finding } from "../../runs/scenario.ts";
 import { hostOf } from "../../topologies/raft/group/members.ts";
 import { printable } from "../printable.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
-import { isCommand } from "./shard-steps.ts";
 import { lastRecord, messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
 import {
   peerClues,
   partsOfStateStep,
   shortPath,
+  stateClue,
   stateSteps,
   withStates,
   type StateStep,
@@ -24,38 +24,39 @@ export async function followState(run: ToldRun, finding: Finding): Promise<Trail
   const { params } = finding.message;
   const named = [finding.host, ...Object.values(params)].map((value) => hostOf(String(value)));
   const group = typeof params["group"] === "number" ? params["group"] : undefined;
-  const lastEvent = recordsIn(run, 0, finding.time).at(-1)?.event ?? 0;
-  const fields = await run.fieldsUntil(lastEvent);
+  const { time } = finding;
+  // The step that broke the rule may have traced nothing, so the states are followed up to the next record.
+  const past = recordsIn(run, 0, time);
+  const next = run.trace.records[past.length]?.event ?? Infinity;
+  const fields = (await run.fieldsUntil(next - 1)).filter((change) => change.time <= time);
   const known = named.filter((name) => run.machines.nodes.includes(name));
   // If the finding names nothing, it is about the node that changed last.
   const changed = group === undefined ? fields.slice(-1).map(({ host }) => host) : [];
   const hosts = known.length > 0 ? [...new Set(known)] : changed;
-  const at = lastRecord(run, finding.time, hosts);
-  if (at === undefined) return { clues: [], why: undefined };
+  const record = past.at(-1)?.time === time ? lastRecord(run, time, hosts) : past.at(-1);
+  if (record === undefined) return { clues: [], why: undefined };
+  const at =
+    fields.findLast((change) => change.time === time && hosts.includes(change.host)) ??
+    (record.time === time ? record : { host: hosts[0] ?? record.host, event: -1, time });
   const subject = { params, hosts, group, at };
-  const steps = stateSteps(run, subject, fields);
+  const steps = stateSteps(subject, fields);
   const events = eventClues(run, subject);
   const stateClues = steps.flatMap((step, age): Clue[] => {
-    const { record, isPointed } = step;
     // "Becomes leader of term 2" says the same better.
-    if (record.time !== at.time && !step.isRestart && events.some((clue) => clue.record.event === record.event))
-      return [];
+    if (step.time !== time && !step.isRestart && events.some((clue) => clue.record.event === step.event)) return [];
     const weight =
-      record.time === at.time ? Weight.ESSENTIAL : isPointed && age < 4 ? Weight.IMPORTANT : Weight.BACKGROUND;
-    return [
-      {
-        record,
-        weight,
-        message: storyMessage(step.isRestart ? "restarts" : "changes", {}, partsOfStateStep(run, step)),
-      },
-    ];
+      step.time === time ? Weight.ESSENTIAL : step.isPointed && age < 4 ? Weight.IMPORTANT : Weight.BACKGROUND;
+    return stateClue(run, step, weight);
   });
   const struck = hosts.length > 0 ? hosts : [at.host];
   const wrong: Clue = {
-    record: at,
+    // Among steps of the same time, the finding must come last.
+    record: past.findLast(({ event }) => event === at.event) ?? record,
+    host: at.host,
+    time,
     weight: Weight.ESSENTIAL,
     wrong: true,
-    message: withStates(run, finding.message, fields),
+    message: withStates(run, finding, fields),
   };
   return {
     clues: [
@@ -72,11 +73,8 @@ export async function followState(run: ToldRun, finding: Finding): Promise<Trail
   };
 }
 
-/** An invariant notices what a shard has done when the entry is applied, at most this many nanoseconds later. */
-const NOTICED = 20_000_000;
-
 /** Names the step, however long ago, that made the very change of a field that the finding reports, or erased its value. */
-function overwriteIn(run: ToldRun, { params }: Subject, steps: readonly StateStep[]): Message | undefined {
+function overwriteIn(run: ToldRun, { params, at }: Subject, steps: readonly StateStep[]): Message | undefined {
   const reported: readonly unknown[] = Object.values(params);
   const seen = new Set<string>();
   for (const step of steps) {
@@ -89,7 +87,7 @@ function overwriteIn(run: ToldRun, { params }: Subject, steps: readonly StateSte
       if (isLast && !step.isRestart && (isLost || isReported))
         return storyMessage(
           "why-written",
-          { field: printable(name) },
+          { field: printable(name), stateTime: at.time },
           partsOfStateStep(run, { ...step, changes: [change] }),
         );
     }
@@ -104,16 +102,15 @@ function whyOf(
   step: StateStep | undefined,
   events: readonly Clue[],
 ): Message | undefined {
-  const isLast = step?.record.time === at.time;
+  const isLast = step?.event === at.event;
   const started = recordsIn(run, at.time, at.time).find(
     ({ data, incarnation }) => data.kind === "node-ready" && incarnation > 1,
   );
   if (started !== undefined) return storyMessage("why-restart", { host: started.host });
-  if (isLast && step.isPointed) return storyMessage("why-state", {}, partsOfStateStep(run, step));
+  if (isLast && step.isPointed) return storyMessage("why-state", { stateTime: at.time }, partsOfStateStep(run, step));
   const [last] = events.map(({ record }) => record).sort((a, b) => b.index - a.index);
-  if (last !== undefined && at.time - last.time <= (isCommand(last) ? NOTICED : 0))
-    return storyMessage("why-event", {}, { event: eventAt(last) });
-  return isLast ? storyMessage("why-state", {}, partsOfStateStep(run, step)) : undefined;
+  if (last?.event === at.event) return storyMessage("why-event", {}, { event: eventAt(last) });
+  return isLast ? storyMessage("why-state", { stateTime: at.time }, partsOfStateStep(run, step)) : undefined;
 }
 
 /** Tells an exception that nothing has caught: the message that the node was handling, and the place that threw. */

@@ -31,7 +31,13 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
   }
   const needed = nearestFirst.filter((each) => kept.includes(each));
   const shown = needed.slice(0, MAX_SHOWN[complete ? "tried" : "untried"]);
-  const faults = { needed: needed.length, shown: shown.length, complete, alikeWithout: calm === "alike" };
+  const faults = {
+    needed: needed.length,
+    shown: shown.length,
+    complete,
+    alikeWithout: calm === "alike",
+    ...(calm === "same" && struck.length > 0 && { needless: true as const }),
+  };
   // A reader would blame the wrong fault for a message that was lost to a partition which is no step.
   const isOfOmittedFault = ({ record: { time, data } }: Clue): boolean =>
     data.cause === "rule" && isPartitioned(struck, time) && !isPartitioned(shown, time);
@@ -68,7 +74,12 @@ function faultClue(run: ToldRun, struck: Struck): Clue[] {
     "shape" in fault ? fault.shape : "action" in fault ? fault.action : "message" in fault && fault.message;
   let event = eventAt(record, hosts);
   if (detail) event = storyMessage("fault-with", { place: params.place, detail }, { event });
-  if (params.lasted > 0 && to < Infinity) event = storyMessage(down ? "fault-down" : "fault-lasts", params, { event });
+  // Another fault may keep a machine down for longer or bring it back sooner, and a step of a clock is never undone.
+  const startOf = (host: string) =>
+    own.find((each) => each.host === host && each.index > record.index && is(each, "host-started"));
+  const endsThen = down ? hosts.every((host) => startOf(host)?.time === to) : fault.kind !== "clock-step";
+  if (params.lasted > 0 && to < Infinity && endsThen)
+    event = storyMessage(down ? "fault-down" : "fault-lasts", params, { event });
   return [{ record, weight: Weight.ESSENTIAL, message: event }];
 }
 

@@ -1,28 +1,32 @@
 import type { Message } from "../../host/text/message.ts";
 import type { TraceValue } from "../../host/trace.ts";
+import type { Finding } from "../../runs/scenario.ts";
 import { shortened } from "../format.ts";
 import { isMessageId } from "../messages/english.ts";
 import { printable } from "../printable.ts";
 import { nameMessageOf } from "../timeline/message-name.ts";
 import { messageOf } from "../timeline/record-message.ts";
-import { clueAt, listOf, storyMessage, Weight, type Clue, type Parts } from "./clues.ts";
-import type { StoryRecord } from "./events.ts";
+import { listOf, storyMessage, Weight, type Clue, type Parts } from "./clues.ts";
+import { is, isDown } from "./events.ts";
 import type { FieldChange } from "./field-history.ts";
-import { messageBehind, type ToldRun } from "./told-run.ts";
+import { messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
 
 /** Finds the fields that a finding has compared, and describes the steps that changed them. */
+
+/** A step of a node. It may have left no record in the trace. */
+type Moment = Pick<FieldChange, "host" | "event" | "time">;
 
 /** What a finding about the state of nodes names. */
 export interface Subject {
   readonly params: Message["params"];
   readonly hosts: readonly string[];
   readonly group: number | undefined;
-  readonly at: StoryRecord;
+  /** The step after which the check failed. */
+  readonly at: Moment;
 }
 
 /** The changes of one node in one step. */
-export interface StateStep {
-  readonly record: StoryRecord;
+export interface StateStep extends Moment {
   /** The most relevant first. */
   readonly changes: readonly FieldChange[];
   readonly isRestart: boolean;
@@ -42,20 +46,32 @@ const SMALL = 3;
 const MAX_FIELDS = 3;
 
 /** A user's invariant has no sentence, and may report nothing at all. Then the states that it has seen stand in for one. */
-export function withStates({ machines }: ToldRun, finding: Message, changes: readonly FieldChange[]): Message {
+export function withStates(
+  run: ToldRun,
+  { message: finding, time }: Finding,
+  changes: readonly FieldChange[],
+): Message {
   if (isMessageId(finding.id)) return finding;
-  const states = machines.nodes.map((host) => {
+  const states = run.machines.nodes.map((host) => {
     const own = changes.filter((change) => change.host === host && /^(role$|fields\.)/.test(change.path));
     const values = [...new Map(own.map(({ path, after }) => [shortPath(path), after]))];
     const state = values.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${textOf(value)}`)).join(" ");
-    return state === "" ? storyMessage("is-down", { host }) : storyMessage("state", { host, state });
+    return state === "" ? describeAbsence(run, host, time) : storyMessage("state", { host, state });
   });
   const { invariant: _, ...fields } = finding.params;
   return storyMessage(
     "with-states",
-    {},
+    { stateTime: time },
     { finding: messageOf({ ...fields, kind: finding.id }), states: listOf(states) },
   );
+}
+
+/** Says why a node reports no state. One that still recovers its data is not down. */
+export function describeAbsence(run: Pick<ToldRun, "trace">, host: string, time: number): Message {
+  const last = recordsIn(run, 0, time).findLast(
+    (each) => each.host === host && (isDown(each) || is(each, "host-started")),
+  );
+  return storyMessage(last === undefined || isDown(last) ? "is-down" : "is-starting", { host });
 }
 
 /** Finds where other nodes reached a number that the finding reports, such as that of an entry that was acknowledged. */
@@ -69,48 +85,46 @@ export function peerClues(run: ToldRun, { params, hosts, group }: Subject, field
       numbers.some((number) => Number(before) < Number(number) && Number(after) >= Number(number)),
   );
   const latest = [...new Map(reached.map((change) => [change.host, change])).values()];
-  return latest.slice(0, 2).flatMap((change) => {
-    const record = recordOf(run, change);
-    return clueAt(
-      record,
-      Weight.IMPORTANT,
-      record && storyMessage("changes", {}, partsOfStateStep(run, { record, changes: [change] })),
-    );
-  });
+  return latest
+    .slice(0, 2)
+    .flatMap((change) => stateClue(run, { ...change, changes: [change], isRestart: false }, Weight.IMPORTANT));
 }
 
-function recordOf({ trace }: ToldRun, { host, event }: FieldChange): StoryRecord | undefined {
-  return trace.records.findLast((each) => each.host === host && each.event <= event);
+/** Tells a step with its own node and time, since the last record of the trace may belong to an earlier step. */
+export function stateClue(run: ToldRun, step: Omit<StateStep, "isPointed">, weight: number): Clue[] {
+  const { host, time, event, isRestart } = step;
+  const record = run.trace.records.findLast((each) => each.event <= event);
+  const message = storyMessage(isRestart ? "restarts" : "changes", {}, partsOfStateStep(run, step));
+  return record === undefined ? [] : [{ record, host, time, weight, message }];
 }
 
-export function partsOfStateStep(run: ToldRun, { record, changes }: Pick<StateStep, "record" | "changes">): Parts {
-  const stepRecord = record.index;
+export function partsOfStateStep(
+  run: ToldRun,
+  { host, event, time, changes }: Moment & Pick<StateStep, "changes">,
+): Parts {
+  const step = { host, kernelEvent: event, stepTime: time };
   const fields = changes.slice(0, MAX_FIELDS).map(({ path, before, after }) => {
     const field = printable(shortPath(path));
     const added = addedTo(before, after);
-    if (added !== undefined) return storyMessage("field-grew", { field, added, stepRecord });
+    if (added !== undefined) return storyMessage("field-grew", { field, added, ...step });
     return storyMessage(before === undefined ? "field-set" : "field-changed", {
       field,
-      stepRecord,
+      ...step,
       before: textOf(before),
       after: textOf(after),
     });
   });
   const group = groupOf(changes[0]?.path ?? "");
-  const { host } = record;
-  const arrival = messageBehind(run, record);
+  const arrival = messageBehind(run, { host, event, time });
   const reason =
     arrival === undefined
       ? storyMessage("none")
       : storyMessage(
           "after-message",
-          { from: String(arrival.data.from), stepRecord },
+          { from: String(arrival.data.from), ...step },
           { name: nameMessageOf(arrival.data) },
         );
-  const replica =
-    group === undefined
-      ? storyMessage("host", { host, stepRecord })
-      : storyMessage("host-in-group", { host, group, stepRecord });
+  const replica = group === undefined ? storyMessage("host", step) : storyMessage("host-in-group", { ...step, group });
   return { replica, fields: listOf(fields), reason };
 }
 
@@ -121,7 +135,7 @@ function addedTo(before: TraceValue, after: TraceValue): string | undefined {
 }
 
 /** Returns the steps that last changed the compared fields, the latest first. */
-export function stateSteps(run: ToldRun, subject: Subject, all: readonly FieldChange[]): StateStep[] {
+export function stateSteps(subject: Subject, all: readonly FieldChange[]): StateStep[] {
   const { hosts, group, at } = subject;
   const own = all.filter(({ host, path }) => hosts.includes(host) && [group, undefined].includes(groupOf(path)));
   const histories = new Map<string, Change[]>();
@@ -137,13 +151,12 @@ export function stateSteps(run: ToldRun, subject: Subject, all: readonly FieldCh
     return relevance === 0 ? [] : changes.map((change) => ({ ...change, relevance }));
   });
   chosen.sort((a, b) => b.event - a.event || b.relevance - a.relevance);
-  return [...new Set(chosen.map(({ event }) => event))].flatMap((event) => {
+  return [...new Set(chosen.map(({ event }) => event))].map((event) => {
     const changes = chosen.filter((change) => change.event === event);
-    const { host, relevance, isRestart } = changes[0] as (typeof chosen)[number];
-    const record = recordOf(run, changes[0] as FieldChange);
+    const { host, time, relevance, isRestart } = changes[0] as (typeof chosen)[number];
     // A design may report the same field in `fields` and for its invariants.
     const distinct = new Map(changes.filter((each) => each.host === host).map((each) => [shortPath(each.path), each]));
-    return record === undefined ? [] : { record, changes: [...distinct.values()], isRestart, isPointed: relevance > 1 };
+    return { host, event, time, changes: [...distinct.values()], isRestart, isPointed: relevance > 1 };
   });
 }
 

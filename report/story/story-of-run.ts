@@ -108,9 +108,9 @@ async function fieldsUntil({ topology, plan }: TracedRun, last: number, runner: 
     answersOnly: true,
     maxEvents: last + 1,
     onEvent: (count) => void (event = count),
-    onStep: (inspect, _, ran) => {
+    onStep: (inspect, time, ran) => {
       runner.onEvent?.();
-      if (event <= last) history.sample(event, ran, inspect());
+      if (event <= last) history.sample(event, time, ran, inspect());
     },
   });
   return history.changes;

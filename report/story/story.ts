@@ -16,7 +16,7 @@ export interface PlainName {
 
 /** One thing that happened in a story. */
 export interface StoryStep {
-  /** The index of the trace record that shows it. */
+  /** The index of the trace record that shows it, or of a record next to it if the step has left none. */
   readonly record: number;
   /** True time, in nanoseconds. */
   readonly time: number;
@@ -38,13 +38,9 @@ export interface Remedy {
   readonly topology: string;
   /** The plan with the repair, if that changes what clients do. */
   readonly plan?: Plan;
-  /** Whether the same plan keeps that mode's promises; undefined if its run there decided nothing. */
-  readonly holds?: boolean;
-  /**
-   * Whether the harm is gone in that run, whatever the mode promises. A finding that is no harm to data is cured if the run
-   * holds. Undefined if the run decided nothing.
-   */
-  readonly cures?: boolean;
+  /** A remedy is offered only if the same plan keeps that mode's promises, and no longer has the harm. */
+  readonly holds: true;
+  readonly cures: true;
   /** Says so, and names a mode that would hold only because it promises less. */
   readonly result: Message;
 }
@@ -91,6 +87,8 @@ export interface Story {
     readonly complete: boolean;
     /** Whether the plan without any fault has a finding of this kind at another operation or node. */
     readonly alikeWithout: boolean;
+    /** Present if faults struck before the finding, although it needs none. The steps may show their effects. */
+    readonly needless?: true;
   };
   readonly ext4?: Ext4Trial | undefined;
   readonly names?: readonly PlainName[];

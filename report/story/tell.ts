@@ -11,6 +11,7 @@ import { PROOFS, prove } from "./evidence/prove.ts";
 import type { FieldChange } from "./field-history.ts";
 import { followContents } from "./follow-contents.ts";
 import { followFiles, trailOf } from "./follow-files.ts";
+import { followOutage, withOnlyDisk } from "./follow-outage.ts";
 import { quorumClues } from "./follow-quorums.ts";
 import { roleClues } from "./follow-roles.ts";
 import { followStall } from "./follow-stall.ts";
@@ -79,7 +80,8 @@ export async function tellFinding(
     if (event > known) [fields, known] = [await run.fieldsUntil(event), event];
     return fields.filter((change) => change.event <= event);
   };
-  const trail = withStoppedClock(run, finding, await follow({ ...run, fieldsUntil }, finding));
+  const found = await follow({ ...run, fieldsUntil }, finding);
+  const trail = judged?.all === true ? withOnlyDisk(run, finding, found) : withStoppedClock(run, finding, found);
   // If one machine's outage stops the writes, what else befell the others is beside the point.
   const least = judged?.harm === "offline" ? Weight.ESSENTIAL : Weight.BACKGROUND;
   const followed = rankClues(trail.clues.filter(({ weight }) => weight >= least)).slice(0, MAX_FOLLOWED);
@@ -189,7 +191,7 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   const special = followFiles(run, finding) ?? (await followContents(run, finding));
   if (special !== undefined) return special;
   if (kind === "node-crashed") return followProgramEnd(run, finding) ?? followCrash(run, finding);
-  if (isStall(finding)) return followStall(run, finding);
+  if (isStall(finding)) return (await followOutage(run, finding)) ?? followStall(run, finding);
   return operation === undefined || OF_STATE.has(kind) ? followState(run, finding) : followValue(run, finding);
 }
 
@@ -214,10 +216,17 @@ function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body 
     if (found === undefined) continue;
     const named = machinesIn(found.message, all);
     const hosts = [...new Set(named.includes(host) || named.length === 0 ? [host, ...named] : named)];
-    steps.push({ record: record.index, time: record.time, hosts, wrong, ...found, ...(protects && { protects }) });
+    steps.push({
+      record: record.index,
+      time: clue.time ?? record.time,
+      hosts,
+      wrong,
+      ...found,
+      ...(protects && { protects }),
+    });
   }
   // Within one step of a node, the finding comes after what caused it.
-  steps.sort((a, b) => a.record - b.record || Number(a.wrong) - Number(b.wrong));
+  steps.sort((a, b) => a.time - b.time || a.record - b.record || Number(a.wrong) - Number(b.wrong));
   const at = sources.trace.records[decisiveStep({ steps })?.record ?? -1];
   const cause = omitted.length === 0 ? proven(trail.why, at) : undefined;
   const reported = {

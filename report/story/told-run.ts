@@ -52,7 +52,7 @@ const MAX_REACTION = 20_000_000;
 /** Finds the arrival of the message to which a node was reacting in a kernel event; undefined if it acted by itself. */
 export function messageBehind(
   run: Pick<ToldRun, "trace">,
-  { event, host, time }: StoryRecord,
+  { event, host, time }: Pick<StoryRecord, "event" | "host" | "time">,
 ): StoryRecord | undefined {
   const arrivals = recordsIn(run, time - MAX_REACTION, time).filter(
     (record) => record.host === host && record.data.kind === "message-delivered" && record.data.aboutType !== undefined,

@@ -27,7 +27,7 @@ export function causesIn({ why, explained }: Story): string[] {
  * result says so.
  *
  * @param read the operation that showed the trouble
- * @returns for a broken promise that nothing cures, the first repair that fits its cause, with what came of it
+ * @returns undefined if no repair cures this run
  */
 export async function tryRemedy(
   plan: Plan,
@@ -35,30 +35,27 @@ export async function tryRemedy(
   read: RecordedOperation | undefined,
   runner: Runner,
 ): Promise<Remedy | undefined> {
-  const { harm, finding } = trouble;
+  const { harm } = trouble;
   const isReplicaRead = read?.role === "replica";
-  const failed: Remedy[] = [];
-  let fitting: Remedy | undefined;
-  for (const { fits, readsPrimary, ...repair } of repairsFor(plan.topology, { ...trouble, isReplicaRead })) {
+  let weaker: Message | undefined;
+  for (const { readsPrimary, ...repair } of repairsFor(plan.topology, { ...trouble, isReplicaRead })) {
     const topology = topologyNamed(repair.topology);
     if (topology === undefined) continue;
     const changed = readsPrimary && { ...plan, clients: plan.clients.map(readingFromPrimary) };
     const report = await runOn(topology, changed ?? plan, runner);
-    if (report === undefined) continue;
-    const remedy = judgeRemedy(repair, report, harm);
-    if (changed !== undefined) {
-      if (remedy.cures === true) return { ...remedy, plan: changed, result: storyMessage("remedy-read-primary-cures") };
-    } else if (remedy.cures !== true) {
-      failed.push(remedy);
-      if (fits) fitting ??= remedy;
-    } else if (harm !== "stale-reads" || promisesNewest(topology, read)) {
-      // Without that promise, a replica that is allowed to lag may have been in time by luck.
-      const weaker = failed.find(({ holds, cures }) => holds === true && cures === false);
-      if (weaker === undefined) return remedy;
-      return { ...remedy, result: storyMessage("remedy-both", {}, { cure: remedy.result, weaker: weaker.result }) };
+    const trial = report && judgeRemedy(repair, report, harm);
+    if (trial?.cures !== true) {
+      if (changed === undefined) weaker ??= trial?.result;
+      continue;
     }
+    const remedy = { ...repair, holds: true, cures: true, result: trial.result } as const;
+    if (changed !== undefined) return { ...remedy, plan: changed, result: storyMessage("remedy-read-primary-cures") };
+    // Without that promise, a replica that is allowed to lag may have been in time by luck.
+    if (harm === "stale-reads" && !promisesNewest(topology, read)) continue;
+    if (weaker === undefined) return remedy;
+    return { ...remedy, result: storyMessage("remedy-both", {}, { cure: remedy.result, weaker }) };
   }
-  return finding === undefined ? undefined : fitting;
+  return undefined;
 }
 
 /** Returns undefined if the plan does not fit another design, as when a client has the name of one of its nodes. */
@@ -71,25 +68,25 @@ async function runOn(topology: Topology, plan: Plan, runner: Runner): Promise<Ru
   }
 }
 
-function judgeRemedy(repair: Omit<Repair, "fits">, report: RunReport, harm: Harm | undefined): Remedy {
-  const { verdict } = conclusionOf(report);
+/** Returns undefined if the run with the repair breaks a promise, or tests nothing. */
+function judgeRemedy(
+  repair: Repair,
+  report: RunReport,
+  harm: Harm | undefined,
+): { cures: boolean; result: Message } | undefined {
+  if (conclusionOf(report).verdict !== "holds") return undefined;
   const say = (id: IdAfter<"story-remedy-">, named: Readonly<Record<string, Harm>> = {}): Message => {
     const parts = Object.entries(named).map(([name, each]) => [name, storyMessage(`harm-${each}`)] as const);
     return storyMessage(`remedy-${id}`, { topology: repair.topology }, Object.fromEntries(parts));
   };
-  // A plan that tests nothing there proves nothing either way.
-  if (verdict !== "holds" && verdict !== "violated") return { ...repair, result: say("mode") };
-  const holds = verdict === "holds";
   const { state, harms } = report.data;
-  if (!holds) return { ...repair, holds, cures: false, result: say("fails") };
-  if (harm === undefined) return { ...repair, holds, cures: true, result: say("holds") };
+  if (harm === undefined) return { cures: true, result: say("holds") };
   const same = harms.find((each) => each.harm === harm);
-  if (same !== undefined)
-    return { ...repair, holds, cures: false, result: say(same.beyondModel ? "beyond" : "allows", { harm }) };
-  if (state === "untested") return { ...repair, holds, result: say("mode") };
+  if (same !== undefined) return { cures: false, result: say(same.beyondModel ? "beyond" : "allows", { harm }) };
+  if (state === "untested") return undefined;
   const other = harms[0]?.harm;
   const result = other === undefined ? say("cures", { harm }) : say("cures-but", { harm, other });
-  return { ...repair, holds, cures: true, result };
+  return { cures: true, result };
 }
 
 function promisesNewest({ promises }: Topology, read: RecordedOperation | undefined): boolean {

@@ -63,6 +63,12 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
   // A plan lists an operator's steps among its faults, but nothing fails.
   if (kind.startsWith("fault-") && params["fault"] === "operator")
     return [{ id: `trace-operator-${kind}`, params }, ...plain];
+  if (kind === "fault-began") {
+    const step = params["clockStepNs"];
+    if (typeof step !== "number") return [{ id: "event-clock-drifts", params }, ...plain];
+    const id = step < 0 ? "event-clock-set-back" : "event-clock-set-forward";
+    return [{ id, params: { ...params, amount: formatTime(Math.abs(step)) } }];
+  }
   if (kind === "key-stored") {
     const id = params["value"] === NOTHING ? "trace-key-deleted" : "trace-key-stored";
     return [`${id}-for`, id].map((each) => ({ id: each, params }));

@@ -31,6 +31,8 @@ export interface TimelineOptions {
   readonly disks?: readonly string[];
   /** The story of the run, whose finding is marked. */
   readonly story?: Pick<Story, "steps"> | undefined;
+  /** Whether to keep routine decisions too. */
+  readonly all?: boolean;
   readonly from?: Duration;
   readonly to?: Duration;
   /** The maximum number of rows, after similar ones are folded. The last ones are kept. */
@@ -86,7 +88,7 @@ export function timeline(records: readonly TraceRecord[], options: TimelineOptio
     if (!hosts.has(record.host) || record.time < from || record.time > to) continue;
     if (within !== undefined && (!within.has(record.event) || ROUTINE.has(record.data.kind))) continue;
     const isTold = isDecision(record.data) && steps.has(record.index);
-    if (isRoutineDecision(record) && !isTold) continue;
+    if (options.all !== true && isRoutineDecision(record) && !isTold) continue;
     const { wrong = false } = steps.get(record.index) ?? {};
     const message = messageOf(record.data);
     const implied = !wrong && isImplied(record, hosts, disks);

@@ -45,10 +45,9 @@ export async function recordRun(topology: Topology, plan: Plan, options: RunPlan
     },
     onStep: (inspect, now, ran) => {
       times[event] = now;
-      history.sample(event, ran, inspect());
+      history.sample(event, now, ran, inspect());
     },
   });
-  const changes = history.changes.map((change) => ({ ...change, time: times[change.event] ?? 0 }));
   const nodes = topology.place(plan.cluster).nodes.map(({ name }) => name);
   return {
     verdict: conclusionOf(report).verdict,
@@ -58,7 +57,7 @@ export async function recordRun(topology: Topology, plan: Plan, options: RunPlan
     })),
     fates: plan.faults.map((fault) => report.faults.find(({ planned }) => planned === fault)?.fate ?? "not-due"),
     fingerprint: report.fingerprint,
-    acts: actsOf(trace.records, changes, (step) => trace.causesOf(step)[0]),
+    acts: actsOf(trace.records, history.changes, (step) => trace.causesOf(step)[0]),
   };
 }
 

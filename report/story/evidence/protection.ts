@@ -10,7 +10,7 @@ export const PROTECTION_PROOFS: Proofs = {
   "story-kept-taken-over": (t) => {
     const takeover = t.cite(t.at, { host: t.text("successor"), ...TAKEOVER });
     t.find({ host: t.text("writer"), kind: FAULT }, acknowledged(t).index, takeover.index);
-    t.that(readAfter(t, takeover).node === takeover.host);
+    if (readAfter(t, takeover).node !== takeover.host) had(t, { host: takeover.host }, t.text("value"), takeover.index);
   },
   "story-kept-restarted": restarted,
   "story-kept-replayed": (t) => {

@@ -5,6 +5,7 @@ import type { StoryRecord } from "../events.ts";
 import { EVENT_PROOFS } from "./events.ts";
 import { Evidence, Unproven, type Proofs, type Sources } from "./evidence.ts";
 import { FILE_PROOFS } from "./files.ts";
+import { OUTAGE_PROOFS } from "./outages.ts";
 import { PROGRAM_PROOFS } from "./programs.ts";
 import { PROTECTION_PROOFS } from "./protection.ts";
 import { STATE_PROOFS } from "./state.ts";
@@ -15,6 +16,7 @@ export const PROOFS: Proofs = {
   ...VALUE_PROOFS,
   ...FILE_PROOFS,
   ...STATE_PROOFS,
+  ...OUTAGE_PROOFS,
   ...PROGRAM_PROOFS,
   ...PROTECTION_PROOFS,
 };

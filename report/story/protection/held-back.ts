@@ -110,7 +110,8 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Reque
     message: storyMessage("while-old", params, { event: eventAt(arrival) }),
   };
   const [action] = waited ? holdingClue(lineage, waited, Weight.ESSENTIAL) : clueAt(reply, Weight.ESSENTIAL);
-  const isInTime = action !== undefined && action.record.index < end.index;
+  // To receive a read protects nothing. The node must have refused it, or have caught up first.
+  if (action === undefined || action.record.index > end.index) return undefined;
   const takeovers = recordsIn(run, 0, time).filter((each) => isTakeover(each) && each.data.group === replica.group);
   const successor = takeovers.at(-1);
   const isReplaced = successor?.host !== host && takeovers.at(-2)?.host === host;
@@ -129,7 +130,7 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Reque
         : storyMessage("held-back-elsewhere", { node: read.node ?? "", got: valueOfVersion(lineage, answer) });
   return {
     // That a follower sends a client on to the leader says least about a design.
-    danger: leads && isReplaced ? 2 : waited !== undefined || reply === undefined ? 1 : 0,
+    danger: leads && isReplaced ? 2 : waited !== undefined ? 1 : 0,
     isDueToOutage: outage !== undefined,
     behindFor: time - since,
     titles: isReplaced ? (["deposed-held-back", "read-held-back"] as const) : (["read-held-back"] as const),
@@ -137,7 +138,8 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Reque
       ...(outage === undefined ? faults.slice(0, 1) : [outage]),
       ...clueAt(isReplaced ? successor : undefined, Weight.ESSENTIAL),
       ...operationClue(run, change, Weight.ESSENTIAL),
-      ...(isInTime ? [asked, { ...action, protects: true }] : [{ ...asked, protects: true }]),
+      asked,
+      { ...action, protects: true },
       ...clueAt(end, Weight.ESSENTIAL),
     ],
     why: storyMessage("held-back-read", params, { result }),

@@ -140,8 +140,10 @@ function survival(run: SafeRun, written: Written, fault: StoryRecord): Protectio
   const params = { value: valueOfVersion(lineage, version), ...lineage.place };
   const readFrom = ({ host, time }: StoryRecord) => readsOf(run, written, time).find(({ node }) => node === host);
   if (takeover !== undefined && takeover.host !== fault.host) {
-    const read = readFrom(takeover);
     const copy = lineage.holdings.find((each) => each.version === version && each.host === takeover.host);
+    // A read from another node will do if the successor's data shows that it took over with the write.
+    const hasIt = lineage.heldAt(takeover.index).some((each) => each === copy && each.how === "stored");
+    const read = readFrom(takeover) ?? (hasIt ? readsOf(run, written, takeover.time)[0] : undefined);
     const step = { record: takeover, weight: Weight.ESSENTIAL, protects: true };
     const steps = [...struck, step, ...holdingClue(lineage, copy, Weight.IMPORTANT)];
     return read && protection(run, written, read, "taken-over", steps, { successor: takeover.host });

@@ -40,9 +40,14 @@ test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW
   await expectTrueTo(story, { topology: topologyOf(plan), plan, report, trace });
   expect(story).toMatchObject({ safe: harm === undefined, omitted: [] });
   expect(story.harm?.harm).toBe(harm);
-  // Where the only copy is out or gone, the fault is all that there is to say.
-  if (harm === "offline" || story.title.id === "story-title-lost-all") expect(story.faults.shown).toBeGreaterThan(0);
-  else expect(story.explained).toBe(true);
+  expect(story.explained).toBe(true);
+  expect(story.remedy?.message.id).not.toBe("story-remedy-careful");
+  const film = new StoryFilm(run, focusOf(run, story));
+  const scenes = story.steps.map(({ record }) => film.at(record));
+  expect(scenes.flatMap(({ nodes }) => nodes.flatMap(({ copies = [] }) => copies))).not.toEqual([]);
+  if (topology.startsWith("sharded")) expect(scenes.at(-1)?.ranges.flatMap(({ keys }) => keys)).toEqual(story.keys);
+  const protecting = story.steps.find(({ protects }) => protects);
+  expect(run.records[protecting?.record ?? -1]?.data.kind).not.toBe("message-delivered");
   expect(story.remedy?.cures).toBe(harm === undefined ? undefined : true);
 });
 

@@ -29,9 +29,9 @@ test.each([
   expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).toBe(kind);
 });
 
-test("a replica whose disk was wiped lacks a write although it had applied it", async () => {
-  const { text } = await told(withOwnTimeout(drawPlan(withLeanPlans(raftChaos), "raft:read-index", 1)), null);
-  expect(text).toMatch(/node-2: disk wiped[^]*the data of node-2 lacked it/);
+test("a read that only arrives at a node whose disk was wiped is not said to protect the data", async () => {
+  const { story, trace } = await told(withOwnTimeout(drawPlan(withLeanPlans(raftChaos), "raft:read-index", 1)), null);
+  expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).not.toBe("message-delivered");
 });
 
 test("a run with allowed harm is told by that harm, and never as safe", { tags: ["slow"] }, async () => {

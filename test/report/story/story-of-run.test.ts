@@ -107,7 +107,7 @@ describe("the story of a user's design", () => {
 
   test("says that it needs no fault if the same read fails without any", async () => {
     const { steps, notes } = await storyOf("elsewhere");
-    expect(notes).toEqual(["This needs no fault."]);
+    expect(notes).toEqual(["Faults struck in this run, but the same plan without them has this finding too."]);
     expect(steps.join()).not.toContain("killed");
   });
 

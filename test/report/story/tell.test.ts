@@ -174,8 +174,8 @@ describe("a broken invariant", () => {
       // A candidate votes for itself without any message.
       where: ({ finding }) => finding.message.params["vote"] !== finding.message.params["host"],
     });
-    expect(text).toMatch(/on RequestVote term \d+ from \S+: .*vote/);
-    expect(text).toMatch(/The last step that wrote vote was one of node-\d, on AppendEntries .*vote node-\d → –/);
+    expect(text).toMatch(/after RequestVote term \d+ from \S+: .*vote/);
+    expect(text).toMatch(/The last step that changed vote was one of node-\d, after AppendEntries .*vote node-\d → –/);
   });
 
   test("that names nothing is told by the states of all nodes, and a user's events appear as they are", async () => {

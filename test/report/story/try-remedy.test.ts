@@ -34,6 +34,9 @@ const EXAMPLES: readonly (readonly [string, Harm, Plan | Plans, string])[] = [
     "shared-disk:careful",
   ],
   ["wait-for-replica", "lost-writes", plansOf("hazard-crash", "wal-stream:async"), "wal-stream:semi"],
+  ["replicate", "lost-writes", plansOf("primary-disk-lost", "shared-disk:careful"), "raft:read-index"],
+  ["fail-over", "offline", plansOf("primary-crash", "single"), "raft:read-index"],
+  ["follow-leader", "offline", plansOf("primary-partition", "sharded:as-written"), "sharded:read-index"],
   ["number-entries", "diverged-replicas", saved("missed-entry"), "wal-stream:async"],
   ["promote-most-advanced", "lost-writes", plansOf("stale-promotion", "wal-stream:semi:as-written"), "wal-stream:semi"],
   ["wait-then-show", "stale-reads", plansOf("early-reads", "wal-stream:full:as-written"), "wal-stream:full"],
@@ -70,6 +73,7 @@ describe("a remedy cures", () => {
     const modes = [...topologies.keys()].flatMap((mode) => [mode, `${mode}+switch`, `${mode}+RF-17`]);
     const troubles = [...HARMS, undefined].flatMap((harm) => FINDINGS.map((finding) => ({ harm, finding })));
     const causes = [[], ["shown-early"], ["left-behind"], ["never-sent"], ["table-vanished"], ["lagged"]];
+    causes.push(["only-disk"], ["only-node"], ["successor-unused"]);
     const offered = modes.flatMap((mode) =>
       troubles.flatMap((trouble) => causes.flatMap((each) => repairsFor(mode, { ...trouble, causes: each }))),
     );

@@ -38,7 +38,9 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
   const fields: Field[] = [];
   story.steps.forEach(({ record: index, time, hosts }, at) => {
     const [record, text] = [records[index], texts[at]];
-    check(record.time === time && index >= (story.steps[at - 1]?.record ?? 0), `step ${at + 1} is out of place`);
+    // A step that has left no record lies next to the record that stands for it.
+    const isNear = (records[index - 1]?.time ?? 0) <= time && time <= (records[index + 1]?.time ?? Infinity);
+    check(isNear && time >= (story.steps[at - 1]?.time ?? 0), `step ${at + 1} is out of place`);
     check(
       hosts.every((host) => story.machines.includes(host) || host === "" || host.startsWith("operator")),
       `a host of step ${at + 1} has no column`,
@@ -73,7 +75,14 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
       /\b(term|commit|applied|epoch|flushed|vote) (?:\S+ →|=) ([\w-]+)(?=,|$)/g,
     ))
       if (!text.includes(`.${name} `))
-        fields.push({ host: record.host, group, name, after, event: record.event, text });
+        fields.push({
+          host: hosts[0],
+          group,
+          name,
+          after,
+          event: Number(story.steps[at].message.params["replica.kernelEvent"]),
+          text,
+        });
   });
   const [, writer, entry, commit] = /^(\S+) acknowledged .* as entry (\d+) when only entry (\d+) was/.exec(why) ?? [];
   if (writer !== undefined) {

@@ -28,5 +28,6 @@ test("a timeline shows the one refusal among a node's many equal decisions, and 
   const records = events.map((data, index) => ({ index, time: index, host: "n1", incarnation: 0, event: index, data }));
   const times = (story?: never) => timeline(records, { hosts: ["n1"], story }).rows.map(({ time }) => time);
   expect(times()).toEqual([20]);
+  expect(timeline(records, { hosts: ["n1"], all: true }).rows).toHaveLength(21);
   expect(times({ steps: [{ record: 3 }] } as never)).toEqual([3, 20]);
 });

@@ -233,9 +233,9 @@ export const membersAgree: CoreInvariant = {
           if (knowsNobody && other === known[0]) continue;
           const last = compared.get(host);
           if (last?.own === own && last.other === other) continue;
-          if (membersIn(own.configuration) !== membersIn(other.configuration)) {
-            return { kind: "invariant-members-differ", host, index: commit };
-          }
+          const [members, others] = [membersIn(own.configuration), membersIn(other.configuration)];
+          if (members !== others)
+            return { kind: "invariant-member-lists-differ", host, index: commit, members, others };
           compared.set(host, { own, other });
         }
         return undefined;
@@ -245,7 +245,8 @@ export const membersAgree: CoreInvariant = {
 };
 
 function membersIn({ voters, learners, removed }: Configuration): string {
-  return [voters, learners, removed].map((names) => names.join(" ")).join("; ");
+  const lists = Object.entries({ voters, learners, removed }).filter(([, names]) => names.length > 0);
+  return lists.map(([part, names]) => `${part}=[${names.join(" ")}]`).join(" ") || "[]";
 }
 
 /**
