@@ -5,7 +5,7 @@ import { scenarioSummary } from "./messages/catalogue.ts";
 import type { Language } from "./messages/render.ts";
 
 /** In the order of lists. Titles are the messages `scenario-group-ID`. */
-const GROUPS = ["own", "several", "single", "shared-disk", "wal-stream", "raft", "sharded", "other", "cases"] as const;
+const GROUPS = ["own", "several", "single", "shared-disk", "wal-stream", "raft", "sharded", "other"] as const;
 
 export type ScenarioGroup = (typeof GROUPS)[number];
 

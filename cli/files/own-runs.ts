@@ -1,6 +1,7 @@
 import { relative } from "node:path";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { isOwnDesign } from "../../report/designs/family.ts";
+import { resultOf } from "../../report/entry-result.ts";
 import { recordRun, type Surroundings } from "../../report/recording/record-run.ts";
 import { savedRunText, type PackedRun, type SavedRun } from "../../report/recording/saved-run.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
@@ -92,6 +93,7 @@ function isInTable({ scenario }: SuiteReportEntry): boolean {
 type PickSeeds = (entry: SuiteReportEntry) => readonly number[];
 
 const oneOfEach: PickSeeds = ({ data }) => (data === undefined ? [] : [data.smallestSeed]);
+const failures: PickSeeds = (entry) => (entry.unexpected.length > 0 ? [resultOf(entry).seed] : []);
 const brokenPromises: PickSeeds = (entry) => (entry.counts.findings.length > 0 ? oneOfEach(entry) : []);
 const otherFindings: PickSeeds = ({ counts }) => counts.findings.map(({ smallestSeed }) => smallestSeed);
 const hazardCells: PickSeeds = (entry) => (isInTable(entry) ? oneOfEach(entry) : []);
@@ -101,7 +103,7 @@ const otherHarms: PickSeeds = ({ data }) => data?.harms.map(({ smallestSeed }) =
 function wantedRuns({ entries }: SuiteReport): WantedRun[] {
   const own = entries.filter(({ topology }) => isOwnDesign(topology));
   own.sort((a, b) => Number(isInTable(b)) - Number(isInTable(a)));
-  const ranks = [brokenPromises, otherFindings, hazardCells, otherHarms, oneOfEach];
+  const ranks = [failures, brokenPromises, otherFindings, hazardCells, otherHarms, oneOfEach];
   const all = ranks.flatMap((seedsOf) => own.flatMap((entry) => seedsOf(entry).map((seed) => ({ entry, seed }))));
   return all
     .filter(({ entry, seed }, at) => all.findIndex((other) => other.entry === entry && other.seed === seed) === at)

@@ -1,4 +1,5 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { severityOfData } from "../../report/severity.ts";
 import { Picture } from "../picture/picture.tsx";
 import { Playback } from "../picture/playback.ts";
 import { usePage } from "../shell/page.ts";
@@ -304,7 +305,10 @@ function SlidePicture({ slide }: { readonly slide: Slide }) {
   const marks = useMemo(() => marksOf(slide, language), [slide, language]);
   const isQuiet = moment === at && !showsMessages(slide);
   return (
-    <div class={`lesson-picture${zoom === undefined ? "" : " is-zoomed"}`} data-state={run.outcome.data.state}>
+    <div
+      class={`lesson-picture${zoom === undefined ? "" : " is-zoomed"}`}
+      data-severity={severityOfData(run.outcome.data)}
+    >
       <Picture
         film={film}
         moment={moment}

@@ -7,6 +7,7 @@ import { countedData } from "../../runs/data-tally.ts";
 import { harmOf } from "../../runs/judge/harms.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunOutcome } from "../../report/recording/run-outcome.ts";
+import { severityOfData } from "../../report/severity.ts";
 import { capitalise, DataSign } from "../shell/data-words.tsx";
 import { planAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
@@ -49,9 +50,9 @@ export function Verdict({ live, outcome, until }: Props) {
   const own = isAhead ? "unseen" : state === "safe" ? "safe" : data.reason === "no-reads" ? "unread" : undefined;
   const title = own === undefined ? describeData(counted, language) : page.say(`playground-${own}`);
   return (
-    <section data-state={state} data-harm={main?.harm}>
+    <section data-state={state} data-severity={severityOfData(counted)} data-harm={main?.harm}>
       <h2 aria-live="polite">
-        <DataSign state={state} /> {capitalise(title)}
+        <DataSign severity={severityOfData(counted)} /> {capitalise(title)}
       </h2>
       {main !== undefined && <p>{page.say(`playground-harm-${main.harm}`, { key: main.evidence.key ?? "" })}</p>}
       {loss !== undefined && !isMissed && <p>{page.say("playground-loss-ahead")}</p>}

@@ -6,7 +6,8 @@ import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";
 import { RUN_SCREENS, type RunScreen } from "../../report/timeline/moment-code.ts";
 import { planSize } from "../../runs/shrink/items.ts";
-import { capitalise, DataSentence, DataSign, stateOfStory } from "../shell/data-words.tsx";
+import { severityOfStory } from "../../report/severity.ts";
+import { capitalise, DataSentence, DataSign } from "../shell/data-words.tsx";
 import { claimAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { RunBar, RunWarnings } from "./run-bar.tsx";
@@ -24,7 +25,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
       : page.say("run-seed", { seed });
   const outcome = state.is === "done" ? state.outcome : undefined;
   const story = outcome?.recording?.story;
-  const told = stateOfStory(story);
+  const told = severityOfStory(story);
   const harms = outcome?.data.harms ?? [];
   const findings = (outcome?.findings ?? []).filter(
     ({ kind }, place, all) => kind !== story?.finding && all.findIndex((other) => other.kind === kind) === place,
@@ -46,7 +47,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
             <DataSentence data={outcome.data} />
           ) : (
             <>
-              <DataSign state={told} /> {capitalise(page.words(story.title))}
+              <DataSign severity={told} /> {capitalise(page.words(story.title))}
             </>
           )}
         </h1>

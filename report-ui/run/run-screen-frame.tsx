@@ -89,7 +89,7 @@ function titleOf({ file, subject }: OpenedRun): string {
 }
 
 /** Shows the progress of a run or the reason why it failed, with a button to cancel or repeat it. */
-function RunProgress({ opened, state }: { readonly opened: OpenedRun; readonly state: RunState }) {
+export function RunProgress({ opened, state }: { readonly opened: OpenedRun; readonly state: RunState }) {
   const page = usePage();
   const { run } = page;
   switch (state.is) {

@@ -1,31 +1,30 @@
-import { DATA_MARKS, describeData } from "../../report/describe-data.ts";
-import type { Story } from "../../report/story/story.ts";
-import { mainHarm, type DataOutcome, type DataState } from "../../runs/judge/data-outcome.ts";
+import { describeData } from "../../report/describe-data.ts";
+import type { Severity } from "../../report/hazard-table.ts";
+import { SEVERITY_MARKS } from "../../report/hazard-text.ts";
+import { severityOfData } from "../../report/severity.ts";
+import { mainHarm, type DataOutcome } from "../../runs/judge/data-outcome.ts";
 import { usePage } from "./page.ts";
 
-/** The sign of a state. Words always stand beside it, so a screen reader skips it. */
-export function DataSign({ state }: { readonly state: DataState }) {
+/**
+ * Marks how bad a harm is, on the scale of the table of hazards. Only words say whether it broke a promise. They always
+ * stand beside the mark, so a screen reader skips it.
+ */
+export function DataSign({ severity }: { readonly severity: Severity }) {
   return (
-    <span class="data-sign" data-state={state} aria-hidden="true">
-      {DATA_MARKS[state]}
+    <span class="data-sign" data-severity={severity} aria-hidden="true">
+      {SEVERITY_MARKS[severity]}
     </span>
   );
 }
 
 /** Says what happened to the data of a run, in the words of the terminal. */
 export function DataSentence({ data }: { readonly data: DataOutcome }) {
+  const severity = severityOfData(data);
   return (
-    <b class="data-sentence" data-state={data.state} data-harm={mainHarm(data)?.harm}>
-      <DataSign state={data.state} /> {capitalise(describeData(data, usePage().language.value))}
+    <b class="data-sentence" data-severity={severity} data-harm={mainHarm(data)?.harm}>
+      <DataSign severity={severity} /> {capitalise(describeData(data, usePage().language.value))}
     </b>
   );
-}
-
-/** Returns the state that a story shows, which may be milder than that of its run. Undefined for a mere illustration. */
-export function stateOfStory(story: Story | undefined): DataState | undefined {
-  if (story?.finding !== undefined) return "broken";
-  if (story?.harm !== undefined) return story.harm.allowed ? "allowed" : "broken";
-  return story?.safe === true ? "safe" : undefined;
 }
 
 export function capitalise(text: string): string {

@@ -11,9 +11,9 @@ import type { Recording, RunOutcome } from "../../report/recording/run-outcome.t
 import type { StoryStep } from "../../report/story/story.ts";
 import { messageOf } from "../../report/timeline/record-message.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { severityOfStory } from "../../report/severity.ts";
 import { Picture } from "../picture/picture.tsx";
 import { Playback } from "../picture/playback.ts";
-import { stateOfStory } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
 import type { RunView } from "../timeline/run-view.ts";
 import { SameAgain } from "./same-again.tsx";
@@ -30,7 +30,16 @@ const TWO_COLUMNS = 900;
 const FAST = 2;
 
 /** Shows a run as a picture, with the steps that led to its finding. */
-export function StoryScreen({ view, outcome }: { readonly view: RunView; readonly outcome: RunOutcome }) {
+export function StoryScreen({
+  view,
+  outcome,
+  isEmbedded = false,
+}: {
+  readonly view: RunView;
+  readonly outcome: RunOutcome;
+  /** Whether the story is a part of a longer screen, which needs the keys for scrolling. */
+  readonly isEmbedded?: boolean;
+}) {
   const page = usePage();
   const recording = outcome.recording as Recording;
   const { story } = recording;
@@ -77,7 +86,7 @@ export function StoryScreen({ view, outcome }: { readonly view: RunView; readonl
     }
     return followEachOther(view, playback);
   }, [playback]);
-  useStepKeys(goBy, playback);
+  useStepKeys(goBy, playback, !isEmbedded);
   const current = useComputed(() => placeAt(playback.goal.value)).value;
   const hasArrived = useComputed(() => steps.some(({ record }) => record === playback.moment.value)).value;
   const step = steps[current];
@@ -124,7 +133,7 @@ export function StoryScreen({ view, outcome }: { readonly view: RunView; readonl
       ref={section}
       class="story"
       data-design={familyOf(topology)}
-      data-state={stateOfStory(story)}
+      data-severity={severityOfStory(story)}
       data-harm={story?.harm?.harm}
       aria-label={page.say("story-title")}
     >
@@ -254,8 +263,9 @@ function followEachOther(view: RunView, playback: Playback): () => void {
 }
 
 /** Arrow keys and a presenter's clicker step through the story, wherever the focus is. */
-function useStepKeys(goBy: (by: 1 | -1) => void, playback: Playback): void {
+function useStepKeys(goBy: (by: 1 | -1) => void, playback: Playback, isEnabled: boolean): void {
   useEffect(() => {
+    if (!isEnabled) return undefined;
     const onKeyDown = (event: KeyboardEvent): void => {
       const isTaken =
         event.target instanceof Element && event.target.matches("select, textarea, input:not([type=checkbox])");

@@ -1,4 +1,6 @@
 import type { Message } from "../../host/text/message.ts";
+import type { Severity } from "../../report/hazard-table.ts";
+import { severityOfStory } from "../../report/severity.ts";
 import { decisiveStep } from "../../report/story/story.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Recording, RunSummary } from "../../report/recording/run-outcome.ts";
@@ -15,8 +17,8 @@ export interface RunSource extends Shown {
 export interface Story {
   /** The title of the finding or the harm; undefined if nothing is wrong. */
   readonly title: Message | undefined;
-  /** Whether it is about a harm that the mode allows. */
-  readonly isAllowed?: boolean;
+  /** How bad its harm is. */
+  readonly severity?: Severity | undefined;
   readonly message: Message;
   /** The record that shows the finding. */
   readonly record: TraceRecord | undefined;
@@ -30,7 +32,7 @@ export function runSourceOf(recording: Recording): RunSource {
   const decisive = decisiveStep(told);
   const story = told && {
     title: decisive?.wrong === true || told.finding !== undefined ? told.title : undefined,
-    isAllowed: told.harm?.allowed === true,
+    severity: severityOfStory(told),
     message: told.why,
     record: records[decisive?.record ?? -1],
     context: told.steps.flatMap((step) => (step.record === decisive?.record ? [] : (records[step.record] ?? []))),

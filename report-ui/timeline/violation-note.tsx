@@ -15,14 +15,10 @@ const LATEST_EVENTS = 6;
 export function ViolationNote({ view, titled }: { readonly view: RunView; readonly titled: boolean }) {
   const { story } = view.source;
   if (story === undefined) return null;
-  const { title, isAllowed = false, message, record, context } = story;
+  const { title, severity, message, record, context } = story;
   const language = view.language.value;
   return (
-    <div
-      class={title === undefined ? "violation harmless" : "violation"}
-      data-state={isAllowed ? "allowed" : undefined}
-      role="note"
-    >
+    <div class={title === undefined ? "violation harmless" : "violation"} data-severity={severity} role="note">
       <p class="violation-sentence">
         {titled && title !== undefined && <strong>{render(title, language)}</strong>}
         {render(message, language)}

@@ -40,7 +40,7 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
   // One cell for each pair of a severity and a harm.
   const kinds = new Map(cells.map((cell) => [`${cell.severity} ${cell.harm ?? ""}`.trim(), cell]));
   const seen = new Set();
-  for (const [kind, { harm, link }] of kinds) {
+  for (const [kind, { severity, harm, link }] of kinds) {
     await page.locator(`a.hazard-cell[href="${link}"]`).first().press("Enter");
     const story = page.locator(".story");
     await story
@@ -48,11 +48,13 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
       .first()
       .waitFor();
     const [state, shown] = [
-      await story.getAttribute("data-state"),
+      await story.getAttribute("data-severity"),
       (await story.getAttribute("data-harm")) ?? undefined,
     ];
     check(`a cell "${kind}" opens a story that shows this`, shown === harm, [link, shown]);
-    const isGreen = await page.isVisible('.run-head [data-state="safe"]');
+    const mark = await page.getAttribute("h1 .data-sign", "data-severity");
+    if (harm !== undefined) check("its story has the cell's mark", mark === severity && state === severity, link);
+    const isGreen = await page.isVisible('.run-head [data-severity="none"]');
     check(`its run is called safe only if the cell is`, isGreen === (harm === undefined), link);
     if (!seen.has(state)) await checkAccess(page, `the story of a cell "${kind}"`);
     seen.add(state);

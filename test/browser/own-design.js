@@ -1,5 +1,5 @@
 /** Makes the report of a user's design with a planted bug, deletes the design, and reads the report like a colleague would. */
-import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { run } from "../support/run.js";
@@ -23,6 +23,15 @@ export async function readOwnDesign({ check, checkAccess, open }, folder) {
   const { status, stdout } = await run([...command, "--workers", "1"], project);
   check("start finds the bug of a user's design", status === 1, stdout);
   copyFileSync(join(project, "out/report.html"), file);
+  const ci = join(folder, "ci.html");
+  /** @type {{ entries: { scenario: string, unexpected: { seed: number }[] }[] }} */
+  const { entries } = JSON.parse(readFileSync(join(project, "out/report.json"), "utf8"));
+  const [failure = []] = entries.flatMap(({ scenario, unexpected }) =>
+    unexpected.map(({ seed }) => [scenario, "--seed", String(seed)]),
+  );
+  const options = ["--design", "raft:read-index", "--design", "./mine.mjs", "--reporter", `html=${ci}`];
+  const again = await run([...command.slice(0, 2), "run", ...failure, ...options], project);
+  check("run fails on the same seed", again.status === 1, failure);
   rmSync(project, { recursive: true });
 
   const { page, problems } = await open();
@@ -70,6 +79,16 @@ export async function readOwnDesign({ check, checkAccess, open }, folder) {
   check("a run without a recording leads to those with one", (await page.locator(".run-not-recorded a").count()) >= 4);
   await page.click('.page-nav a[href^="#playground"]');
   await page.locator('.playground header [role="note"]', { hasText: "./mine.mjs" }).waitFor();
+
+  await page.goto(pathToFileURL(ci).href);
+  await page.locator(".result .story .mark.wrong").first().waitFor();
+  check("a failed run opens on its verdict", (await page.textContent("h1 b")) === "Failed");
+  check("its passes are folded away", (await page.locator(".fold-met:not([open])").count()) === 1);
+  await page.setViewportSize({ width: 390, height: 844 });
+  const box = await page.locator(".result-command").first().boundingBox();
+  const fits = box !== null && box.y + box.height <= 844 && box.x + box.width <= 390;
+  check("a phone shows the command of its first failure without scrolling", fits, box);
+  await checkAccess(page, "the report of a failed run");
   check("the report of a user's design caused no errors or requests", problems.length === 0, problems);
   await page.close();
 }

@@ -153,10 +153,10 @@ async function walk(page, address, { scenario, topology, seed, fingerprint }) {
   await takeLessons(page, address, { check, checkAccess });
 
   await page.goto(`${address}#scenario?scenario=${scenario}`);
-  await page
-    .locator(`.matrix tr:has([title="${topology}"])`)
-    .locator(".matrix-cell", { hasText: `#${seed}` })
-    .click();
+  await page.click(`.result[data-topology="${topology}"] .result-head`);
+  const command = await page.textContent(".result-command code");
+  check("an entry offers its violating seed", command?.includes(`--seed ${seed} `) === true, command);
+  await page.click(".result-open");
   await waitForRun(page);
   const shown = await page.locator(".run-facts .mono").textContent();
   check("a violating seed has the same fingerprint as in Node", shown === fingerprint, shown);
@@ -415,8 +415,9 @@ async function openOtherReport(context, folder, report) {
   const complete = ["dead beef dead beef", "0000000", report.build].every((part) => warning?.includes(part));
   check("the page shows that a run differs from the report, and names both builds", complete, warning ?? "");
   await page.click('a[href="#verdicts"]');
-  await page.waitForSelector('.matrix-cell[data-state="broken"]');
-  check("no run of an older report is called safe", (await page.locator('main [data-state="safe"]').count()) === 0);
+  await page.click(".fold-met > summary");
+  await page.waitForSelector('.result-data[data-severity="serious"]');
+  check("no run of an older report is called safe", (await page.locator('main [data-severity="none"]').count()) === 0);
   await page.click('.page-nav a[href="#comparison"]');
   await page.waitForSelector(".hazards");
   check("its table says that it shows recorded runs", await page.isVisible(".hazards-recorded"));
@@ -439,8 +440,8 @@ async function playOwnScenario(context, folder) {
   );
   await faultline(["run", file, "--seeds", "2", "--reporter", `html=${html}`], [0, 2]);
   const { page, problems } = await openPage(context);
-  await page.goto(`${pathToFileURL(html)}#verdicts`);
-  await page.locator(".matrix-cell").first().click();
+  await page.goto(`${pathToFileURL(html)}#verdicts?entry=0`);
+  await page.click(".result-open");
   await waitForRun(page);
   check("a seed of a user's own scenario runs in the page", (await page.locator(".agreement-same").count()) === 1);
   check("none of this caused errors or requests", problems.length === 0, problems);
@@ -466,7 +467,8 @@ async function visitSmall(browser, address) {
     await checkSmall(page, screen);
   }
   await page.goto(`${address}#verdicts`);
-  await page.locator(".matrix-cell[data-state=broken]").first().click();
+  await page.locator(".result-data[data-severity=severe]").first().click();
+  await page.click(".result-open");
   await waitForRun(page);
   for (const [place, screen] of ["story", "timeline"].entries()) {
     await page.locator(".run-tabs a").nth(place).click();

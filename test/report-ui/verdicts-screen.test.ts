@@ -3,24 +3,51 @@ import { expect, test } from "vitest";
 import { VerdictsScreen } from "../../report-ui/verdicts/verdicts-screen.tsx";
 import type { RecordedRun } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { holding, reportOf, single, violating } from "../report/support/suite-reports.ts";
+import { failing, holding, losing, reportOf, shared, single, violating } from "../report/support/suite-reports.ts";
 import { draw } from "./support/drawn.ts";
 
 const reportWith = (...runs: RecordedRun[]): SuiteReport => reportOf([[{ ...single, planned: runs.length }, runs]]);
+const lost = violating(7, { kind: "lost-write" });
 
-function cellOf(report: SuiteReport): (string | undefined)[] {
-  const [cell] = draw(h(VerdictsScreen, { report }), "#verdicts").all(".matrix-cell");
-  return [cell?.attributes.get("data-state"), cell?.all("b")[0]?.text, cell?.all(".matrix-count")[0]?.text];
+function read(report: SuiteReport, part: string, settings = ""): string[] {
+  return draw(h(VerdictsScreen, { report }), `#verdicts?${settings}`)
+    .all(part)
+    .map(({ text }) => text.trim());
 }
 
-test("a mode that keeps its promises but loses a write is not shown as safe", () => {
-  const safe = { ...holding(1), data: { state: "safe", harms: [] } } as const;
-  const losing = {
-    ...holding(2),
-    data: { state: "allowed", harms: [{ harm: "lost-writes", allowed: true }] },
-  } as const;
-  expect(cellOf(reportWith(safe))).toEqual(["safe", "✔ safe", "1 of 1"]);
-  expect(cellOf(reportWith(safe, losing))).toEqual(["allowed", "~ loses writes", "1 of 2 · #2"]);
+test("a failure comes first with its command, and an expected violation is no failure", () => {
+  const report = reportOf([
+    [shared, [violating(1, { kind: "table-vanished" })]],
+    [single, [holding(1), lost]],
+  ]);
+  const names = ["compaction-race · single", "compaction-race · shared-disk:as-written"];
+  expect(read(report, "h1")).toEqual(["Failed 1 of 2 entries"]);
+  expect(read(report, "code")).toEqual([
+    "npx faultline replay compaction-race --design single --seed 7 --build abc1234 --finding lost-write",
+  ]);
+  expect(read(report, ".result-name", "show=violated")).toEqual(names);
+  expect(read(report, ".result-name", "show=not-foreseen")).toEqual([names[0]]);
+  expect(read(report, ".result-name", "text=RACE+shared")).toEqual([names[1]]);
+});
+
+test("a pass that loses a write says so, and is not shown as safe", () => {
+  const [safe, harmed] = [reportWith(holding(1)), reportWith(holding(1), losing(2))];
+  expect(read(safe, ".result-data")).toEqual(["✔ safe 1 of 1 run"]);
+  expect(read(safe, "header")[0]).not.toContain("harm");
+  expect(read(harmed, ".result-data")).toEqual(["! loses writes 1 of 2 runs"]);
+  expect(read(harmed, "header")[0]).toMatch(/^Passed.*In 1 entry, the data came to harm/);
+});
+
+test("a report that did not pass gives the reason, also if no promise was broken", () => {
+  const passed = reportWith(holding(1));
+  const nondeterministic = [{ seed: 1, fingerprints: ["a", "b"], divergence: null }];
+  const entries = passed.entries.map((entry) => ({ ...entry, nondeterministic }));
+  const raftCore = { seeds: 1, commits: 1, reads: 1, failures: [{ problem: [], command: "repeat it" }] };
+  const textOf = (changes: Partial<SuiteReport>) => read({ ...passed, ...changes }, "article")[0];
+  expect(textOf({ verdict: "failed", entries })).toMatch(/^Failed 1 of 1.*nondeterministic: seed 1/);
+  expect(textOf({ verdict: "unexpected", raftCore })).toMatch(/^Failed suite.*repeat it/);
+  expect(textOf({ verdict: "undecided", ended: "interrupted" })).toMatch(/^Undecided suite.*interrupted/);
+  expect(textOf(reportWith(failing(3, "it hangs")))).toMatch(/^Failed.*it hangs.*--seed 3/);
 });
 
 test("an older report is never shown as safe, and its violations stay broken promises", () => {
@@ -28,6 +55,6 @@ test("an older report is never shown as safe, and its violations stay broken pro
     const report = reportWith(run);
     return { ...report, entries: report.entries.map(({ data: _, ...entry }) => entry) };
   };
-  expect(cellOf(older(holding(1)))).toEqual(["untested", "? not recorded", "1 of 1"]);
-  expect(cellOf(older(violating(1, { kind: "lost-write" })))).toEqual(["broken", "✘ breaks a promise", "1 of 1 · #1"]);
+  expect(read(older(holding(1)), ".result-data")).toEqual(["? not recorded 1 of 1 run"]);
+  expect(read(older(lost), ".result-data")).toEqual(["! breaks a promise 1 of 1 run"]);
 });

@@ -5,7 +5,7 @@ import type { RecordedRun } from "../../report/entry-record.ts";
 import { judgedConsistency } from "../../report/judged-consistency.ts";
 import { render } from "../../report/messages/render.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
-import { buildMatrix } from "../../report/verdict-matrix.ts";
+import { resultOf } from "../../report/entry-result.ts";
 import { NOTHING_TESTED, type PromiseStatus } from "../../runs/tested.ts";
 import { holding, reportOf, single } from "./support/suite-reports.ts";
 
@@ -51,18 +51,13 @@ describe("the evidence of an entry", () => {
     expect(testedText(entry.counts, "zh-CN").join()).not.toMatch(/[{}]|tested-/);
   });
 
-  test("makes a cell of the matrix unknown if nothing was tested, unless it is a saved case", () => {
+  test("leaves an entry undecided if nothing was tested, unless it is a saved case", () => {
     const runs = [{ ...holding(1), tested: NOTHING_TESTED }];
-    const { rows } = buildMatrix(
-      reportOf([
-        [single, runs],
-        [{ ...single, case: "fixed.json" }, runs],
-      ]),
-    );
-    expect(rows.map(({ cells }) => cells.get("single"))).toMatchObject([
-      { verdict: "unknown", count: 1 },
-      { verdict: "holds", count: 1 },
+    const { entries } = reportOf([
+      [single, runs],
+      [{ ...single, case: "fixed.json" }, runs],
     ]);
+    expect(entries.map((entry) => resultOf(entry).agreement)).toEqual(["undecided", "met"]);
   });
 });
 

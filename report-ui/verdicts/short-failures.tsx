@@ -1,0 +1,47 @@
+import { useMemo } from "preact/hooks";
+import { familyOf } from "../../report/designs/family.ts";
+import { isMessageId } from "../../report/messages/english.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
+import { keptCases } from "../../scenarios/kept-cases.ts";
+import { keptRun } from "../shell/known-runs.ts";
+import { usePage } from "../shell/page.ts";
+import { DesignWords } from "../shell/topology-name.tsx";
+
+/** Offers saved cases of the modes that fail in a report, each with another finding. Unlike a seed, a case has little besides the cause. */
+export function ShortFailures({ report }: { readonly report: SuiteReport }) {
+  const page = usePage();
+  const cases = useMemo(() => {
+    const failing = report.entries.filter(({ counts }) => counts.findings.length > 0).map(({ topology }) => topology);
+    const all = [...keptCases()];
+    const ofModes = [...new Set(failing)].map((id) => all.filter(([, { plan }]) => plan.topology === id));
+    const byFinding = new Map<string, (typeof all)[number]>();
+    // Modes with few cases choose first.
+    for (const own of ofModes.sort((one, other) => one.length - other.length)) {
+      const fresh = own.find(([, { shows }]) => !byFinding.has(shows.finding));
+      if (fresh !== undefined) byFinding.set(fresh[1].shows.finding, fresh);
+    }
+    return all.filter((each) => byFinding.get(each[1].shows.finding) === each);
+  }, [report]);
+  if (cases.length === 0) return null;
+  return (
+    <section class="short-failures">
+      <h2>{page.say("matrix-short")}</h2>
+      <ul>
+        {cases.map(([path, kept]) => {
+          const title = `story-title-${kept.shows.finding}`;
+          return (
+            <li key={path} data-design={familyOf(kept.plan.topology)}>
+              <button type="button" onClick={() => page.show(keptRun(path, kept, page.build))}>
+                <b>
+                  <span aria-hidden="true">▶ </span>
+                  {page.say(isMessageId(title) ? title : `title-${kept.shows.finding}`)}
+                </b>
+                <DesignWords topology={kept.plan.topology} />
+              </button>
+            </li>
+          );
+        })}
+      </ul>
+    </section>
+  );
+}

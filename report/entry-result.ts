@@ -1,0 +1,72 @@
+/** Decides how the page lists each entry of a report, and which of its runs the page shows. */
+
+import type { Agreement } from "../runs/agreement.ts";
+import { worstFinding } from "../runs/tally.ts";
+import { dataLabel } from "./describe-data.ts";
+import { entryName, worstSeed } from "./describe-entry.ts";
+import { harmOf, hasUnjudgedRuns, summarize, type Severity } from "./hazard-table.ts";
+import type { MessageId } from "./messages/english.ts";
+import type { SuiteReportEntry } from "./suite-report.ts";
+
+export interface EntryResult {
+  readonly entry: SuiteReportEntry;
+  /** Unlike the entry's own agreement, this is also "missed" if a seed gave two different runs. */
+  readonly agreement: Agreement;
+  /** Names the worst that happened to the data, as a cell of the table of hazards does. */
+  readonly label: MessageId;
+  readonly severity: Severity;
+  /** The number of runs that the label is true of. */
+  readonly runs: number;
+  /** The seed to replay. */
+  readonly seed: number;
+  /** The kind of finding, or the harm, whose story to tell. The seed's run may have several. */
+  readonly finding: string | undefined;
+}
+
+export function resultOf(entry: SuiteReportEntry): EntryResult {
+  const { data, counts, expectation, firstSeed } = entry;
+  const agreement = hasUnjudgedRuns(entry) ? "missed" : entry.agreement;
+  const broken = worstFinding(counts, expectation);
+  const violation = { seed: worstSeed(entry) ?? firstSeed, finding: hasUnjudgedRuns(entry) ? undefined : broken?.kind };
+  // An older report does not say what happened to the data, but a violation in it is a broken promise all the same.
+  if (data === undefined && broken !== undefined)
+    return {
+      entry,
+      agreement,
+      label: "data-broken",
+      severity: "serious",
+      runs: counts.verdicts.violated,
+      ...violation,
+    };
+  // A harm that the mode allows must not hide the one for which the entry failed.
+  const harms = data?.harms.filter(({ allowed }) => !allowed || agreement !== "missed" || broken === undefined);
+  const cell = summarize(entry, harms);
+  const harm = harmOf(cell);
+  return {
+    entry,
+    agreement,
+    label: counts.seeds === 0 ? "results-not-run" : harm === undefined ? dataLabel(data) : `harm-${harm}`,
+    severity: cell.severity,
+    runs: data === undefined ? counts.seeds : cell.showing,
+    ...(agreement === "missed" ? violation : { seed: cell.run?.seed ?? firstSeed, finding: cell.harm }),
+  };
+}
+
+/** Addresses of the page contain these names. */
+export const RESULT_FILTERS = ["all", "not-foreseen", "open", "violated"] as const;
+
+export type ResultFilter = (typeof RESULT_FILTERS)[number];
+
+/** Returns the results that pass a filter and whose names contain all words of a text. */
+export function filterResults(results: readonly EntryResult[], filter: ResultFilter, text: string): EntryResult[] {
+  const words = text.toLowerCase().split(/\s+/);
+  return results.filter(({ entry, agreement }) => {
+    const passes = {
+      all: true,
+      "not-foreseen": agreement === "missed",
+      open: agreement === "undecided",
+      violated: entry.counts.verdicts.violated > 0,
+    };
+    return passes[filter] && words.every((word) => entryName(entry).toLowerCase().includes(word));
+  });
+}

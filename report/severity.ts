@@ -1,0 +1,19 @@
+/** Rates runs and stories on the scale of the table of hazards, so that a cell and its story have the same mark. */
+
+import type { CountedData } from "../runs/data-tally.ts";
+import { mainHarm } from "../runs/judge/data-outcome.ts";
+import { nameHarm } from "./describe-data.ts";
+import { withSeverity, type Severity } from "./hazard-table.ts";
+import type { Story } from "./story/story.ts";
+
+export function severityOfData(data: CountedData): Severity {
+  const harm = mainHarm(data);
+  return withSeverity(harm ? nameHarm(harm) : data.state === "allowed" ? "untested" : data.state).severity;
+}
+
+/** Returns how bad the harm of a story is. Its run may have worse ones. Undefined for a mere illustration. */
+export function severityOfStory(story: Story | undefined): Severity | undefined {
+  if (story?.harm !== undefined) return withSeverity(nameHarm(story.harm)).severity;
+  if (story?.finding !== undefined) return withSeverity("broken").severity;
+  return story?.safe === true ? "none" : undefined;
+}
