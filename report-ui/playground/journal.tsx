@@ -70,9 +70,12 @@ function useLines(live: LiveRun): Line[] {
     const reply = results?.replies.get(`operator-${number}`);
     if (reply === undefined || reply.index > shown)
       return { act, deed, result: { text: page.say("playground-under-way"), look: "faint" } };
-    if (isEvent(reply.data, "operator-done"))
-      return { act, deed, result: { text: page.say(doneId(act.action, live.session.peek().design)), look: "faint" } };
-    return { act, deed, result: { text: reasonOf(String(eventField(reply.data, "code")), page), look: "warn" } };
+    if (!isEvent(reply.data, "operator-done"))
+      return { act, deed, result: { text: reasonOf(String(eventField(reply.data, "code")), page), look: "warn" } };
+    const began = (live.take.peek()?.faultsFrom ?? 0) + act.at;
+    if (act.action === "flush" && results?.hasFlushed(act.host, began, reply.time) === false)
+      return { act, deed, result: { text: page.say("playground-nothing-flushed"), look: "warn" } };
+    return { act, deed, result: { text: page.say(doneId(act.action, live.session.peek().design)), look: "faint" } };
   });
   return lines.reverse();
 }

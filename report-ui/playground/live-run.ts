@@ -23,6 +23,8 @@ const AHEAD = { time: 50 * MILLISECOND, beats: 4, records: 24 };
 const LONGEST_STEP: Duration = SECOND;
 /** A run from the start arrives in parts of this length, so that the page can draw and react between them. */
 const PART: Duration = 5 * SECOND;
+/** About the time between two quick clicks, in which a healthy cluster answers a request. */
+const BETWEEN_EARLY_ACTS: Duration = 200 * MILLISECOND;
 /** The last time shown. The plan needs some more for the last answers. */
 const END: Duration = MAX_UNTIL - 3 * SECOND;
 
@@ -68,6 +70,7 @@ export class LiveRun {
   /** What the reader has asked for. Each waits until the run rests, because only then is its time known. */
   private readonly wishes: (() => Promise<void>)[] = [];
   private isWorking = false;
+  private hasActed = false;
   private isDisposed = false;
   /** With a fraction, also where the picture shows whole beats only. */
   private place = 0;
@@ -82,6 +85,9 @@ export class LiveRun {
 
   /** Does something at the time shown. It replaces whatever was done later. */
   act(deed: Deed): void {
+    // No time passes while the cluster starts. Without a pause, all acts until then would happen at once and overtake each other.
+    if (this.take.peek() === undefined && this.hasActed) this.skip(BETWEEN_EARLY_ACTS);
+    this.hasActed = true;
     this.wish(async () => {
       if (this.isOver.peek()) return;
       const at = (this.isInPast.peek() ? this.now.peek() : this.reached.peek()) + 1;

@@ -27,6 +27,8 @@ export class Results {
   readonly replies = new Map<string, TraceRecord>();
   /** The moments of all answers and replies, in order. */
   readonly moments: number[] = [];
+  /** The records with which nodes have finished writing their memory to a table. */
+  private readonly flushes: TraceRecord[] = [];
   private readonly waiting = new Map<unknown, ReaderRequest>();
 
   add(records: readonly TraceRecord[]): void {
@@ -35,8 +37,14 @@ export class Results {
       if (kind === "operator-done" || kind === "operator-refused") {
         this.replies.set(record.host, record);
         this.moments.push(record.index);
-      } else if (record.host === USER && kind.startsWith("client-")) this.addOwn(record);
+      } else if (kind === "flush-finished") this.flushes.push(record);
+      else if (record.host === USER && kind.startsWith("client-")) this.addOwn(record);
     }
+  }
+
+  /** Whether a node has written a table between two true times. */
+  hasFlushed(node: string, from: number, to: number): boolean {
+    return this.flushes.some(({ host, time }) => host === node && time >= from && time <= to);
   }
 
   private addOwn({ index, data }: TraceRecord): void {

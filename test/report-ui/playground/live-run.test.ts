@@ -1,8 +1,10 @@
 // @module-tag slow
+import { h } from "preact";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { LiveSession } from "../../../report-ui/engine-room/live-session.ts";
+import { LastResult } from "../../../report-ui/playground/journal.tsx";
 import { LiveRun, type Take } from "../../../report-ui/playground/live-run.ts";
 import {
   hasAction,
@@ -12,6 +14,7 @@ import {
   type Deed,
   type Session,
 } from "../../../report-ui/playground/session.ts";
+import { draw } from "../support/drawn.ts";
 
 /** Starts a session, and counts how often its run begins. */
 function start(session: Session) {
@@ -58,6 +61,20 @@ test("the cluster plays on in one run, never faster than the clock, and without 
   expect(live.session.value.until).toBeGreaterThanOrEqual(live.now.value + 2 * SECOND);
   expect((await settled()).film.index.operations).toEqual([]);
   expect(counts.runs).toBe(1);
+});
+
+test.each([
+  { when: "while the cluster starts", hasStarted: false, tables: 1, says: "Done." },
+  { when: "at the same instant", hasStarted: true, tables: 0, says: "No table was written" },
+])("a write and a flush $when make $tables tables, and the page says so", async ({ hasStarted, tables, says }) => {
+  const { live, settled } = start(newSession("single"));
+  if (hasStarted) await settled();
+  live.act(WRITE);
+  live.act({ kind: "operate", action: "flush", host: "primary" });
+  live.skip(SECOND);
+  const { film } = await settled();
+  expect(film.at(live.moment.value).nodes[0]?.stores[0]?.tables).toHaveLength(tables);
+  expect(draw(h(LastResult, { live })).text).toContain(says);
 });
 
 test("quick acts all count and show at once; undo and an act in the past drop the later ones", async () => {
