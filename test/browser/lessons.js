@@ -43,7 +43,7 @@ export async function takeLessons(page, address, { check, checkAccess }) {
     }
   }
   await page.waitForSelector(".lesson-list");
-  check("a clicker leads through eleven lessons", lessons.length === 11, lessons);
+  check("a clicker leads through fourteen lessons", lessons.length === 14, lessons);
   check("each of their steps fits into the window", tooLarge.length === 0, tooLarge);
   check("each picture is enlarged for a projector", scales.length > 0 && Math.min(...scales) >= 1.2, scales);
 

@@ -11,10 +11,10 @@ import { around } from "./node-engine.ts";
 const lessons = parseLessons(readLessons());
 
 /** Does a lesson's exercise in the playground, an act every three seconds. Returns the reader's answers and the last picture. */
-async function exercise(name: string, acts: string) {
+async function exercise(name: string, acts: string, otherDesign?: string) {
   const { design = "", nodes = 3 } = lessons.find(({ id }) => id === name)?.exercise ?? {};
   const did = acts.split(" ").map((act, place) => `${(place + 1) * 3 * SECOND}.${act}`);
-  const { session, invalid } = sessionOf({ design, nodes: String(nodes), did: did.join("_") });
+  const { session, invalid } = sessionOf({ design: otherDesign ?? design, nodes: String(nodes), did: did.join("_") });
   const { recording } = await carryOut({ subject: { plan: planOfSession(session) }, wanted: "recording" }, around);
   if (invalid !== undefined || recording === undefined) throw new Error(`the playground refuses ${acts}`);
   const answers = recording.records
@@ -22,6 +22,8 @@ async function exercise(name: string, acts: string) {
     .slice(0, acts.match(/write|read/g)?.length);
   return {
     answers: answers.map(({ data }) => (data.kind === "client-answered" ? data["value"] : "none")),
+    leader: recording.records.findLast(({ data }) => data.kind === "became-leader")?.host,
+    copies: recording.records.filter(({ data }) => data.kind === "key-stored" && data["key"] === "x").length,
     store: new Film(recording, { keys: ["x"] }).at(answers.at(-1)?.index ?? 0).nodes[0]?.stores[0],
   };
 }
@@ -41,4 +43,18 @@ test("three restarts, each after a write, end in a compaction and keep the value
 test("five Raft nodes can spare two", { tags: ["slow"] }, async () => {
   const acts = "off.node-1 write.x off.node-2 write.x off.node-3 write.x on.node-3 write.x";
   expect((await exercise("election", acts)).answers).toEqual(["1", "2", "none", "4"]);
+});
+
+test("a leader that is cut off answers no read once its lease is over", { tags: ["slow"] }, async () => {
+  const { leader } = await exercise("lease", "write.x");
+  expect((await exercise("lease", `write.x isolate.${leader} read.x.${leader}`)).answers).toEqual(["1", "none"]);
+});
+
+test("a write that has given up still happens", { tags: ["slow"] }, async () => {
+  expect((await exercise("retry", "isolate.node-1 write.x rejoin.node-1 read.x")).answers).toEqual(["none", "1"]);
+});
+
+test("three of five machines store a key with shards, and all five with Raft", { tags: ["slow"] }, async () => {
+  expect((await exercise("why-shard", "write.x")).copies).toBe(3);
+  expect((await exercise("why-shard", "write.x", "raft:read-index")).copies).toBe(5);
 });

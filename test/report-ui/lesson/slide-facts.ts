@@ -20,6 +20,14 @@ export function factsOf({ film, at, run }: Slide) {
     store(host).log?.find(({ pairs }) => told(pairs) === write);
   const stop = (id: string): TraceRecord =>
     run.story.stops.find(({ moment }) => moment.id === id)?.record as TraceRecord;
+  /** The events of a kind up to this slide. */
+  const events = (kind: string, host?: string): TraceRecord[] =>
+    run.recording.records.filter(
+      (record) =>
+        record.index <= at && record.data.kind === kind && (host === undefined || record.host === named(host)),
+    );
+  /** What a read of a key would find on a node. */
+  const value = (host: string, key: string) => store(host).values.find((each) => each.key === key)?.value;
   return {
     scene,
     run,
@@ -41,8 +49,8 @@ export function factsOf({ film, at, run }: Slide) {
           .flatMap(({ pairs }) => pairs),
       ),
     memory: (host = "primary"): string => sorted(store(host).memory),
-    /** What a read of a key would find on a node. */
-    value: (host: string, key: string) => store(host).values.find((each) => each.key === key)?.value,
+    value,
+    values: (key: string) => scene.nodes.map(({ host }) => value(host, key)),
     /** The contents of a node's tables that are in a state. */
     tables: (state: string, host = "primary"): string[] =>
       store(host)
@@ -52,16 +60,30 @@ export function factsOf({ film, at, run }: Slide) {
     file: (path: string) => scene.disks[0]?.files.find((file) => file.path === named(path)),
     /** What a client has last done: "write x=1 ok". */
     client: (host: string): string => {
-      const { op, key, value, outcome } = scene.clients.find((each) => each.host === host)?.operation ?? {};
-      return `${op} ${key}${value === undefined ? "" : `=${value}`} ${outcome}`;
+      const { op, key, value: given, outcome } = scene.clients.find((each) => each.host === host)?.operation ?? {};
+      return `${op} ${key}${given === undefined ? "" : `=${given}`} ${outcome}`;
     },
-    /** The events of a kind up to this slide. */
-    events: (kind: string, host?: string): TraceRecord[] =>
-      run.recording.records.filter(
-        (record) =>
-          record.index <= at && record.data.kind === kind && (host === undefined || record.host === named(host)),
-      ),
+    events,
+    decisions: (name: string, host?: string) =>
+      events("decided", host)
+        .map(({ data }) => data)
+        .filter((data) => data["decision"] === name),
+    /** For each node, the keys of the writes that it has stored. */
+    storedKeys: (): string[] =>
+      scene.nodes
+        .map(({ host }) =>
+          events("key-stored", host)
+            .map(({ data }) => data["key"])
+            .join(" "),
+        )
+        .sort(),
   };
 }
 
-export type Facts = ReturnType<typeof factsOf>;
+/** What a lesson says, in a form that can be checked against its run. */
+export interface Sentences {
+  /** The state of the data on which the explanation relies. */
+  readonly data: string;
+  /** A check for each step, in order. Its name is the step's id, a colon, and what the step says. */
+  readonly steps: Readonly<Record<string, (slide: ReturnType<typeof factsOf>) => void>>;
+}
