@@ -19,8 +19,11 @@ const OF_PROSE =
   /(^|\.)(op|code|role|fault|decision|outcome|error|reason|invariant|place|task|line|panic|path|former)$/;
 
 /** Chooses plain names for the clients, keys and values that a story shows. Values are numbered in the order of their writes. */
-export function plainNamesOf({ steps, why, keys }: Story, { operations, machines, trace }: ToldRun): PlainName[] {
-  const shown = [...steps.map(({ message }) => message), why].flatMap(shownValues);
+export function plainNamesOf(
+  { steps, why, keys, facts = [] }: Story,
+  { operations, machines, trace }: ToldRun,
+): PlainName[] {
+  const shown = [...steps.map(({ message }) => message), ...facts, why].flatMap(shownValues);
   const allKeys = new Set(operations.map(({ key }) => key));
   const ofSteps = steps.map(({ record }) => String(trace.records[record]?.data.key)).filter((key) => allKeys.has(key));
   const own = [...keys, ...ofSteps];

@@ -33,9 +33,16 @@ interface Rule {
   readonly topology: string;
 }
 
-const LOST_IN_FAILOVER = ["left-behind", "all-lost", "deposed-writer"];
-const LOST_AFTER_ANSWER = [...LOST_IN_FAILOVER, "never-applied", "not-committed", "undone-copied"];
-const READ_TOO_EARLY = ["lagged", "not-there", "former-leader", "acknowledged-early", "not-committed"];
+const LOST_IN_FAILOVER = [
+  "led-without",
+  "led-after-loss",
+  "read-after-loss",
+  "left-behind",
+  "all-lost",
+  "deposed-writer",
+];
+const LOST_AFTER_ANSWER = [...LOST_IN_FAILOVER, "never-stored", "undone-copied"];
+const READ_TOO_EARLY = ["read-without", "read-unapplied", "lagged", "not-there", "acknowledged-early"];
 const OLD_FILES = [
   "cached",
   "not-looked",

@@ -2,6 +2,7 @@ import type { Message } from "../../host/text/message.ts";
 import { dataResult } from "../../report/data-result.ts";
 import { gapMessage } from "../../report/describe-tested.ts";
 import { render, type Language } from "../../report/messages/render.ts";
+import { lifelinesAt } from "../../report/story/copies/lifelines.ts";
 import type { Story } from "../../report/story/story.ts";
 import type { Timeline } from "../../report/timeline/timeline.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
@@ -92,7 +93,7 @@ export function storyJson(story: Story, language: Language): object {
     harm,
     safe,
     title: render(title, language),
-    steps: steps.map(({ time, hosts, wrong, protects = false, message, record, evidence = [record] }) => ({
+    steps: steps.map(({ time, hosts, wrong, protects = false, message, record, event, evidence = [record] }) => ({
       time,
       hosts,
       wrong,
@@ -101,7 +102,10 @@ export function storyJson(story: Story, language: Language): object {
       label: null,
       text: render(message, language),
       evidence,
+      lifelines: lifelinesAt(story, { event: event ?? 0 }),
     })),
+    facts: (story.facts ?? []).map((fact) => render(fact, language)),
+    copies: story.copies ?? null,
     why: render(why, language),
     explained,
     evidence: story.evidence,

@@ -1,12 +1,13 @@
 import { DATA_MARKS } from "../../report/describe-data.ts";
 import { legendOf, notesOf, plainHost, plainMessage } from "../../report/describe-story.ts";
 import type { MessageId } from "../../report/messages/english.ts";
+import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../../report/story/copies/lifelines.ts";
 import { decisiveStep, timeInStory, type Story, type StoryStep } from "../../report/story/story.ts";
 import { wrap, printWrapped, type Terminal } from "./terminal.ts";
 
 /** Prints a story: its title, its steps beside a line for each machine, the cause and the remedy. */
 export function printStory(out: Terminal, story: Story, hasTwin = false): void {
-  const { title, claim, steps, machines } = story;
+  const { title, claim, steps } = story;
   const why = story.harm?.beyondModel ? "story-beyond-model" : "story-allowed";
   const notes = [...(isAllowed(story) ? [out.say(why)] : []), ...(claim === undefined ? [] : [claim])];
   out.write(`\n  ${[out.bold(out.render(title)), ...notes].join(" · ")}\n\n`);
@@ -15,20 +16,19 @@ export function printStory(out: Terminal, story: Story, hasTwin = false): void {
   const width = Math.max(0, ...moments.map(({ length }) => length));
   const digits = String(steps.length).length;
   const margin = " ".repeat(digits + width + 6);
-  // Names are too wide to stand side by side above lines that leave room for the text.
-  for (const [at, machine] of machines.entries())
-    out.write(`${margin}${out.dim(`${"│ ".repeat(at)}┌`)} ${plainHost(story, machine)}\n`);
+  const lanes = story.copies === undefined ? drawMachines(story, out) : drawLifelines(story, story.copies.nodes, out);
+  for (const heading of lanes.headings) out.write(`${`${lanes.stem} `.padStart(margin.length)}${heading}\n`);
   for (const [at, step] of steps.entries()) {
     const lines = wrap(
       textOf(step, story, out),
-      Math.max(20, out.width - margin.length - 2 * machines.length - 1),
+      Math.max(20, out.width - margin.length - lanes.at(step).length - 2),
       "  ",
     );
     for (const [row, line] of lines.entries()) {
       const left =
         row === 0
-          ? `  ${String(at + 1).padStart(digits)}  ${out.dim((moments[at] ?? "").padStart(width))}  ${lanesOf(step, machines)}`
-          : margin + out.dim(machines.map(() => "│").join(" "));
+          ? `  ${String(at + 1).padStart(digits)}  ${out.dim((moments[at] ?? "").padStart(width))}  ${lanes.at(step)}`
+          : margin + out.dim(lanes.below(step));
       out.write(`${left}  ${step.wrong ? paint(line) : step.protects ? out.green(line) : line}\n`);
     }
   }
@@ -38,6 +38,32 @@ export function printStory(out: Terminal, story: Story, hasTwin = false): void {
   for (const note of footnotesOf(story, out)) printWrapped(out, `  ${note}`, "    ", out.dim);
   out.write("\n");
   for (const sentence of conclusionOf(story, out, hasTwin)) printWrapped(out, `  ${sentence}`, "    ");
+}
+
+/** The columns between the times and the texts of the steps. */
+interface Lanes {
+  /** What stands to the left of the headings. */
+  readonly stem: string;
+  readonly headings: readonly string[];
+  at(step: StoryStep): string;
+  /** Continues the columns beside the further lines of a long step. */
+  below(step: StoryStep): string;
+}
+
+function drawMachines(story: Story, out: Terminal): Lanes {
+  const { machines } = story;
+  // Names are too wide to stand side by side above lines that leave room for the text.
+  const headings = machines.map((machine, at) => `${out.dim(`${"│ ".repeat(at)}┌`)} ${plainHost(story, machine)}`);
+  return { stem: "", headings, at: (step) => lanesOf(step, machines), below: () => machines.map(() => "│").join(" ") };
+}
+
+function drawLifelines(story: Story, nodes: readonly string[], out: Terminal): Lanes {
+  const { stem, names } = nameLifelines(nodes);
+  const row = (cells: readonly string[]): string =>
+    cells.map((cell, at) => cell.padEnd(Math.max(2, names[at]?.length ?? 0))).join(" ");
+  const legend = explainMarks(story).map(([mark, meaning]) => `${mark} ${out.render(meaning)}`);
+  const at = (step: StoryStep): string => row(lifelinesAt(story, step).map((line) => markLifeline(line).join("")));
+  return { stem, headings: [`${row(names)}  ${out.dim(legend.join("  "))}`], at, below: at };
 }
 
 /** Returns a story as plain lines, for a place whose font has no columns. */
@@ -71,7 +97,8 @@ function conclusionOf(story: Story, out: Terminal, hasTwin = false): string[] {
     ...(isTold ? [] : [labelled("story-seen", sentence)]),
     ...(hasTwin || isAllowed(story) ? [] : [out.say("story-dig")]),
   ];
-  const cause = explained ? [labelled(safe ? "story-why-safe" : "story-why", sentence)] : seen;
+  const facts = (story.facts ?? []).map((fact) => out.render(plainMessage(story, fact)));
+  const cause = [...facts, ...(explained ? [labelled(safe ? "story-why-safe" : "story-why", sentence)] : seen)];
   if (remedy === undefined) return cause;
   return [
     ...cause,

@@ -258,7 +258,7 @@ function copyChips(copies: readonly CopyScene[], top: number, room: number, word
     if ("table" in copy)
       return { ...shape, id: `table ${copy.table.number}${of}`, look: `chip copy table ${copy.table.state}` };
     const { pair, state } = copy;
-    const id = `${state === "lost" || state === "logged" ? state : "key"}${of} ${pair.key}`;
+    const id = `${["stored", "outdated", "last"].includes(state) ? "key" : state}${of} ${pair.key}`;
     return { ...shape, id, look: `chip copy ${state}${pair.value === null ? " none" : ""}` };
   });
 }

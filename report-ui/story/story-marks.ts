@@ -23,12 +23,24 @@ export function wordsOf({ focus: { story, write }, index }: StoryFilm, language:
 
 /** Returns the step to open on. A write is lost when a node leads without it, which may be long before a read shows that. */
 export function openingStep(film: StoryFilm): StoryStep | undefined {
-  return film.focus.steps.find((step) => leaderWithoutWrite(film, step) !== undefined) ?? decisiveStep(film.focus);
+  const { steps } = film.focus;
+  // By the time that a stale answer reaches its client, the node may have caught up.
+  return (
+    steps.find((step) => leaderWithoutWrite(film, step) !== undefined) ??
+    steps.find(isReadArrival) ??
+    decisiveStep(film.focus)
+  );
 }
 
-function leaderWithoutWrite(film: StoryFilm, { record, hosts }: StoryStep): NodeScene | undefined {
+function isReadArrival({ message }: StoryStep): boolean {
+  return message.id === "story-copies-read-arrives";
+}
+
+function leaderWithoutWrite(film: StoryFilm, { record, hosts, message }: StoryStep): NodeScene | undefined {
   const { story, write } = film.focus;
   if (story.harm?.harm !== "lost-writes" || write === undefined || record <= endOf(write)) return undefined;
+  if (story.copies !== undefined)
+    return message.id === "story-without" ? film.at(record).nodes.find(({ host }) => host === hosts[0]) : undefined;
   return film.at(record).nodes.find(({ host, role, copies = [] }) => {
     const own = copies
       .filter((copy) => "pair" in copy)
@@ -56,6 +68,8 @@ export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] 
   const params = { write: write === undefined ? "" : words.pair({ key: write.key, value: resultOf(write) }) };
   if (leaderWithoutWrite(film, step) !== undefined && step === openingStep(film))
     return [{ on: { host, key: write?.key ?? "" }, tone: "wrong", caption: words.say("told-leads-without", params) }];
+  if (isReadArrival(step) && write !== undefined && endOf(write) < (result?.invoked ?? 0))
+    return [{ on: { host }, tone: "wrong", caption: words.say("told-missed", params) }];
   const isTooOld =
     step.wrong &&
     result?.answered === step.record &&

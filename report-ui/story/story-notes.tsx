@@ -36,6 +36,7 @@ export function StoryNotes({
             {page.words(plainMessage(story, story.why))}{" "}
             {claim !== undefined && <a href={claimAddress(claim)}>{page.say("told-claim", { claim })}</a>}
           </p>
+          {story.facts && <p>{story.facts.map((fact) => page.words(plainMessage(story, fact))).join(" ")}</p>}
           {notesOf(story).map((note, place) => (
             <p key={place} class="story-note">
               {page.words(note)}

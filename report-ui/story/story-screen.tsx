@@ -8,7 +8,7 @@ import { timeOf } from "../../report/picture/history.ts";
 import { StoryFilm } from "../../report/picture/story-film.ts";
 import { focusOf } from "../../report/picture/story-focus.ts";
 import type { Recording, RunOutcome } from "../../report/recording/run-outcome.ts";
-import type { StoryStep } from "../../report/story/story.ts";
+import type { Story, StoryStep } from "../../report/story/story.ts";
 import { messageOf } from "../../report/timeline/record-message.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { severityOfStory } from "../../report/severity.ts";
@@ -16,6 +16,7 @@ import { Picture } from "../picture/picture.tsx";
 import { Playback } from "../picture/playback.ts";
 import { usePage } from "../shell/page.ts";
 import type { RunView } from "../timeline/run-view.ts";
+import { LifelineHeading, Lifelines } from "./lifelines.tsx";
 import { SameAgain } from "./same-again.tsx";
 import { marksOf, openingStep, wordsOf } from "./story-marks.ts";
 import { StoryNotes } from "./story-notes.tsx";
@@ -185,7 +186,8 @@ export function StoryScreen({
       </div>
       <div class="story-side">
         <div class="story-text">
-          <Steps steps={steps} current={current} isTold={story !== undefined} goTo={goTo} />
+          {story?.copies && <LifelineHeading story={story} />}
+          <Steps steps={steps} current={current} story={story} goTo={goTo} />
           {legend !== undefined && <p class="story-names">{page.words(legend)}</p>}
           <StoryNotes story={story} outcome={outcome} view={view} onAgain={setAgain} />
         </div>
@@ -198,12 +200,12 @@ export function StoryScreen({
 function Steps({
   steps,
   current,
-  isTold,
+  story,
   goTo,
 }: {
   readonly steps: readonly StoryStep[];
   readonly current: number;
-  readonly isTold: boolean;
+  readonly story: Story | undefined;
   readonly goTo: (place: number) => void;
 }) {
   const page = usePage();
@@ -213,8 +215,9 @@ function Steps({
         <li key={place} class={wrong ? "is-wrong" : protects ? "is-good" : undefined}>
           <button type="button" aria-current={place === current ? "step" : undefined} onClick={() => goTo(place)}>
             <span class="step-number">{place + 1}</span>
+            {story?.copies && <Lifelines story={story} step={steps[place] as StoryStep} />}
             <span>
-              {!isTold && <b>{hosts[0]} </b>}
+              {story === undefined && <b>{hosts[0]} </b>}
               {page.words(message)}
               {wrong && <span class="hidden-text"> ({page.say("told-wrong")})</span>}
               {protects && <span class="hidden-text"> ({page.say("told-protects")})</span>}

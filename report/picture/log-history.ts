@@ -154,6 +154,6 @@ function lacks(log: LogState, index: number, term: number | undefined): boolean 
   return index > log.last || (index >= log.first && termAt(log, index) !== term);
 }
 
-function termAt({ epochs }: LogState, index: number): number | undefined {
+export function termAt({ epochs }: LogState, index: number): number | undefined {
   return epochs.findLast(({ first }) => first <= index)?.epoch;
 }

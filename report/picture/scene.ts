@@ -64,10 +64,11 @@ export interface NodeScene {
 
 /**
  * - "last": the node is down, and had this value before; "logged": the write is in its log, but not the key's value.
+ * - "unsynced" and "unknown" are as in the record of copies.
  * - "lost": the story is about the loss of this write, and the node had it.
  */
 export type CopyScene = { readonly group?: number | undefined } & (
-  | { readonly pair: Pair; readonly state: "stored" | "outdated" | "last" | "logged" | "lost" }
+  | { readonly pair: Pair; readonly state: "stored" | "outdated" | "last" | "logged" | "lost" | "unsynced" | "unknown" }
   | { readonly table: TableScene }
 );
 

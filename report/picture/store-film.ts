@@ -190,7 +190,7 @@ export class StoreFilm {
 }
 
 /** Finds a key as the engine would. @returns undefined if a table of unknown content may have it */
-function lookUp(
+export function lookUp(
   key: string,
   memory: readonly StoredWrite[],
   tables: readonly StoredTable[],

@@ -1,6 +1,7 @@
 import { NOTHING } from "../../runs/describe-stored.ts";
 import { isEvent, eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { hasCopy, type CopyRecord } from "../copies/copy-record.ts";
 import type { StoryStep } from "../story/story.ts";
 import { Film } from "./film.ts";
 import type { Pair } from "./insides.ts";
@@ -18,10 +19,8 @@ export class StoryFilm extends Film {
   /** The records in which a node stores one of the keys. */
   private readonly stored: readonly TraceRecord[];
   private readonly wipes: readonly TraceRecord[];
-  /** Whether the story has a write that no node ever stored. */
-  private readonly isUnstored: boolean;
-  /** If the story's write is lost: the moments at which a node may have had it. */
-  private readonly sightings: readonly (readonly [moment: number, scene: Scene])[];
+  /** If the story's write is lost: the records in which a node stores it. */
+  private readonly copied: readonly TraceRecord[];
 
   constructor(run: RecordedRun, focus: StoryFocus) {
     const { story, steps, operations, write } = focus;
@@ -41,13 +40,8 @@ export class StoryFilm extends Film {
     this.focus = focus;
     this.stored = stored.filter(({ data }) => keys.includes(String(eventField(data, "key"))));
     this.wipes = run.records.filter(({ data }) => isEvent(data, "disk-wiped"));
-    const copied = this.stored.filter(
-      ({ data }) => write !== undefined && eventField(data, "value") === resultOf(write),
-    );
-    this.isUnstored = write?.op === "write" && copied.length === 0;
-    const moments = [...steps.map(({ record }) => record), ...copied.map(({ index }) => index)];
-    const isLost = steps.length > 0 && story.harm?.harm === "lost-writes";
-    this.sightings = isLost ? moments.map((moment) => [moment, super.stillAt(moment)]) : [];
+    const isLost = steps.length > 0 && story.harm?.harm === "lost-writes" && write !== undefined;
+    this.copied = this.stored.filter(({ data }) => isLost && eventField(data, "value") === resultOf(write));
   }
 
   /** Whether this is what the story's write stores, under its key or under one of a user's design. */
@@ -79,6 +73,8 @@ export class StoryFilm extends Film {
     const { steps, operations } = this.focus;
     // A story about the nodes' own state, such as two leaders in a term, needs their whole logs.
     if (this.keys.length === 0 && operations.length === 0) return scene;
+    // The record is that of the story's own run, and not of another run of its plan.
+    const record = steps.length > 0 ? this.focus.story.copies : undefined;
     const tables = steps.flatMap(tablesIn);
     const groups = new Set(this.stored.map(({ data }) => eventField(data, "group")));
     return {
@@ -87,9 +83,13 @@ export class StoryFilm extends Film {
         // A refusal is seen as a message, and at its client.
         const node = { ...whole, refusals: [] };
         const stores = node.stores.filter(({ group }) => group === undefined || groups.has(group));
-        const copies = stores.flatMap((store) =>
-          this.copiesIn(node, store, moment).map((copy) => (groups.size > 1 ? { ...copy, group: store.group } : copy)),
-        );
+        const copies = record
+          ? drawCopies(record, node.host, Math.ceil(moment), (pair) => this.index.writes.isOutdated(pair, moment))
+          : stores.flatMap((store) =>
+              this.copiesIn(node, store, moment).map((copy) =>
+                groups.size > 1 ? { ...copy, group: store.group } : copy,
+              ),
+            );
         const [store] = stores;
         if (store === undefined) return node.stores.length === 0 ? node : { ...node, copies };
         if (groups.size > 1) return { ...node, stores, copies };
@@ -135,21 +135,12 @@ export class StoryFilm extends Film {
     const logged = isWiped ? undefined : this.entryIn(store);
     const hasIt = values.some((pair) => this.isTheWrite(pair));
     if (logged !== undefined && !hasIt) copies.push(logged);
-    // Without this entry, a node that has only a log would look empty, although it has kept another value.
-    if (this.isUnstored && index.run.hasUnrelatedLogs === true && !isWiped && copies.length === 0) {
-      const pair = loggedPairs(store).findLast(({ key }) => key === write?.key);
-      if (pair !== undefined) copies.push({ pair, state: "logged" });
-    }
-    const hadIt = this.sightings.some(([at, scene]) => {
-      const earlier = at <= moment ? storeIn(scene) : undefined;
-      return earlier && (this.entryIn(earlier) !== undefined || earlier.values.some((pair) => this.isTheWrite(pair)));
-    });
-    // A user's design may have only a log, and no value that could be outdated.
-    const cut = index.run.hasUnrelatedLogs === true ? store.log?.filter(({ state }) => state === "lost") : [];
-    const isCut = cut?.some(({ pairs }) => pairs.some((pair) => this.isTheWrite(pair))) === true;
+    // Without a record of copies, as on a shared disk, a write is lost where it was stored and is outdated or wiped.
+    const hadIt = this.copied.some(
+      (each) => each.host === host && each.index <= moment && eventField(each.data, "group") === store.group,
+    );
     const isOutdated = store.values.some(({ key, outdated }) => key === write?.key && outdated);
-    const lacksIt = isWiped || (!hasIt && (isCut || isOutdated));
-    if (write !== undefined && hadIt && lacksIt && logged === undefined)
+    if (write !== undefined && hadIt && (isWiped || (!hasIt && isOutdated)) && logged === undefined)
       copies.push({ pair: { key: write.key, value: resultOf(write) }, state: "lost" });
     const named = steps.filter(({ hosts }) => hosts.includes(host)).flatMap(tablesIn);
     const tables = store.tables.filter(
@@ -174,6 +165,31 @@ export class StoryFilm extends Film {
     const pair = loggedPairs(store).find((each) => this.isTheWrite(each));
     return pair && { pair, state: "logged" };
   }
+}
+
+/** Returns what a node has of the write according to the record of copies, and the value that it has instead. */
+function drawCopies(
+  { key, value, changes }: CopyRecord,
+  host: string,
+  moment: number,
+  isOutdated: (pair: Pair) => boolean,
+): CopyScene[] {
+  const own = changes.filter((change) => change.host === host && change.record <= moment);
+  const { copy = "none", current, storedAs, isDown = false } = own.at(-1) ?? {};
+  const copies: CopyScene[] = [];
+  // A design that stores the value under keys of its own never has the client's key.
+  const usesKey =
+    changes.every((change) => change.storedAs === undefined) || changes.some((change) => change.current === value);
+  if (usesKey && current !== undefined && current !== value && !(isDown && current === null))
+    copies.push({
+      pair: { key, value: current },
+      state: isDown ? "last" : isOutdated({ key, value: current }) ? "outdated" : "stored",
+    });
+  const pair = { key: storedAs ?? key, value };
+  if (copy === "synced") copies.push({ pair, state: storedAs === undefined ? "logged" : "stored" });
+  else if (copy === "unsynced" || copy === "unknown") copies.push({ pair, state: copy });
+  else if (copy === "none" && own.some(hasCopy)) copies.push({ pair, state: "lost" });
+  return copies;
 }
 
 function loggedPairs({ log = [] }: StoreScene): Pair[] {

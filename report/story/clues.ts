@@ -1,6 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { CopyRecord } from "../copies/copy-record.ts";
 import type { IdAfter } from "../messages/english.ts";
 import { statesTheSame } from "../messages/shown-values.ts";
 import { isRoutineMessage } from "../timeline/message-name.ts";
@@ -21,6 +22,8 @@ export interface Clue {
   readonly time?: number;
   /** What the step says; by default, the record's event. */
   readonly message?: Message | undefined;
+  /** The moment of a step that is read from the record of copies. The trace could not prove such a step. */
+  readonly observed?: Pick<StoryRecord, "event" | "time">;
   /** Whether the finding shows in it. */
   readonly wrong?: boolean;
   /** Whether the design protects the data in it. */
@@ -35,6 +38,9 @@ export interface Trail {
   /** What to say without a cause; by default, what the checker has reported. */
   readonly seen?: Message | undefined;
   readonly keys?: readonly string[];
+  /** The record from which `why` and the facts are read. */
+  readonly copies?: CopyRecord;
+  readonly facts?: readonly Message[];
   /** The claim that it concerns, if that differs from the finding's. */
   readonly claim?: string | undefined;
 }

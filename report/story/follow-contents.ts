@@ -80,7 +80,7 @@ export async function followContents(run: ToldRun, finding: Finding): Promise<Tr
   };
   const trail =
     explainReordering(lineage, [one, two]) ??
-    (await explainDivergence(run, lineage, parted, at, ancestorsOf(own).includes(parted) ? [two, others] : [one, own]));
+    explainDivergence(run, lineage, parted, at, ancestorsOf(own).includes(parted) ? [two, others] : [one, own]);
   return { clues: [wrong, ...trail.clues], why: trail.why, keys: [key] };
 }
 
@@ -117,16 +117,16 @@ function comparedIn(run: ToldRun, { kind, message, host, time }: Finding): Messa
   return mismatch && { host, other: String(primary), place: Number(mismatch.data.lsn) };
 }
 
-async function explainDivergence(
+function explainDivergence(
   run: ToldRun,
   lineage: Lineage,
   parted: Version,
   at: StoryRecord,
   [{ host }, shown]: readonly [Side, Version],
-): Promise<Trail> {
+): Trail {
   const change = parted.operation;
   if (change === undefined) return { clues: storeClue(lineage, parted, Weight.ESSENTIAL), why: undefined };
-  const { clues, why } = await followMiss(run, { lineage, change, host, shown, at, since: at.time });
+  const { clues, why } = followMiss(run, { lineage, change, host, shown, at, since: at.time });
   // If the change was lost in a failover, what is wrong is that somebody still has it.
   const keepers = lineage.heldAt(at.index).filter(({ version }) => includes(version, change));
   const params = { ...why?.params, keepers: keepers.map((each) => each.host).join(", ") };

@@ -2,6 +2,9 @@ import { NOTHING } from "../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { endOf, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
+import { listFacts, listSenders, stateCause } from "./copies/copy-facts.ts";
+import { copyClues } from "./copies/copy-steps.ts";
+import { exchangeOf, followCopies, type MissedWrite } from "./copies/follow-copies.ts";
 import type { StoryRecord } from "./events.ts";
 import { ancestorsOf, includes, lineagesOf, type Lineage, type Version } from "./lineage.ts";
 import { followMiss } from "./missed-change.ts";
@@ -74,13 +77,13 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
     explainOverlap(run, proof, sights) ?? {
       clues: proofClues(run, proof),
       why: undefined,
-      ...explainOldRead(run, proof),
+      ...(await explainOldRead(run, proof)),
     }
   );
 }
 
 /** Recognizes an outdated read of a register by the history alone, for a design whose stores the trace does not show. */
-function explainOldRead(run: ToldRun, [read]: readonly RecordedOperation[]): Partial<Trail> {
+async function explainOldRead(run: ToldRun, [read]: readonly RecordedOperation[]): Promise<Partial<Trail>> {
   const [seen] = read?.op === "read" ? observationsOf(read) : [];
   const at = read && endOf(run, read);
   if (read === undefined || seen === undefined || at === undefined) return {};
@@ -101,11 +104,26 @@ function explainOldRead(run: ToldRun, [read]: readonly RecordedOperation[]): Par
     operation: newer.index,
     answerRecord: at.index,
   };
+  const trail = await countCopies(run, { read, write: newer });
   return {
-    clues: proofClues(run, [read, newer, ...origins.slice(-1)]),
+    ...trail,
+    clues: [...proofClues(run, [read, newer, ...origins.slice(-1)]), ...(trail?.clues ?? [])],
     seen: storyMessage("seen-stale", { ...params, age: read.invoked - newer.completed }),
     keys: [seen.key],
   };
+}
+
+/** Tells a missed write by its copies. If they are not all known, it says so, and claims of no node that it lacks one. */
+async function countCopies(run: ToldRun, missed: MissedWrite): Promise<Trail | undefined> {
+  const followed = await followCopies(run, missed);
+  if (followed === undefined) return undefined;
+  if (typeof followed === "string") {
+    const answer = exchangeOf(run, missed.read);
+    const senders = answer === undefined || run.isCompiled ? [] : listSenders(run, answer);
+    return { clues: [], why: undefined, facts: [storyMessage(`copies-gap-${followed}`), ...senders] };
+  }
+  const facts = listFacts(run, followed);
+  return { clues: copyClues(run, followed), why: stateCause(followed), facts, copies: followed.record };
 }
 
 /** Returns the operations of a finding as they are. */
@@ -154,7 +172,11 @@ async function followLack(run: ToldRun, { read, at, lineage, version, change, wi
       keys,
     };
   }
-  const trail = await followMiss(run, miss);
+  // On a shared disk there is only one copy, and what matters is which of its files a node has read.
+  const counted = lineage.isShared
+    ? undefined
+    : await countCopies(run, { read, write: change, witness: witness?.read });
+  const trail = counted ?? followMiss(run, miss);
   // The write whose value the read has returned instead.
   const former =
     version.operation === undefined ? [] : originClue(run, lineage, version.operation, Weight.HELPFUL, at.time);
@@ -173,8 +195,10 @@ async function followLack(run: ToldRun, { read, at, lineage, version, change, wi
         ? undefined
         : storyMessage("seen-older", earlier);
   const why =
-    isFirstShown && trail.why !== undefined ? storyMessage("why-shown-early", shown, { why: trail.why }) : trail.why;
-  return { clues: [...clues, ...former, ...trail.clues], why, seen, keys };
+    isFirstShown && counted === undefined && trail.why !== undefined
+      ? storyMessage("why-shown-early", shown, { why: trail.why })
+      : trail.why;
+  return { ...trail, clues: [...clues, ...former, ...trail.clues], why, seen, keys };
 }
 
 /** Returns the changes that a read lacks, although they were acknowledged or shown to another read before it began. */
@@ -261,7 +285,7 @@ async function explainDirtyRead(
   const last = reads(sight.lineage.place).findLast(({ lineage }) => lineage === sight.lineage);
   if (last === undefined || includes(last.version, change)) return undefined;
   const trail = await followLack(run, { ...last, change, witness: sight });
-  const clues = trail.clues.map((clue) => ({ ...clue, wrong: clue.record === sight.at }));
+  const clues = trail.clues.map((clue) => ({ ...clue, wrong: clue.record === sight.at && !clue.observed }));
   return { ...trail, clues };
 }
 

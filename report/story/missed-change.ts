@@ -1,13 +1,8 @@
 import type { Message } from "../../host/text/message.ts";
 import { isUnreadable, NOTHING } from "../../runs/describe-stored.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
 import { LOG_DIRECTORY } from "../../topologies/blocks/log.ts";
-import { placeOf } from "../../topologies/position.ts";
-import { causesOf } from "./behind-steps.ts";
 import { clueAt, eventAt, lostMessage, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { is, isTakeover, type StoryRecord } from "./events.ts";
-import type { StatePath } from "./field-history.ts";
-import { stillLeads } from "./leaders.ts";
 import { type Lineage, ancestorsOf, includes, isOn, replicaOf, type Holding, type Version } from "./lineage.ts";
 import type { Miss, StoredMiss } from "./miss.ts";
 import { missedInMove } from "./missed-in-move.ts";
@@ -16,8 +11,11 @@ import { holdingClue, storeClue, valueOfVersion } from "./value-clues.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 import { fromFiles } from "./shared-disk/missed-in-files.ts";
 
-/** Follows a change from the node that stored it first to the event that kept it from another, or undid it. */
-export async function followMiss(run: ToldRun, miss: Miss): Promise<Trail> {
+/**
+ * Follows a change from the node that stored it first to the event that kept it from another, or undid it. This is for
+ * what has no record of copies: counters, sets, lists, moved keys, shared disks, and replicas that differ.
+ */
+export function followMiss(run: ToldRun, miss: Miss): Trail {
   const { lineage, change, host, shown, at } = miss;
   const version = lineage.versionBy(change);
   const params = {
@@ -45,12 +43,14 @@ export async function followMiss(run: ToldRun, miss: Miss): Promise<Trail> {
   };
   const trail =
     missedInMove(stored) ??
-    (await explainEarlyAck(stored)) ??
+    explainEarlyAck(stored) ??
     explainTakeover(stored) ??
     explainLocalLoss(stored) ??
     explainOtherValue(stored) ??
     explainDelay(stored);
-  return { ...trail, clues: [...storeClue(lineage, version, Weight.ESSENTIAL), ...trail.clues] };
+  // The causes above speak of what nodes had applied, which the entries of a user's log do not show.
+  const why = first.data.database === LOG_DIRECTORY && is(at, "client-answered") ? undefined : trail.why;
+  return { ...trail, why, clues: [...storeClue(lineage, version, Weight.ESSENTIAL), ...trail.clues] };
 }
 
 function changeTo(lineage: Lineage, version: Version): Message {
@@ -58,24 +58,14 @@ function changeTo(lineage: Lineage, version: Version): Message {
   return storyMessage(version.value === NOTHING ? "deletion" : "assignment", params);
 }
 
-async function explainUnstored(run: ToldRun, { lineage, change, at }: Miss, params: Message["params"]): Promise<Trail> {
-  // Replicas that are compared have answered no read.
-  const uncommitted = at.data.kind === "client-answered" ? () => explainUncommitted(run, change, params) : undefined;
-  const { invoked, node = "" } = change;
+function explainUnstored(run: ToldRun, { lineage, change }: Miss, params: Message["params"]): Trail {
   // A record that cannot be read may be this very change, such as a design's own mark for a deletion.
   const mayBeStored = lineage.holdings.some(
-    ({ record, version }) => record.time >= invoked && isUnreadable(version.value),
-  );
-  if (mayBeStored || !isVisible(run, lineage)) return { clues: [], why: await uncommitted?.() };
-  const takeover = recordsIn(run, invoked, at.time).find(
-    (each) => isTakeover(each) && each.host !== node && each.data.group === undefined,
+    ({ record, version }) => record.time >= change.invoked && isUnreadable(version.value),
   );
   return {
-    clues: clueAt(takeover, Weight.IMPORTANT),
-    why:
-      takeover === undefined
-        ? ((await uncommitted?.()) ?? storyMessage("why-never-stored", params))
-        : storyMessage("why-never-applied", { ...params, writer: node, successor: takeover.host }),
+    clues: [],
+    why: mayBeStored || !isVisible(run, lineage) ? undefined : storyMessage("why-never-stored", params),
   };
 }
 
@@ -92,30 +82,11 @@ function isVisible({ trace, operations }: ToldRun, { versions }: Lineage): boole
 }
 
 /** The change was acknowledged before any node had applied it. */
-async function explainEarlyAck({ run, change, first, since, at, params }: StoredMiss): Promise<Trail | undefined> {
+function explainEarlyAck({ change, first, since, params }: StoredMiss): Trail | undefined {
   const { completed, node = "" } = change;
   if (first.time <= completed || first.time <= since || replicaOf(first).group !== undefined) return undefined;
   const early = { ...params, acknowledger: node, early: first.time - completed };
-  // Some node stored it during the read, so another one might have had it in time.
-  const uncommitted = first.index < at.index ? undefined : await explainUncommitted(run, change, params);
-  return { clues: [], why: uncommitted ?? storyMessage("why-acknowledged-early", early) };
-}
-
-/** Says that a node acknowledged an entry beyond its commit index, if it has one and did. */
-async function explainUncommitted(
-  run: ToldRun,
-  { completed, node = "", position }: RecordedOperation,
-  params: Message["params"],
-): Promise<Message | undefined> {
-  if (position === undefined || completed === Infinity) return undefined;
-  const fields = await run.fieldsUntil(recordsIn(run, 0, completed).at(-1)?.event ?? 0);
-  const commit = fields.findLast(
-    ({ host, path }) => host === node && path === ("fields.commit" satisfies StatePath),
-  )?.after;
-  const entry = placeOf(position);
-  return typeof commit === "number" && commit < entry
-    ? storyMessage("why-not-committed", { ...params, writer: node, entry, commit })
-    : undefined;
+  return { clues: [], why: storyMessage("why-acknowledged-early", early) };
 }
 
 /** A node without the change has become the leader, and the change has not survived that. */
@@ -140,14 +111,6 @@ function explainTakeover(miss: StoredMiss): Trail | undefined {
   const kind = isDeposed ? "deposed-writer" : holders.length === 0 ? "all-lost" : "left-behind";
   const without = clueAt(takeover, Weight.ESSENTIAL, storyMessage("without", params, { event: eventAt(takeover) }));
   const about = { ...params, successor, holders: holders.join(", "), takeoverRecord: takeover.index };
-  const own = lostBy(miss).findLast(({ host, record }) => host === successor && record.index < takeover.index)?.record;
-  const causes =
-    own?.data.database === LOG_DIRECTORY ? causesOf(run, own).filter(({ host }) => host === successor) : [];
-  const cut = causes.find((each) => is(each, "log-truncated"));
-  if (cut !== undefined) {
-    const steps = [cut, causes.find((each) => is(each, "decided"))].flatMap((each) => clueAt(each, Weight.ESSENTIAL));
-    return { clues: [...without, ...steps], why: storyMessage("why-truncated", { ...about, cutRecord: cut.index }) };
-  }
   return {
     clues: [
       ...without,
@@ -248,15 +211,7 @@ function explainDelay(miss: StoredMiss): Trail {
   if (arrival !== undefined && arrival.record.time < since) {
     return { clues: holdingClue(lineage, arrival, Weight.ESSENTIAL), why: storyMessage("why-older-state", params) };
   }
-  const leaders = recordsIn(run, 0, first.time).filter((each) => isTakeover(each) && each.data.group === replica.group);
-  const [former, successor] = [leaders.findLast((each) => each.host === host), leaders.at(-1)];
   const late = holdingClue(lineage, arrival, Weight.IMPORTANT);
-  if (former !== undefined && successor !== undefined && successor.host !== host && stillLeads(run, replica, since)) {
-    return {
-      clues: [...clueAt(successor, Weight.ESSENTIAL), ...clueAt(former, Weight.HELPFUL)],
-      why: storyMessage("why-former-leader", { ...params, successor: successor.host }),
-    };
-  }
   // A node is a replica of several groups, and may have the change in another one than the writer's.
   if (first.time > since || holders.includes(host)) return { clues: obstacles, why: undefined };
   if (arrival === undefined) return { clues: obstacles, why: storyMessage("why-not-there", params) };

@@ -1,3 +1,4 @@
+import { storedDescriber } from "../../runs/describe-stored.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { runPlanOn, type RunReport } from "../../runs/run.ts";
@@ -5,7 +6,10 @@ import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import type { RetainedTrace } from "../../sim/trace.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import { CopyRecorder } from "../copies/copy-recorder.ts";
 import { plainNamesOf } from "../describe-story.ts";
+import { familyOf } from "../designs/family.ts";
+import { InsidesRecorder } from "../picture/insides-recorder.ts";
 import type { StoryTrace } from "./events.ts";
 import { FieldHistory } from "./field-history.ts";
 import { findingsAlike, recurrenceIn } from "./needed-faults.ts";
@@ -89,6 +93,24 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
     },
     faults: report.faults,
     fieldsUntil: (event, only) => fieldsUntil(traced, event, runner, only),
+    async recordCopies(write, last) {
+      const again = new InsidesRecorder([], familyOf(plan.topology) === "other" ? storedDescriber(plan) : undefined);
+      const copies = new CopyRecorder(again, write);
+      let event = 0;
+      await runPlanOn(topology, plan, {
+        ...runner,
+        trace: again,
+        answersOnly: true,
+        maxEvents: last + 1,
+        onEvent: (count) => void (event = count),
+        onStep: (inspect, now) => {
+          runner.onEvent?.();
+          again.sample(inspect, now);
+          copies.sample(event, now);
+        },
+      });
+      return { changes: copies.changes, insides: again.insides, hasGap: copies.hasGap };
+    },
     async recursWith(kept, finding) {
       const again = await runAgain({ ...plan, faults: kept.map(({ planned }) => planned) });
       return again && recurrenceIn(again, report, finding);

@@ -2,10 +2,13 @@ import type { Message } from "../../host/text/message.ts";
 import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
+import type { CopyRecord } from "../copies/copy-record.ts";
 import { formatTime } from "../format.ts";
 
 /** A reader follows this many steps. */
 export const MAX_STEPS = 12;
+/** Lifelines need one line to name their nodes instead of one for each machine, which leaves room for more steps. */
+export const MAX_LIFELINE_STEPS = 15;
 
 /** What people read instead of a name of the run. */
 export interface PlainName {
@@ -20,6 +23,8 @@ export interface StoryStep {
   readonly record: number;
   /** True time, in nanoseconds. */
   readonly time: number;
+  /** The step of the simulator, at which the lifelines are read. */
+  readonly event?: number;
   /** The machines that the step names; the first is the one on which it happened. */
   readonly hosts: readonly string[];
   readonly message: Message;
@@ -65,7 +70,7 @@ export interface Story {
   /** The evaluated document's claim that it concerns. */
   readonly claim: string | undefined;
   readonly title: Message;
-  /** In order of time; at most {@link MAX_STEPS}. */
+  /** In order of time; at most {@link MAX_STEPS}, or {@link MAX_LIFELINE_STEPS} with `copies`. */
   readonly steps: readonly StoryStep[];
   /** One sentence: the cause, what protected the data, or what was seen if the run does not show the cause. */
   readonly why: Message;
@@ -90,6 +95,10 @@ export interface Story {
     /** Present if faults struck before the finding, although it needs none. The steps may show their effects. */
     readonly needless?: true;
   };
+  /** For a lost write or a stale read: the copies of the write, if they are all known. */
+  readonly copies?: CopyRecord | undefined;
+  /** What stands between the steps and `why`: the count of the copies, or why there is none. */
+  readonly facts?: readonly Message[] | undefined;
   readonly ext4?: Ext4Trial | undefined;
   readonly names?: readonly PlainName[];
 }

@@ -22,7 +22,7 @@ import { lostFileClues } from "./lost-files.ts";
 import { neededFaults } from "./needed-faults.ts";
 import { followProgramEnd, programClues } from "./program-steps.ts";
 import { followProtection } from "./protection/follow-protection.ts";
-import { decisiveStep, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
+import { decisiveStep, MAX_LIFELINE_STEPS, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 
 /** What was followed leaves the other steps to faults, roles and decisions. */
@@ -84,11 +84,16 @@ export async function tellFinding(
   const trail = judged?.all === true ? withOnlyDisk(run, finding, found) : withStoppedClock(run, finding, found);
   // If one machine's outage stops the writes, what else befell the others is beside the point.
   const least = judged?.harm === "offline" ? Weight.ESSENTIAL : Weight.BACKGROUND;
-  const followed = rankClues(trail.clues.filter(({ weight }) => weight >= least)).slice(0, MAX_FOLLOWED);
+  // The record of copies has the stores and the roles, which other stories look up in the trace and in a further run.
+  const isCounted = trail.copies !== undefined;
+  const followed = rankClues(trail.clues.filter(({ weight }) => weight >= least)).slice(
+    0,
+    isCounted ? undefined : MAX_FOLLOWED,
+  );
   const at = followed[0]?.record;
   const event = at?.event ?? 0;
   const write = run.operations[Number((trail.seen ?? trail.why)?.params["operation"] ?? finding.related?.[0])];
-  const stores = storeClues(run, write, at);
+  const stores = isCounted ? [] : storeClues(run, write, at);
   const {
     faults,
     strikes,
@@ -96,11 +101,14 @@ export async function tellFinding(
     isOfOmittedFault,
   } = await neededFaults(run, finding, [...followed, ...stores]);
   const own = followed.filter(
-    (clue) => clue.wrong === true || !(isOfOmittedFault(clue) || struck.some(({ record }) => record === clue.record)),
+    (clue) =>
+      clue.wrong === true ||
+      clue.observed !== undefined ||
+      !(isOfOmittedFault(clue) || struck.some(({ record }) => record === clue.record)),
   );
-  if (event > known)
+  if (event > known && !isCounted)
     fields = [...fields, ...(await run.fieldsUntil(event, "roles")).filter((each) => each.event > known)];
-  const roles = roleClues(run, fields, [...(faults.complete ? struck : []), ...own, ...stores]);
+  const roles = isCounted ? [] : roleClues(run, fields, [...(faults.complete ? struck : []), ...own, ...stores]);
   // If there are too many steps, the last of these go, and two primaries at once must not be among them.
   const steps = [...own, ...roles.filter(({ message }) => message?.id === "story-role-shared"), ...stores, ...roles];
   // The marked step of a stall is only where the wait ended, and an allowed harm with a cause has no wrong decision.
@@ -112,7 +120,8 @@ export async function tellFinding(
   const mayConcernFiles =
     trail.why === undefined ||
     finding.kind === "node-crashed" ||
-    own.some(({ record }) => is(record, "database-opened"));
+    (trail.copies?.changes.some(({ lostBy }) => lostBy === "restart") ??
+      own.some(({ record }) => is(record, "database-opened")));
   const losses = mayConcernFiles ? lostFileClues(run, strikes, at, write) : [];
   const ofProgram = run.isCompiled && at !== undefined ? programClues(run, at, write, losses) : [];
   const quorums = quorumClues(run, own);
@@ -123,7 +132,7 @@ export async function tellFinding(
       ...trail,
       clues: [...struck, ...own, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...quorums, ...behind],
     },
-    MAX_STEPS,
+    isCounted ? MAX_LIFELINE_STEPS : MAX_STEPS,
   );
   return {
     ...story,
@@ -212,13 +221,22 @@ function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body 
   for (const clue of rankClues(trail.clues)) {
     const { record, host = record.host, message: own = eventAt(record), wrong = false, protects } = clue;
     if (steps.length === maxSteps) break;
-    const found = proven(own, record) ?? (wrong ? proven(sources.reported, record) : undefined);
+    const found = clue.observed
+      ? { message: own }
+      : (proven(own, record) ?? (wrong ? proven(sources.reported, record) : undefined));
     if (found === undefined) continue;
     const named = machinesIn(found.message, all);
     const hosts = [...new Set(named.includes(host) || named.length === 0 ? [host, ...named] : named)];
+    const { time, event } = clue.observed ?? record;
+    // A copy is lost by what the same step of the simulator records, so it is told after those records.
+    const last =
+      clue.observed && clue.host !== undefined
+        ? recordsIn(sources, time, time).findLast((each) => each.event === event)
+        : undefined;
     steps.push({
-      record: record.index,
-      time: clue.time ?? record.time,
+      record: (last ?? record).index,
+      time: clue.time ?? time,
+      event,
       hosts,
       wrong,
       ...found,
@@ -226,15 +244,24 @@ function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body 
     });
   }
   // Within one step of a node, the finding comes after what caused it.
-  steps.sort((a, b) => a.time - b.time || a.record - b.record || Number(a.wrong) - Number(b.wrong));
+  steps.sort(
+    (a, b) =>
+      a.time - b.time || a.record - b.record || (a.event ?? 0) - (b.event ?? 0) || Number(a.wrong) - Number(b.wrong),
+  );
   const at = sources.trace.records[decisiveStep({ steps })?.record ?? -1];
-  const cause = omitted.length === 0 ? proven(trail.why, at) : undefined;
+  const counted = trail.copies && trail.why && { message: trail.why, evidence: steps.map(({ record }) => record) };
+  const cause = omitted.length === 0 ? (counted ?? proven(trail.why, at)) : undefined;
   const reported = {
     message: quoteFinding(sources.reported ?? storyMessage("none")),
     evidence: at === undefined ? [] : [at.index],
   };
   const { message: why, evidence } = cause ?? proven(trail.seen, at) ?? reported;
-  const named = new Set([...disks, ...steps.flatMap(({ hosts }) => hosts), ...machinesIn(why, all)]);
+  const named = new Set([
+    ...disks,
+    ...(trail.copies?.nodes ?? []),
+    ...steps.flatMap(({ hosts }) => hosts),
+    ...machinesIn(why, all),
+  ]);
   return {
     finding: undefined,
     harm: undefined,
@@ -248,6 +275,8 @@ function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body 
     remedy: undefined,
     machines: all.filter((machine) => named.has(machine)),
     keys: trail.keys ?? [],
+    copies: trail.copies,
+    facts: trail.facts,
   };
 }
 

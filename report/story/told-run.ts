@@ -1,3 +1,6 @@
+import type { CopyChange } from "../copies/copy-record.ts";
+import type { SoughtWrite } from "../copies/copy-recorder.ts";
+import type { Insides } from "../picture/insides.ts";
 import type { Machines } from "../timeline/lanes.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import type { Plan } from "../../runs/plan.ts";
@@ -19,6 +22,11 @@ export interface ToldRun {
   readonly faults: readonly FaultReport[];
   /** Repeats the run, and returns how the nodes' states changed up to a kernel event. Roles alone take much less time. */
   fieldsUntil(event: number, only?: "roles"): Promise<readonly FieldChange[]>;
+  /** Repeats the run up to a kernel event, and returns what became of the copies of a value in one group. */
+  recordCopies(
+    write: SoughtWrite,
+    event: number,
+  ): Promise<{ readonly changes: readonly CopyChange[]; readonly insides: Insides; readonly hasGap: boolean }>;
   /** Runs the plan with only these faults. Returns undefined if the events for such runs are used up. */
   recursWith(faults: readonly FaultReport[], finding: Finding): Promise<"same" | "alike" | "no" | undefined>;
   /** Whether another plan has a finding of the same kind. It draws on the same events as {@link recursWith}. */

@@ -16,7 +16,7 @@ import { inEachLanguage } from "./languages.js";
  */
 
 /** As in report/story/story.ts. */
-const MAX_STEPS = 12;
+const MAX_STEPS = 15;
 
 /** Uses a page like a reader, and counts the clicks. */
 class Reader {

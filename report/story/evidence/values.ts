@@ -1,8 +1,6 @@
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
-import { placeOf } from "../../../topologies/position.ts";
 import type { StoryRecord } from "../events.ts";
-import type { StatePath } from "../field-history.ts";
 import { effectsOf, observationsOf } from "../observations.ts";
 import { appliedPath } from "../position-behind-data.ts";
 import { joins } from "./events.ts";
@@ -57,20 +55,9 @@ export const VALUE_PROOFS: Proofs = {
     const earlier = t.operationOf(t.named("witnessRecord", { kind: "client-answered" }));
     t.that(hasRead(t, earlier, t.text("value")) && earlier.completed <= answered(t).invoked);
   },
-  "story-why-never-stored": (t) => unapplied(t, Infinity),
-  "story-why-never-applied": (t) => {
-    const { invoked, node } = unapplied(t, Infinity);
-    t.that(node === t.text("writer"));
-    t.find({ host: t.text("successor"), ...TAKEOVER }, t.indexAt(invoked));
-  },
-  "story-why-not-committed": (t) => {
-    const { node = "", position = 0, completed } = unapplied(t, t.indexAt(answered(t).invoked));
-    const { event } = t.some(t.sources.trace.records[t.indexAt(completed)]);
-    t.that(node === t.text("writer") && placeOf(position) === t.number("entry"));
-    t.that(
-      t.field(node, "fields.commit" satisfies StatePath, event) === t.number("commit") &&
-        t.number("commit") < t.number("entry"),
-    );
+  "story-why-never-stored": (t) => {
+    t.answerOf(changeOf(t));
+    t.that(storesBy(t, changeOf(t)).length === 0);
   },
   "story-why-acknowledged-early": (t) => {
     const [change, read, stored] = [changeOf(t), answered(t), firstStore(t)];
@@ -84,11 +71,6 @@ export const VALUE_PROOFS: Proofs = {
   },
 
   "story-why-left-behind": (t) => onlyHolders(t, takesOverWithout(t).index),
-  "story-why-truncated": (t) => {
-    const cut = t.named("cutRecord", { host: t.text("successor"), kind: "log-truncated" });
-    const entry = t.find(storeOf(t, t.text("value"), { host: cut.host }), firstStore(t).index, cut.index);
-    t.that(Number(cut.data.lsn) < Number(entry.data.sequence) && cut.index < takesOverWithout(t).index);
-  },
   "story-why-all-lost": (t) => {
     const { index } = takesOverWithout(t);
     t.that(t.cite(firstStore(t), { host: t.text("writer") }).index < index);
@@ -114,15 +96,6 @@ export const VALUE_PROOFS: Proofs = {
     const stored = t.find(storeOf(t, t.text("value"), { host }), firstStore(t).index, t.indexAt(answered(t).invoked));
     t.none({ host, kind: REPLACED }, stored.index, t.number("answerRecord"));
     t.none(storeOf(t, t.text("shown"), { host }), stored.index + 1, t.number("answerRecord"));
-  },
-  "story-why-former-leader": (t) => {
-    const [host, stored, began] = [t.text("host"), firstStore(t), t.indexAt(answered(t).invoked)];
-    const takeover = t.find({ ...groupOf(stored), ...TAKEOVER }, 0, stored.index);
-    const own = t.find({ ...groupOf(stored), host, ...TAKEOVER }, 0, takeover.index - 1);
-    t.that(takeover.host === t.text("successor"));
-    t.none({ host, kind: DOWN }, own.index, began);
-    applied(t, takeover.host, t.number("answerRecord"));
-    lacks(t, host, began, groupOf(stored));
   },
   "story-why-not-there": notThere,
   "story-why-lagged": (t) => {
@@ -262,14 +235,6 @@ function storesBy(t: Evidence, change: RecordedOperation): StoryRecord[] {
     before.set(replica, value);
     return isEffect;
   });
-}
-
-/** Requires that the change was acknowledged, and that no node had stored it by a record. */
-function unapplied(t: Evidence, until: number): RecordedOperation {
-  const change = changeOf(t);
-  t.answerOf(change);
-  t.that(storesBy(t, change).every(({ index }) => index > until));
-  return change;
 }
 
 function changesBoth(t: Evidence): boolean {

@@ -13,7 +13,7 @@ import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
-import { firstRun, firstTold, planOf, plansOf, textOf, told, withOwnTimeout } from "./told.ts";
+import { firstRun, firstTold, planOf, plansOf, textOf, told } from "./told.ts";
 
 const saved = (name: string): Plan => keptCases().get(`scenarios/cases/${name}.json`).plan;
 
@@ -43,19 +43,14 @@ async function checked(plan: Plan, kind?: string | null) {
 test("every sentence about a run has a proof", () => {
   const isAboutNoRun =
     /^story-(title-|note-|remedy|harm-|(why|why-safe|seen|allowed|beyond-model|dig|times-from|reported)$)/;
-  const ids = Object.keys(storyEnglish);
+  // These are read from the record of copies, which copy-record.test.ts compares with the disks.
+  const ids = Object.keys(storyEnglish).filter((id) => !/^story-(copies|why-led|why-read)-/.test(id));
   expect(ids.filter((id) => !(id in PROOFS) && !isAboutNoRun.test(id))).toEqual([]);
 });
 
 test.each<[string, Plan, Message["params"][]]>([
   ["vanishing table", saved("vanishing-table"), [{ file: "000004.sst" }, { deleter: "replica-1" }, { gap: 1 }]],
-  [
-    "lag",
-    withOwnTimeout(saved("stale-local-read")),
-    [{ holders: "node-1, node-3" }, { value: "other" }, { shown: "x" }, { lag: 1 }],
-  ],
   ["lost entry", saved("missed-entry"), [{ holders: "node-1" }, { host: "node-3" }]],
-  ["lost write", saved("lost-acknowledged-write"), [{ writer: "node-1" }, { successor: "node-2" }]],
   ["safe crash", planOf("hazard-crash", "single", 1), [{ value: "other" }, { writer: "node-2" }, { read: 0 }]],
 ])("the cause of a %s is proved, and no longer with a wrong detail", async (name, plan, wrong) => {
   const { story, holds } = await checked(plan, name.startsWith("safe") ? null : undefined);
@@ -85,9 +80,8 @@ describe("no story says", () => {
 
   test("that only one node had received a write which all have in their logs", async () => {
     const { story, text } = await told(saved("late-replica"));
-    expect(text).toContain("which only node-1 had applied");
-    expect(textOf(story, "zh-CN")).toContain("只有 node-1 应用了 k1 = b");
-    expect(textOf(story, "zh-CN")).not.toMatch(/收到|到达/);
+    expect(text).toContain("in its log when it got the read, but had not applied it");
+    expect(textOf(story, "zh-CN")).toContain("日志中已有 k1 = b");
   });
 
   test("that an invariant broke in the step after which it failed", async () => {

@@ -51,7 +51,7 @@ async function toldOf(first: Serve, second: Serve, kind: string, more: Partial<D
 
 test("a cache is not said to read the primary's files because the cluster has a shared disk", async () => {
   const { story, text } = await toldOf(storing, remembering, "nonlinearizable");
-  expect(text).toMatch(/node-2 answered without .*, which only node-1 had applied/);
+  expect(text).toMatch(/node-2 got the read without .* in its log or database\. Copies then: node-1 /);
   expect(textOf(story, "zh-CN")).not.toMatch(/文件|MANIFEST/);
   expect(story.steps.map(({ time }) => timeInStory(story.steps, time)).join("|")).toMatch(/^(−[\d.]+ ms\|)+0 ms$/);
 });
@@ -123,7 +123,7 @@ test(
     for (const seed of [1, 2, 3, 4]) {
       const plan = { ...planOf("hot-key", "raft:read-index", seed), topology: topology.id, faults: [] };
       const { text } = await told(plan, "nonlinearizable", topology);
-      const [, stored] = /stores k00 = (\S+)/.exec(text) ?? [];
+      const [, stored] = /has k00 = (\S+)/.exec(text) ?? [];
       expect(text).toContain(`read k00 → ${stored} `);
     }
   },
@@ -178,7 +178,7 @@ test("a node that stores something else for a write is not said to have missed i
     at,
     since: at.time,
   };
-  const { why } = await followMiss(run, miss);
+  const { why } = followMiss(run, miss);
   expect(render(why)).toMatch(
     /sequence number \d+, node-1 applied (k\d+) = \S+, but node-2 applied the deletion of \1/,
   );

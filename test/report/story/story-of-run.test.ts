@@ -73,16 +73,14 @@ async function storyOf(key: string, searchEvents?: number, secondOp = "write") {
 }
 
 describe("the story of a user's design", () => {
-  test("has the fault that matters, the changes of role and the place of the lost value, in plain names", async () => {
+  test("has the fault that matters and the place of the lost value, in plain names", async () => {
     const { story, steps, notes } = await storyOf("k00");
     expect(steps).toEqual([
       "Alice: write x = 1 ✔ by node-1",
-      "node-1: stores log/2 = 2",
+      "node-1 has x = 2 in its database as log/2, synced",
       "Alice: write x = 2 ✔ by node-1",
       "node-1: killed (down for 50 ms)",
-      "node-1: deletes log/2",
-      "node-1 is back as primary",
-      "node-2 is back as primary, and node-1 still is",
+      "node-1 removes its copy",
       "Bob: read x → 1 from node-1",
     ]);
     expect(notes).toEqual([]);

@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { plainMessage } from "../../../report/describe-story.ts";
 import { languages, render } from "../../../report/messages/render.ts";
-import { MAX_STEPS, type Story } from "../../../report/story/story.ts";
+import { MAX_LIFELINE_STEPS, MAX_STEPS, type Story } from "../../../report/story/story.ts";
 import { storyOfRun, type TracedRun } from "../../../report/story/story-of-run.ts";
 import { findingNamed, harmShownBy, withEvidence } from "../../../report/story/topic.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
@@ -77,7 +77,7 @@ async function tellInPart(run: Run) {
 }
 
 export async function expectTrueTo(story: Story, traced: TracedRun): Promise<void> {
-  expect(story.steps.length).toBeLessThanOrEqual(MAX_STEPS);
+  expect(story.steps.length).toBeLessThanOrEqual(story.copies ? MAX_LIFELINE_STEPS : MAX_STEPS);
   expect(await untruths(story, traced)).toEqual([]);
   const steps = story.steps.map((step) => ({ ...step, message: plainMessage(story, step.message) }));
   const plain = { ...story, steps, why: plainMessage(story, story.why) };
@@ -112,10 +112,11 @@ export async function expectTrueStory(scenario: string, topology: string, seeds:
   expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
 }
 
-export function textOf({ title, steps, why, remedy }: Story, language = "en"): string {
+export function textOf({ title, steps, why, remedy, facts = [] }: Story, language = "en"): string {
   const messages = [
     title,
     ...steps.map(({ message }) => message),
+    ...facts,
     why,
     ...(remedy ? [remedy.message, remedy.result] : []),
   ];

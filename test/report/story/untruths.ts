@@ -4,7 +4,6 @@ import type { Story } from "../../../report/story/story.ts";
 import type { TracedRun } from "../../../report/story/story-of-run.ts";
 import { clientsOf, lanesOf } from "../../../runs/machine-names.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { placeOf } from "../../../topologies/position.ts";
 import type { RaftNodeState } from "../../../topologies/raft/node.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
 import { untrueOutcome } from "./untrue-outcome.ts";
@@ -53,7 +52,7 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
     const isWiped = records
       .slice(storesOf(record.host, lacked, time).at(-1)?.index ?? index, index)
       .some((each) => each.host === "disk" && each.data.kind === "fault-began" && each.data["fault"] === "wipe");
-    if (lacked !== undefined && !isWiped && record.data["group"] === undefined)
+    if (lacked !== undefined && !story.copies && !isWiped && record.data["group"] === undefined)
       check(
         !shows(storesOf(record.host, lacked, time).at(-1)?.data["value"], lackedValue) ||
           lackedValue === "nothing" ||
@@ -84,12 +83,6 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
           text,
         });
   });
-  const [, writer, entry, commit] = /^(\S+) acknowledged .* as entry (\d+) when only entry (\d+) was/.exec(why) ?? [];
-  if (writer !== undefined) {
-    const write = run.report.operations.find((each) => !each.readOnly && placeOf(each.position ?? 0) === Number(entry));
-    const event = records.filter(({ time }) => time <= write.completed).at(-1).event;
-    fields.push({ host: writer, group: undefined, name: "commit", after: commit, event, text: why });
-  }
   const [, late, key, value, holders] =
     new RegExp(String.raw`^(\S+) answered without (\S+) = ${VALUE}, which only (.+) had applied when`).exec(why) ?? [];
   if (late !== undefined) {

@@ -1,0 +1,136 @@
+/** The sentences below the lifelines. Each states what the record of copies or the trace has at one moment. */
+import type { Message } from "../../../host/text/message.ts";
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../copies/copy-record.ts";
+import { termAt } from "../../picture/log-history.ts";
+import { listOf, storyMessage } from "../clues.ts";
+import { is } from "../events.ts";
+import type { ToldRun } from "../told-run.ts";
+import type { Exchange, FollowedCopies } from "./follow-copies.ts";
+
+/** Returns the parameters with which sentences name the write. */
+export function nameWrite({ key, value }: CopyRecord): Message["params"] {
+  return { key, value: value ?? NOTHING, missed: storyMessage(value === null ? "deletion" : "assignment").id };
+}
+
+/** Says which node led or answered without the write, and which nodes had it then. */
+export function stateCause({
+  record,
+  read,
+  write,
+  witness,
+  promise,
+  answer,
+  takeover,
+  stores,
+}: FollowedCopies): Message {
+  const own = copyAt(record, answer.node, answer.arrival.event);
+  const turn = hasCopy(own) ? answer.arrival : (takeover ?? answer.arrival);
+  const params = { ...nameWrite(record), operation: write.index, host: turn.host, turnRecord: turn.index };
+  const holders = listHolders(record, turn.event);
+  const had = (host: string, event: number, fits: (change: CopyChange) => boolean): boolean =>
+    record.changes.some((each) => each.host === host && each.event < event && fits(each));
+  let why: Message;
+  if (turn === takeover) {
+    const id = had(turn.host, turn.event, hasCopy) ? "why-led-after-loss" : "why-led-without";
+    why = storyMessage(id, params, { holders });
+  } else {
+    const hasDatabase = stores.some(({ host, writes }) => host === own.host && writes.some(({ length }) => length > 0));
+    const wasLatest = had(own.host, own.event, ({ current }) => current === record.value);
+    const isReplaced = own.copy === "replaced" || (hasCopy(own) && wasLatest && own.current === read.value);
+    const withCopy = hasDatabase && !wasLatest && own.storedAs === undefined ? "unapplied" : "despite-copy";
+    const without = had(own.host, own.event, hasCopy) ? "after-loss" : "without";
+    const state = isReplaced ? "replaced" : hasCopy(own) ? withCopy : without;
+    why = storyMessage(`why-read-${state}`, { ...params, old: own.current ?? NOTHING }, { holders });
+  }
+  return witness !== undefined && witness.completed < write.completed
+    ? storyMessage("why-shown-early", { ...params, host: promise.node }, { why })
+    : why;
+}
+
+function listHolders(record: CopyRecord, event: number): Message {
+  const holders = record.nodes.flatMap((host) => {
+    const { copy, isDown } = copyAt(record, host, event);
+    if (copy === "none") return [];
+    return storyMessage(
+      isDown ? "copies-holder-down" : "copies-holder",
+      { host },
+      { state: storyMessage(`copies-state-${copy}`) },
+    );
+  });
+  return holders.length === 0 ? storyMessage("copies-nowhere") : listOf(holders);
+}
+
+/** Counts the copies at the acknowledgement, and adds what else is known of the nodes that acknowledged and answered. */
+export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
+  const { record, promise, answer, witness, takeover, takeovers } = followed;
+  const states = record.nodes.map((host) => copyAt(record, host, promise.reply.event));
+  const count = (wanted: CopyChange["copy"]): number => states.filter(({ copy }) => copy === wanted).length;
+  const counts = { copies: states.filter(hasCopy).length, synced: count("synced"), nodes: states.length };
+  const params = { ...nameWrite(record), ...counts, host: promise.node, replyRecord: promise.reply.index };
+  const facts = [storyMessage(witness === undefined ? "copies-acknowledged" : "copies-returned", params)];
+  if (count("replaced") + count("unknown") > 0)
+    facts.push(storyMessage("copies-then", {}, { holders: listHolders(record, promise.reply.event) }));
+  for (const exchange of witness === undefined ? [promise, answer] : [answer]) {
+    const { node: host, arrival, reply } = exchange;
+    const latest = takeovers.findLast(({ index }) => index < reply.index);
+    if (latest === undefined || latest.host === host || !copyAt(record, host, arrival.event).leads) continue;
+    const id = exchange === answer ? "copies-former-answers" : "copies-former-acknowledges";
+    facts.push(storyMessage(id, { host, successor: latest.host, age: reply.time - latest.time }));
+  }
+  const loss = record.changes.find(({ lostBy, event }) => lostBy !== undefined && event > promise.reply.event);
+  if (takeover === undefined && loss === undefined) return [...facts, ...listSenders(run, answer)];
+  if (loss?.lostBy === "truncation" && loss.event <= (takeover?.event ?? Infinity))
+    return [
+      ...facts,
+      ...listLogEnds(followed, "copies-logs-at-truncation", loss.host, loss.record),
+      ...compareEpochs(followed, loss),
+    ];
+  return [
+    ...facts,
+    ...(takeover ? listLogEnds(followed, "copies-logs-at-takeover", takeover.host, takeover.index) : []),
+  ];
+}
+
+/** Says so if the entry that took the place of a truncated copy is from an earlier epoch. */
+function compareEpochs({ stores, record }: FollowedCopies, loss: CopyChange): Message[] {
+  const { host, entry = Infinity } = copyAt(record, loss.host, loss.event - 1);
+  const logs =
+    stores.find((each) => each.host === host)?.replicatedLogs.filter(({ value }) => value.last >= entry) ?? [];
+  const [before = 0, after = Infinity] = [
+    logs.findLast(({ rank }) => rank < loss.record),
+    logs.find(({ rank }) => rank >= loss.record),
+  ].map((log) => log && termAt(log.value, entry));
+  return after < before ? [storyMessage("copies-older-epoch", { host, entry, former: before, epoch: after })] : [];
+}
+
+/** The ends of the logs show by which rule a log was chosen. The log of a node that is down is not known. */
+function listLogEnds(
+  { stores, record }: FollowedCopies,
+  id: `copies-logs-at-${"takeover" | "truncation"}`,
+  host: string,
+  before: number,
+): Message[] {
+  const ends = record.nodes.flatMap((node) => {
+    const store = stores.find((each) => each.host === node);
+    const log = store?.replicatedLogs.findLast(({ rank }) => rank < before);
+    const own = record.changes.filter((each) => each.host === node && each.record <= before);
+    if (log === undefined || own.some((each) => each.isDown && each.record > log.rank)) return [];
+    const { last } = log.value;
+    const epoch = termAt(log.value, last) ?? 0;
+    return storyMessage(epoch === 0 ? "copies-log-end" : "copies-log-end-in-epoch", { host: node, last, epoch });
+  });
+  return ends.length < 2 ? [] : [storyMessage(id, { host }, { ends: listOf(ends) })];
+}
+
+/** Says which servers' messages reached a node while it handled a read. They need not have been about that read. */
+export function listSenders({ trace, machines }: ToldRun, { node: host, arrival, reply }: Exchange): Message[] {
+  const others = [...machines.nodes, ...machines.disks].filter((each) => each !== host);
+  const arrivals = trace.records
+    .slice(arrival.index, reply.index)
+    .filter((each) => each.host === host && is(each, "message-delivered"));
+  const senders = others.filter((other) => arrivals.some(({ data }) => data.from === other)).join(", ");
+  return others.length === 0
+    ? []
+    : [storyMessage(senders === "" ? "copies-heard-nobody" : "copies-heard", { host, senders })];
+}

@@ -1,0 +1,156 @@
+/** Chooses the steps beside the lifelines. The lifelines show each node's true state also where a step is left out. */
+import type { Message } from "../../../host/text/message.ts";
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import { copyAt, hasCopy, type CopyChange } from "../../copies/copy-record.ts";
+import { nameMessageOf } from "../../timeline/message-name.ts";
+import { routineDecisionsOf } from "../../timeline/routine-decisions.ts";
+import { causesOf } from "../behind-steps.ts";
+import { clueAt, eventAt, lostMessage, storyMessage, Weight, type Clue } from "../clues.ts";
+import { is, type StoryRecord } from "../events.ts";
+import { recordsIn, type ToldRun } from "../told-run.ts";
+import { nameWrite } from "./copy-facts.ts";
+import type { FollowedCopies } from "./follow-copies.ts";
+
+/** A node's decision counts as recorded just before its next step for this many nanoseconds. */
+const JUST_BEFORE = 100_000_000;
+
+/** Returns the changes of the copies, and the takeovers, truncations and decisions that came before their loss. */
+export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
+  const { record, write, promise, answer, takeover, takeovers, group } = followed;
+  const params = nameWrite(record);
+  const stated = (at: StoryRecord, message: Message, weight: number = Weight.ESSENTIAL): Clue => ({
+    record: at,
+    message,
+    weight,
+    observed: at,
+  });
+  // What follows the first takeover without a copy only spreads the loss.
+  const last = Math.max(takeover?.event ?? answer.reply.event, promise.reply.event);
+  const changes = changeClues(run, followed, last);
+  const span = recordsIn(run, write.invoked, answer.reply.time).filter(
+    ({ event, data }) => event <= last && data.group === group && data.part === undefined,
+  );
+  const cuts: StoryRecord[] = span.filter((each) =>
+    is(each, "log-truncated", "log-reset", "rewound", "full-sync-installed"),
+  );
+  const untold = cuts.filter(({ event }) => !changes.some(({ observed }) => observed?.event === event));
+  const former = takeovers.findLast(({ index }) => index < promise.reply.index);
+  const others = takeovers.filter(
+    (each) => each !== takeover && (span.includes(each) || (each === former && each !== takeovers[0])),
+  );
+  // A client learns of a reply later. If the copies change meanwhile, the moment that the facts count needs a step.
+  const changesBetween = (from: StoryRecord, to: StoryRecord): boolean =>
+    record.changes.some(({ event }) => event > from.event && event <= to.event);
+  const lacking = takeover?.host ?? answer.node;
+  // A truncation before the acknowledgement cannot have taken a copy on which that relied.
+  const isLater = ({ index }: StoryRecord): boolean => index > promise.reply.index;
+  const weigh = (each: StoryRecord): number => (isLater(each) ? Weight.ESSENTIAL : Weight.HELPFUL);
+  const turns = [...cuts.filter(isLater).slice(0, 2), ...(takeover ? [takeover] : [])];
+  return [
+    ...(takeover ? [stated(takeover, storyMessage("without", params, { event: eventAt(takeover) }))] : []),
+    ...(changesBetween(promise.reply, promise.end)
+      ? [stated(promise.reply, storyMessage("copies-replies", { host: promise.node, client: promise.end.host }))]
+      : []),
+    ...(!takeover && changesBetween(answer.arrival, answer.end)
+      ? [stated(answer.arrival, storyMessage("copies-read-arrives", { host: answer.node, client: answer.end.host }))]
+      : []),
+    ...changes,
+    ...untold.map((each) => stated(each, withMessageBefore(run, each, eventAt(each)), weigh(each))),
+    ...decisionClues(run, followed, turns),
+    ...others.map((each) => stated(each, eventAt(each), each === former ? Weight.ESSENTIAL : weigh(each))),
+    ...(record.changes.some((each) => each.host === lacking && each.event <= last && hasCopy(each))
+      ? []
+      : lostMessage(run, promise.arrival, lacking, (takeover ?? answer.arrival).time)),
+  ];
+}
+
+/** Returns the rare decisions just before some steps, those of nodes that did not store the write, and what services stored. */
+function decisionClues(
+  run: ToldRun,
+  { record, write, promise, takeover, group }: FollowedCopies,
+  turns: readonly StoryRecord[],
+): Clue[] {
+  const isRoutine = routineDecisionsOf(run.trace.records);
+  const decisionsIn = (from: number, { time, index }: StoryRecord): StoryRecord[] =>
+    recordsIn(run, from, time).filter(
+      (each) => is(each, "decided") && each.index < index && each.data.part === undefined && each.data.group === group,
+    );
+  const before = turns.map((turn) =>
+    decisionsIn(turn.time - JUST_BEFORE, turn).findLast((each) => each.host === turn.host && !isRoutine(each)),
+  );
+  const refusal = decisionsIn(write.invoked, promise.reply).findLast(
+    ({ host, data }) => data.key === record.key && copyAt(record, host, promise.reply.event).copy === "none",
+  );
+  // A record that only names the leader says no more than the takeover does.
+  const agreed = recordsIn(run, 0, takeover?.time ?? 0).filter(
+    (each) =>
+      is(each, "key-stored") &&
+      each.data.database === undefined &&
+      ![NOTHING, ...record.nodes].includes(each.data.value),
+  );
+  return [
+    ...[...before, refusal].flatMap((each) => clueAt(each, Weight.ESSENTIAL)),
+    ...[agreed.findLast(({ index }) => index < promise.reply.index), agreed.at(-1)].flatMap((each) =>
+      clueAt(each, Weight.IMPORTANT),
+    ),
+  ];
+}
+
+/** A node that logs, syncs and applies the write between two moments that the facts count gets one step for all of it. */
+function changeClues(run: ToldRun, { record, promise, answer, read, takeover }: FollowedCopies, last: number): Clue[] {
+  const counted = [promise.reply.event, answer.arrival.event, last];
+  return record.nodes.flatMap((host) => {
+    const own = record.changes.filter((each) => each.host === host && each.event <= answer.reply.event);
+    const told = own.flatMap((change) => {
+      const kind = classifyChange(copyAt(record, host, change.event - 1), change, read.value);
+      return kind === undefined ? [] : ({ change, kind } as const);
+    });
+    return told.flatMap(({ change, kind }, place): Clue | [] => {
+      const { event, entry = 0, storedAs, current, copy } = change;
+      const [next, at] = [told[place + 1], run.trace.records[change.record]];
+      const isMerged =
+        next?.kind === "has" &&
+        !counted.some((each) => event <= each && each < next.change.event) &&
+        !own.some((each) => each.isDown && each.event > event && each.event < next.change.event);
+      if (
+        at === undefined ||
+        (kind === "has" && isMerged) ||
+        (event > last && change.lostBy === undefined && host !== answer.node)
+      )
+        return [];
+      const params = { ...nameWrite(record), host, entry, name: storedAs ?? "", old: current ?? NOTHING };
+      const inDatabase = storedAs === undefined ? "wal" : storedAs === record.key ? "database" : "own-key";
+      const where = storyMessage(`copies-in-${entry === 0 ? inDatabase : storedAs === undefined ? "log" : "both"}`);
+      const message = storyMessage(`copies-${kind}`, params, { where, state: storyMessage(`copies-state-${copy}`) });
+      const isRepeated = kind === "has" && told[place - 1]?.kind === "has" && event > promise.reply.event;
+      const isAside = isRepeated || (takeover !== undefined && kind === "replaces");
+      const weight = event > last ? Weight.HELPFUL : isAside ? Weight.IMPORTANT : Weight.ESSENTIAL;
+      const isOwnAct = event <= last && (kind === "lost-truncation" || kind === "replaces");
+      return {
+        record: at,
+        host,
+        observed: change,
+        weight,
+        message: isOwnAct ? withMessageBefore(run, { ...at, host, event, time: change.time }, message) : message,
+      };
+    });
+  });
+}
+
+function classifyChange(before: CopyChange, change: CopyChange, returned: unknown) {
+  if (change.lostBy !== undefined) return before.copy === "replaced" ? undefined : (`lost-${change.lostBy}` as const);
+  if (change.copy === "replaced" && before.entry !== undefined) return "leaves-log";
+  // Other writes of the key matter only if they take the place of the copy, or if the read returns them.
+  const isCovered = hasCopy(before) && change.copy === "replaced";
+  const goesBack = before.copy !== "none" && before.current !== returned && change.current === returned;
+  if (isCovered || (goesBack && change.copy !== "none")) return "replaces";
+  const isApplied = change.storedAs !== undefined && change.storedAs !== before.storedAs;
+  return hasCopy(change) && !change.isDown && (change.copy !== before.copy || isApplied) ? "has" : undefined;
+}
+
+/** Names the message from which the simulator's chain of events leads to a step. It came before, but need not be the cause. */
+function withMessageBefore(run: ToldRun, step: StoryRecord, event: Message): Message {
+  const arrival = causesOf(run, step).find((each) => is(each, "message-delivered"));
+  if (arrival?.host !== step.host || arrival.data.aboutType === undefined) return event;
+  return storyMessage("copies-after", { from: arrival.data.from }, { event, name: nameMessageOf(arrival.data) });
+}

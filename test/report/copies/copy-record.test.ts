@@ -1,0 +1,117 @@
+// @module-tag slow
+/** Compares stories with the bytes on the simulated disks and with the trace. It shares no code with the recorder. */
+import { expect, test } from "vitest";
+import { kafka } from "../../../examples/kafka/kafka.ts";
+import { quorumStore } from "../../../examples/quorum/quorum.ts";
+import { slateDb } from "../../../examples/slatedb/slatedb.ts";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { printStory } from "../../../library/terminal/print-story.ts";
+import { textTerminal } from "../../../library/terminal/terminal.ts";
+import type { CopyRecord } from "../../../report/copies/copy-record.ts";
+import { render } from "../../../report/messages/render.ts";
+import { lifelinesAt } from "../../../report/story/copies/lifelines.ts";
+import type { Story } from "../../../report/story/story.ts";
+import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
+import { ownTopologies } from "../../../scenarios/own-topologies.ts";
+import { completeTopology, type Design } from "../../../topologies/design.ts";
+import { plansToTry } from "../../support/thorough.ts";
+import { firstTold, plansOf, type Run } from "../story/told.ts";
+
+function register(id: string, design: Design): string {
+  ownTopologies.add(id, completeTopology({ ...design, id }));
+  return id;
+}
+
+function contains(files: OpenedFiles, text: string, folder = ""): boolean {
+  return (files.readdirSync(folder || "/") as string[])
+    .map((name) => `${folder}/${name}`)
+    .some((path) =>
+      files.statSync(path).isDirectory() ? contains(files, text, path) : files.readFileSync(path).includes(text),
+    );
+}
+
+/** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
+async function expectTrueCopies(story: Story, { topology, plan, trace: { records } }: Run): Promise<void> {
+  const { value, changes } = story.copies as CopyRecord;
+  const count = story.facts[0];
+  const [reply, turn] = [count.params["replyRecord"], story.why.params["turnRecord"]].map(
+    (index) => records[Number(index)],
+  );
+  for (const event of [reply.event, turn.event]) {
+    const { disks } = await filesAt(topology, plan, new NodeDrain(), { event });
+    for (const { host, copy, isDown } of lifelinesAt(story, { event })) {
+      const [live, durable] = [disks.get(host).live, disks.get(host).durable].map((files) =>
+        contains(files, `${value}|`),
+      );
+      const own = records.filter((each) => each.host === host && each.event <= event).map(({ data }) => data.kind);
+      // A node deletes the files of a lost copy later, and receives the files of a snapshot before it installs them.
+      const mayHaveBytes =
+        changes.some((each) => each.host === host && each.event <= event && each.lostBy !== undefined) ||
+        records.some((each) => each.event <= event && each.data.kind === "checkpoint-created");
+      const fits = {
+        synced: durable,
+        unsynced: !durable || isDown,
+        none: !live || mayHaveBytes,
+        replaced: own.includes("key-stored"),
+        unknown: isDown || own.indexOf("host-started") < own.lastIndexOf("host-started"),
+      };
+      expect(fits[copy], `${host} is ${copy} in event ${event} of seed ${plan.seed}`).toBe(true);
+      expect(isDown).toBe(
+        own.findLast((kind) => /^host-(started|killed|lost-power|crashed)$/.test(kind)) !== "host-started",
+      );
+    }
+  }
+  const countOf = (state: RegExp): number => lifelinesAt(story, reply).filter(({ copy }) => state.test(copy)).length;
+  expect(render(count)).toMatch(
+    new RegExp(`^When ${reply.host} .*, ${countOf(/synced/)} of .* and ${countOf(/^synced/)} had`),
+  );
+  const [cause, holders] = render(story.why).split("Copies then: ");
+  expect(cause).toContain(turn.host);
+  expect(turn.data.kind).toMatch(cause.includes("took over") ? /^(epoch-began|became-leader)$/ : /^message-delivered$/);
+  for (const { host, copy } of holders === undefined ? [] : lifelinesAt(story, turn))
+    expect([holders.includes(`${host} (`), holders.includes(`${host} (synced`)]).toEqual([
+      copy !== "none",
+      copy === "synced",
+    ]);
+}
+
+test.each([
+  ["wal-stream:async", "primary-disk-lost", "lost-writes"],
+  ["wal-stream:semi:as-written", "primary-partition", "lost-writes"],
+  ["wal-stream:semi", "hazard-compaction", "stale-reads"],
+  ["wal-stream:semi:supervised", "hazard-manifest", "stale-reads"],
+  ["raft:as-written", "primary-crash", "lost-writes"],
+  ["raft:local-reads", "primary-partition", "stale-reads"],
+  ["sharded:as-written", "primary-crash", "stale-reads"],
+  [register("./kafka.ts", kafka("high-watermark")), "hazard-crash", "lost-writes"],
+  [register("./wall-clock.ts", quorumStore({ usesWallClock: true })), "hot-key", "nonlinearizable"],
+  [register("./no-write-back.ts", quorumStore({ writesBack: false })), "hot-key", "nonlinearizable"],
+])("the copies in the stories of %s under %s are those on the disks", async (design, scenario, kind) => {
+  let checked = 0;
+  for (let from = 1; checked < plansToTry(1, 5) && from < 100;) {
+    const { story, ...run } = await firstTold(plansOf(scenario, design), { kind, from });
+    from = run.plan.seed + 1;
+    const out = textTerminal();
+    printStory(out, story);
+    expect(out.text.trim().split("\n").length, out.text).toBeLessThanOrEqual(34);
+    // A deletion leaves no bytes to search for.
+    if (typeof story.copies?.value !== "string") continue;
+    await expectTrueCopies(story, run);
+    checked++;
+  }
+  expect(checked).toBeGreaterThan(0);
+});
+
+test("a record that gives every node a synced copy is noticed", async () => {
+  const { story, ...run } = await firstTold(plansOf("primary-crash", "wal-stream:async"), { kind: "lost-writes" });
+  const changes = story.copies.changes.map((change) => ({ ...change, copy: "synced" as const }));
+  await expect(expectTrueCopies({ ...story, copies: { ...story.copies, changes } }, run)).rejects.toThrow("is synced");
+});
+
+test("no node is said to lack a value that a service stores", async () => {
+  const design = register("./slatedb.ts", slateDb("collected"));
+  const { story, text } = await firstTold(plansOf("hazard-partition", design), { kind: "lost-write" });
+  expect(story.copies).toBeUndefined();
+  expect(text).toContain("The copies are not counted: the value is in a service");
+  expect(text).not.toContain("without");
+});
