@@ -1,4 +1,5 @@
 import { plainMessage } from "../../report/describe-story.ts";
+import { isMessageId } from "../../report/messages/english.ts";
 import { render, type Language } from "../../report/messages/render.ts";
 import type { NodeScene } from "../../report/picture/scene.ts";
 import { tablesIn, type StoryFilm } from "../../report/picture/story-film.ts";
@@ -8,11 +9,12 @@ import type { Mark } from "../picture/marks.ts";
 import { Words } from "../picture/words.ts";
 
 /** Returns words with a story's names. A value that it does not name is told by when its write began. */
-export function wordsOf({ focus: { story, write }, index }: StoryFilm, language: Language): Words {
+export function wordsOf({ focus: { story, write, result }, index }: StoryFilm, language: Language): Words {
   const words = new Words(language);
   const { names = [] } = story;
   const others = index.operations.filter(isWrite).map((each): PlainName => {
-    const when = write === undefined ? "some" : each.invoked < write.invoked ? "earlier" : "later";
+    const told = write ?? (story.harm?.harm === "offline" && each !== result ? result : undefined);
+    const when = told === undefined ? "some" : each.invoked < told.invoked ? "earlier" : "later";
     return { of: "value", real: resultOf(each) ?? "", plain: words.say(`told-value-${when}`) };
   });
   // A number is plain enough, and a value that the steps show under its real name must keep it.
@@ -90,6 +92,12 @@ export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] 
     // A node may have caught up while its answer was on the way. The picture would then show nothing wrong with it.
     if (!hasItAt(step.record) || hasItAt(result.invoked)) return [missed];
     return [missed, { on: { host: result.node ?? "", key: write.key }, tone, caption: words.say("told-too-late") }];
+  }
+  // Some causes have a short form, which points at the machine that they are about.
+  const cause = `told-cause-${story.why.id.replace("story-why-", "")}`;
+  if (step.wrong && isMessageId(cause)) {
+    const { params: named } = plainMessage(story, story.why);
+    return [{ on: { host: String(named["host"]) }, tone, caption: words.say(cause, named) }];
   }
   const caption = step.wrong
     ? render(plainMessage(story, story.title), words.language)

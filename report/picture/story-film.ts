@@ -77,6 +77,15 @@ export class StoryFilm extends Film {
     const record = steps.length > 0 ? this.focus.story.copies : undefined;
     const tables = steps.flatMap(tablesIn);
     const groups = new Set(this.stored.map(({ data }) => eventField(data, "group")));
+    // A ring of hashes has dozens of ranges. If the keys stay in one group, one bar without bounds stands for each group.
+    const shards = scene.ranges
+      .filter((range) => range === scene.ranges.find(({ group }) => group === range.group))
+      .map((range) => ({
+        ...range,
+        isOrdered: false,
+        move: undefined,
+        keys: groups.has(range.group) ? this.keys : [],
+      }));
     return {
       ...scene,
       nodes: scene.nodes.map((whole) => {
@@ -103,11 +112,7 @@ export class StoryFilm extends Film {
         files: disk.files.filter(({ path }) => tables.includes(Number(/(\d+)\.sst$/.exec(path)?.[1]))),
       })),
       sides: scene.nodes.length > MAX_NODES ? scene.sides : [],
-      // A ring of hashes has dozens of ranges, so one range stands for each group that has none of the keys.
-      ranges: scene.ranges.filter((range) => {
-        const own = scene.ranges.filter(({ group }) => group === range.group);
-        return range.keys.length > 0 || (range === own[0] && own.every(({ keys }) => keys.length === 0));
-      }),
+      ranges: groups.size > 1 ? scene.ranges.filter(({ keys }) => keys.length > 0) : shards,
     };
   }
 

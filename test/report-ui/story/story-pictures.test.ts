@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { openingStep } from "../../../report-ui/story/story-marks.ts";
+import { marksOf, openingStep, wordsOf } from "../../../report-ui/story/story-marks.ts";
 import { buildHazardTable } from "../../../report/hazard-table.ts";
 import { StoryFilm } from "../../../report/picture/story-film.ts";
 import { focusIn, focusOf } from "../../../report/picture/story-focus.ts";
@@ -44,7 +44,12 @@ test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW
   expect(story.remedy?.message.id).not.toBe("story-remedy-careful");
   const film = new StoryFilm(run, focusOf(run, story));
   const scenes = story.steps.map(({ record }) => film.at(record));
-  expect(scenes.flatMap(({ nodes }) => nodes.flatMap(({ copies = [] }) => copies))).not.toEqual([]);
+  const running = scenes.flatMap(({ nodes }) => nodes).filter(({ power }) => power === "on");
+  expect(running.some(({ copies = [] }) => copies.length > 0)).toBe(running.length > 0);
+  if (harm === "offline") {
+    const [mark] = marksOf(film, openingStep(film), wordsOf(film, "en"));
+    expect(mark.caption).toMatch(/only node|no other node takes over|still asks here/);
+  }
   if (topology.startsWith("sharded")) expect(scenes.at(-1)?.ranges.flatMap(({ keys }) => keys)).toEqual(story.keys);
   const protecting = story.steps.find(({ protects }) => protects);
   expect(run.records[protecting?.record ?? -1]?.data.kind).not.toBe("message-delivered");

@@ -31,3 +31,8 @@ test("a timeline shows the one refusal among a node's many equal decisions, and 
   expect(timeline(records, { hosts: ["n1"], all: true }).rows).toHaveLength(21);
   expect(times({ steps: [{ record: 3 }] } as never)).toEqual([3, 20]);
 });
+
+test("a fault of a clock says how far it sets the clock", () => {
+  const skew = messageOf({ kind: "fault-began", fault: "clock-skew", clockStepNs: -5_000_000_000 });
+  expect(render(skew)).toContain("set back by 5 s");
+});
