@@ -27,7 +27,7 @@ const CELL = 29;
 /** The diameter of the ring of a timer, and the room for the time that is left. */
 const RING = 16;
 const TIME_LEFT = 44;
-const GROUP_NAME = 40;
+const GROUP_NAME = { short: 40, long: 68 };
 
 /** A node of a sharded cluster shows this many of its groups, and one of a user's design this many of its fields. */
 const MAX_GROUPS = 4;
@@ -191,17 +191,24 @@ function groupRow(store: StoreScene, box: Box, drawing: Drawing): Shape[] {
   const { group = 0, role, term, isClosed } = store;
   const { words, scene, shows, keys } = drawing;
   const leads = role === "leader" || role === "primary";
-  const line = isClosed ? words.say("picture-closed") : words.shortTerm(term, role === "primary" || role === "replica");
+  // A term says nothing in a picture without logs and votes, which has room for whole words instead.
+  const hasTerm = shows("log") || shows("votes");
+  const isLong = !hasTerm && box.width >= NARROW;
+  const nameWidth = isLong ? GROUP_NAME.long : GROUP_NAME.short;
+  const standing = isLong
+    ? fitted(words.word("role", role), nameWidth - 4)
+    : words.shortTerm(hasTerm ? term : undefined, role === "primary" || role === "replica");
+  const line = isClosed ? words.say("picture-closed") : standing;
   const name = {
     id: `group ${group}`,
     look: `chip group replica ${groupLook(group)}${leads ? " leads" : ""}${isClosed ? " closed" : ""}`,
-    text: `${leads ? "★" : ""}g${group}`,
+    text: isLong ? words.say("picture-group", { group }) : `${leads ? "★" : ""}g${group}`,
     lines: line === "" ? [] : [{ text: line }],
     title: words.member(store),
   };
   const peers = scene.nodes.flatMap(({ stores }) => stores).filter((peer) => peer.group === group);
   const hasRing = shows("timers") && box.width >= NARROW;
-  const x = box.x + GROUP_NAME + GAP + (hasRing ? RING + GAP : 0);
+  const x = box.x + nameWidth + GAP + (hasRing ? RING + GAP : 0);
   const rest = box.x + box.width - x;
   const chipsOf = (peer: StoreScene): Unplaced[] =>
     (keys.length > 0 ? valuesOf(peer, scene) : peer.memory)
@@ -216,7 +223,7 @@ function groupRow(store: StoreScene, box: Box, drawing: Drawing): Shape[] {
     Math.max(...peers.map((peer) => sum(chipsOf(peer), ({ width }) => width + GAP))),
   );
   return [
-    { ...name, ...box, width: GROUP_NAME },
+    { ...name, ...box, width: nameWidth },
     ...(hasRing
       ? [{ id: `timer of ${group}`, look: "", x: x - RING - GAP, y: box.y + 6, width: RING, height: RING }]
       : []),

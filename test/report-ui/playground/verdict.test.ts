@@ -68,3 +68,19 @@ test.each<[string, string, Act[]]>([
   const verdict = await verdictAfter("single", acts, 60 * SECOND);
   expect(verdict?.attributes.get("data-state")).toBe(state);
 });
+
+test("a quick read from a node that is cut off is explained by the cut", { tags: ["slow"] }, async () => {
+  const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
+  const record = async (...acts: Act[]) => {
+    const plan = planOfSession({ ...newSession("raft:as-written"), acts });
+    return (await carryOut({ subject: { plan }, wanted: "recording" }, around)).recording;
+  };
+  const cut: Act = { at: 1, kind: "isolate", host: "node-2" };
+  const write: Act = { at: 2, kind: "write", key: "x" };
+  const { invoked = 0, completed = 0 } = (await record(cut, write))?.operations[0] ?? {};
+  // This design acknowledges before any node has applied the write, and the read begins in between.
+  const read: Act = { at: write.at + completed - invoked + 1, kind: "read", key: "x", from: "node-2" };
+  const { story, records = [] } = (await record(cut, write, read)) ?? {};
+  expect(story?.why).toMatchObject({ id: "story-why-read-without", params: { host: "node-2" } });
+  expect(story?.steps.map((step) => records[step.record]?.data["fault"])).toContain("partition");
+});
