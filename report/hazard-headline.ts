@@ -1,7 +1,10 @@
-/** The headline of the page, which follows from the cells of the table of hazards. */
+/** The headline of the page and its answer to the document. Both follow from the cells of the table of hazards. */
 
-import { worstCell, worstFirst, type HazardRow } from "./hazard-table.ts";
-import { describeDamage, groupName, rowName } from "./hazard-text.ts";
+import { figureIn } from "./designs/design-rows.ts";
+import { familyOf } from "./designs/family.ts";
+import { fullName } from "./designs/names.ts";
+import { worstCell, worstFirst, type HazardRow, type HazardTable } from "./hazard-table.ts";
+import { describeDamage, groupName, rowFigure, rowName } from "./hazard-text.ts";
 import { say, type Language } from "./messages/render.ts";
 
 /** Returns the outcome of a row that matters most, in the table or in another scenario. */
@@ -23,16 +26,42 @@ export function hazardHeadline(
   const subject = own.find((row) => worstOutcome(row)?.isBroken) ?? own.find((row) => !hasPassed(row)) ?? own[0];
   if (subject !== undefined) return ownHeadline(subject, language);
   const pick = rows.find(({ topology }) => topology === chosen);
-  if (pick === undefined || !hasPassed(pick)) return undefined;
-  const passed = say(language, "overview-passed", {
-    design: groupName(pick, language),
-    mode: rowName(pick, language),
-    count: pick.cells.length,
-  });
+  if (pick === undefined) return undefined;
+  const [names, worst] = [{ design: groupName(pick, language), mode: rowName(pick, language) }, worstOutcome(pick)];
+  // The headline of the choice would repeat a promise that this report refutes.
+  if (worst?.isBroken && worst.harm !== undefined)
+    return say(language, "overview-harmed", { ...names, harm: describeDamage(worst, language) });
+  if (!hasPassed(pick)) return undefined;
+  const passed = say(language, "overview-passed", { ...names, count: pick.cells.length });
   const sharedDisk = rows.filter(({ family }) => family === "shared-disk").flatMap(({ cells }) => cells);
   return sharedDisk.some(({ result }) => result === "failed-reads")
     ? say(language, "overview-disk-broke", { passed })
     : passed;
+}
+
+/** Answers the document's question, "WAL streaming first, or Raft?", in two sentences. */
+export function firstStepText({ hazards, rows }: HazardTable, chosen: string | undefined, language: Language): string {
+  const damageOf = (design: string): string => {
+    const cells = rows.find(({ topology }) => topology === design)?.cells ?? [];
+    const [worst] = cells.filter((_, at) => hazards[at]?.reads === "primary").sort(worstFirst);
+    return worst?.result === "untested" ? say(language, "first-step-untested") : describeDamage(worst, language);
+  };
+  const harms = { async: damageOf("wal-stream:async"), semi: damageOf("wal-stream:semi") };
+  return [pickText(rows, chosen, language), say(language, "first-step-manual", harms)].join(
+    language === "zh-CN" ? "" : " ",
+  );
+}
+
+function pickText(rows: readonly HazardRow[], chosen: string | undefined, language: Language): string {
+  if (chosen === undefined || !["raft", "wal-stream"].includes(familyOf(chosen)))
+    return say(language, "first-step-neither");
+  const pick = rows.find(({ topology }) => topology === chosen);
+  if (pick !== undefined && (pick.family === "raft" ? !hasPassed(pick) : worstOutcome(pick)?.isBroken))
+    return say(language, "first-step-open");
+  const outage = pick?.figures && figureIn(pick.figures, "writes-back");
+  return pick?.family === "raft" && outage !== undefined && outage.assumes === undefined
+    ? say(language, "first-step-raft", { time: rowFigure(pick, "writes-back", language) })
+    : say(language, "first-step-chosen", { design: fullName(chosen, language) });
 }
 
 function ownHeadline(row: HazardRow, language: Language): string {

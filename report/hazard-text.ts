@@ -44,10 +44,12 @@ export function groupRemark({ group }: HazardRow, language: Language): string | 
 }
 
 /** Returns the titles above the columns, each with the number of neighbouring columns that it spans. */
-export function columnGroups({ hazards }: HazardTable, language: Language): { title: string; span: number }[] {
+export function columnGroups({ hazards, rows }: HazardTable, language: Language): { title: string; span: number }[] {
   const starts = [...hazards.entries()].filter(([at, { reads }]) => reads !== hazards[at - 1]?.reads);
+  // A user's design may have no leader, and a report does not always say whether it has.
+  const hasOwn = rows.some(({ group }) => group === "own");
   return starts.map(([at, { reads }], group) => ({
-    title: say(language, `hazard-reads-${reads}`),
+    title: say(language, hasOwn && reads === "primary" ? "hazard-loses-node" : `hazard-reads-${reads}`),
     span: (starts[group + 1]?.[0] ?? hazards.length) - at,
   }));
 }

@@ -1,6 +1,6 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
 import { missedBy, type Candidate, type NeedJudgement } from "../../evaluation/choice/judge-needs.ts";
-import type { Remedy } from "../../evaluation/choice/remedies.ts";
+import { untestedRemedies, type Remedy } from "../../evaluation/choice/remedies.ts";
 import { namesWithin, valueOfField, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
@@ -15,6 +15,8 @@ import {
 } from "../../report/choice/recommendation.ts";
 import { familyOf, isOwnDesign } from "../../report/designs/family.ts";
 import { methodOf, systemText } from "../../report/designs/notes.ts";
+import { hasRow } from "../../report/hazard-table.ts";
+import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
 
 /** What a page about a choice needs to know. */
@@ -26,6 +28,8 @@ export interface Answer {
   readonly remedies: readonly Remedy[];
   /** Whether the measurement was interrupted, so that the rest may change the choice. */
   readonly partial: boolean;
+  /** Whether the measurement stopped at the first answer. */
+  readonly quick: boolean;
   /** The command that prints all figures. */
   readonly figures: string;
   /** Saves the run that shows a judgement, and returns the command that replays it. */
@@ -41,7 +45,19 @@ export function printChoice(out: Terminal, answer: Answer): void {
   printItem(out, "", systemText(system, language, designs));
   out.write("\n");
   printHeadline(out, choice, partial, answer.remedies);
+  if (!partial && choice.fitting.length === 0 && answer.remedies.length === 0)
+    printItem(
+      out,
+      "",
+      out.say(answer.quick && choice.unmeasured.length > 0 ? "remedy-measure-more" : "remedy-not-found"),
+    );
   for (const caveat of caveatsOf(choice, language)) printItem(out, "  ", caveat);
+  const design = choice.fitting[0]?.topology.id;
+  if (design !== undefined && !hasRow(design)) {
+    printItem(out, "  ", out.say("choice-no-row", { design }));
+    const scenarios = HAZARDS.map(({ column }) => column.name).join(" ");
+    out.write(`    ${out.cyan(`npx faultline run ${scenarios} --design ${design} --seeds 5`)}\n`);
+  }
   printFitting(out, choice);
   if (choice.others.length > 0) out.write(`\n${out.say("choice-others")}\n`);
   for (const candidate of choice.others) printMiss(out, candidate, answer);
@@ -75,7 +91,7 @@ function printHeadline(out: Terminal, choice: Choice, partial: boolean, remedies
 export function printFirstAnswer(out: Terminal, choice: Choice): void {
   const [chosen] = choice.fitting;
   if (chosen !== undefined) out.write(`${out.say("choice-first")}\n`);
-  printHeadline(out, choice, false, []);
+  printHeadline(out, choice, false, untestedRemedies(choice));
   if (chosen !== undefined) printFacts(out, chosen);
   printItem(out, "", out.say("choice-goes-on"));
   out.write("\n");

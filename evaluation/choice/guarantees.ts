@@ -20,13 +20,13 @@ export const READ_PROMISES = ["none", "on-request", "between-failovers", "linear
 export type ReadPromise = (typeof READ_PROMISES)[number];
 
 /** What a failure may cost, the worst first: all data, the last acknowledged writes, or none. */
-export const DURABILITIES = ["one-copy", "loses-tail", "keeps-writes"] as const;
+type Durability = "one-copy" | "loses-tail" | "keeps-writes";
 
 /** Who replaces a lost primary, the slowest first. */
 export const FAILOVERS = ["none", "person", "automatic"] as const;
 
 export interface Guarantees {
-  readonly durability: (typeof DURABILITIES)[number];
+  readonly durability: Durability;
   readonly failover: (typeof FAILOVERS)[number];
   readonly reads: Readonly<Record<Reader, ReadPromise>>;
   /** Whether the promises that the reader needs hold only while no clock stops, as with a lease. */

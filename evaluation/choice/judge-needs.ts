@@ -1,4 +1,4 @@
-import { SECOND, type Duration } from "../../host/time.ts";
+import { MINUTE, SECOND, type Duration } from "../../host/time.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { frequencyOf, isSurvivable, lossBoundOf, replicasOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
@@ -63,6 +63,8 @@ export interface LimitJudgement extends Judged {
   readonly need: Exclude<Need, "consistency">;
   readonly figure: Figure;
   readonly limit: number;
+  /** For downtime: the minutes a year that are due to `failure`. */
+  readonly part?: number;
   /** The loss that the design's promise allows, if that is what misses the limit. */
   readonly bound?: Duration;
   /** Whether the design's promises say nothing about a lost disk, which the system expects. */
@@ -243,9 +245,16 @@ export class NeedsJudge {
       this.figure(id),
     );
     if (minutes === undefined || writes === undefined || time === undefined) return undefined;
-    const costly = this.worst(failures, ({ down }, kind) => frequencyOf(kind, topology, system) * (down ?? 0));
+    const [costliest] = failures
+      .map((failure) => {
+        const runs = this.runsOf([failure]);
+        // An experiment with fewer seeds repeats them, as in the total. Otherwise a part could exceed the total.
+        const down = minutes.seeds.reduce((sum, _, at) => sum + (runs[at % runs.length]?.values["down"] ?? 0), 0);
+        return { failure, part: (frequencyOf(failure, topology, system) * down) / minutes.seeds.length / MINUTE };
+      })
+      .sort((a, b) => b.part - a.part);
     const downtime = this.estimate("minutesAYear", minutes, system.needs.minutesAYear);
-    return [this.judgeLosses(writes, time), ...this.judgeReturn(), { ...downtime, failure: costly?.experiment }];
+    return [this.judgeLosses(writes, time), ...this.judgeReturn(), { ...downtime, ...costliest }];
   }
 
   private judgeLosses(writes: Figure, time: Figure): NeedJudgement {
@@ -311,10 +320,10 @@ export class NeedsJudge {
 
   private worst<Id extends ExperimentId>(
     experiments: readonly Id[],
-    valueOf: (values: SeedValues, experiment: Id) => number,
+    valueOf: (values: SeedValues) => number,
   ): (Witness & { readonly experiment: Id }) | undefined {
     const runs = this.runsOf(experiments);
-    const values = runs.map((run) => valueOf(run.values, run.experiment));
+    const values = runs.map((run) => valueOf(run.values));
     const run = runs[values.indexOf(Math.max(...values))];
     return run && { experiment: run.experiment, seed: run.seed };
   }

@@ -1,14 +1,16 @@
-/** The smallest changes that help if no design fits. None is named unless a choice with that change confirms it. */
+/** The smallest changes that help if no design fits. One that no run confirms is marked as untested. */
 
 import { MINUTE } from "../../host/time.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { isSharded } from "../deployment.ts";
+import { exposureOf, isSharded } from "../deployment.ts";
 import type { Measurements } from "../saved/measurements.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../system.ts";
-import { chooseDesign, type Choice } from "./choose.ts";
-import { promisesConsistency, effortStepOf } from "./guarantees.ts";
+import { failoverTimeoutOf } from "../timeouts.ts";
+import { chooseDesign, isRuledOut, type Choice } from "./choose.ts";
+import { durabilityOf, promisesConsistency, effortStepOf } from "./guarantees.ts";
 import { isGuarantee, judgementOf, missedBy, type Candidate, type NeedJudgement, type Need } from "./judge-needs.ts";
 import { KnownFigures } from "./known-figures.ts";
+import { obstaclesOf } from "./obstacles.ts";
 import { SYSTEM_FIELDS, valueOfField, withValue, type Field } from "./system-fields.ts";
 
 export interface SystemChange {
@@ -30,6 +32,8 @@ export interface Remedy {
   readonly design: Topology;
   /** The setting from which the RTO follows that made the design miss its need. */
   readonly timeout?: string | undefined;
+  /** Whether the changed system was not simulated. */
+  readonly isUntested?: true;
 }
 
 /** The needs that only a failure can make a design miss. */
@@ -110,7 +114,7 @@ function rounded({ kind, min, max }: Field, value: number): number {
  * Proposes other machines or zones, if no design fits, or none that gets over every failure by itself. It takes new runs of
  * the named design to tell whether that helps: see {@link helps}.
  */
-export function largerSystem({ fitting, others, system }: Choice): Remedy | undefined {
+export function largerSystem({ fitting, others, standings, system }: Choice): Remedy | undefined {
   const [chosen] = fitting;
   if (fitting.some(recoversAlone)) return undefined;
   const changesOf = (machines: Partial<System["machines"]>): SystemChange[] =>
@@ -118,11 +122,17 @@ export function largerSystem({ fitting, others, system }: Choice): Remedy | unde
       .map(([name, value]) => ({ field: fieldAt(`machines.${name}`), value }))
       .filter(({ field, value }) => value !== valueOfField(system, field));
   const { count, copies, zones } = system.machines;
-  const hindered = [...fitting, ...others].find(
-    (candidate) =>
-      candidate.guarantees.durability === "keeps-writes" &&
-      ["automatic", "shards"].includes(effortStepOf(candidate.topology, system)) &&
-      missedBy(candidate).every((each) => OF_FAILURES.has(each.need) || "inOneZone" in each),
+  const hindered = standings.find(
+    ({ topology, flaws }) =>
+      durabilityOf(topology, exposureOf(topology, system)) === "keeps-writes" &&
+      ["automatic", "shards"].includes(effortStepOf(topology, system)) &&
+      flaws.every(
+        (each) =>
+          each.is !== "missed" ||
+          OF_FAILURES.has(each.need) ||
+          "inOneZone" in each ||
+          ("kind" in each && each.kind === "one-zone"),
+      ),
   );
   // A majority must remain when any machine or zone is lost.
   const needsSites = zones === 2 || (zones === 1 && count > 2);
@@ -142,6 +152,22 @@ export function largerSystem({ fitting, others, system }: Choice): Remedy | unde
   if (more > fieldAt("machines.count").max) return undefined;
   const shards = Math.max(more, system.machines.shards);
   return { kind: "more-machines", changes: changesOf({ count: more, shards }), design: sharded.topology };
+}
+
+/** Proposes a larger system without running it, if every design is ruled out and nothing known speaks against the change. */
+export function untestedRemedies(choice: Choice): Remedy[] {
+  const { standings, system, unstated } = choice;
+  const remedy = standings.every(isRuledOut) ? largerSystem(choice) : undefined;
+  if (remedy === undefined) return [];
+  const changed = withChanges(system, remedy.changes);
+  const candidate = standings.find(({ topology }) => topology === remedy.design)?.candidate;
+  const rto = candidate && judgementOf(candidate, "writesBackWithin");
+  // More machines end the wait for a repair, but they make no failover faster.
+  const failover =
+    rto !== undefined && rto.figure.assumes === undefined ? rto.figure : failoverTimeoutOf(remedy.design, changed);
+  const isSlow = !unstated.includes("writesBackWithin") && (failover?.value ?? 0) >= system.needs.writesBackWithin;
+  const isHindered = obstaclesOf(remedy.design, changed, unstated).some(({ is }) => is === "missed");
+  return isSlow || isHindered ? [] : [{ ...remedy, isUntested: true }];
 }
 
 /** Whether the runs on the changed system confirm a remedy. @param changed the choice there */

@@ -1,11 +1,12 @@
 import { useMemo } from "preact/hooks";
 import { headlineOf, ownStandingText } from "../../report/choice/verdicts.ts";
 import { fullName } from "../../report/designs/names.ts";
-import { hazardHeadline, worstOutcome } from "../../report/hazard-headline.ts";
+import { firstStepText, hazardHeadline, worstOutcome } from "../../report/hazard-headline.ts";
 import { buildHazardTable, worstCell, type HazardRow } from "../../report/hazard-table.ts";
-import { describeDamage } from "../../report/hazard-text.ts";
+import { describeDamage, hazardName, hazardSummary } from "../../report/hazard-text.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { BrokenWarning } from "../decision/broken-warning.tsx";
+import { MissingRow } from "../decision/missing-row.tsx";
 import { useChoice } from "../decision/use-choice.ts";
 import { capitalise } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
@@ -36,10 +37,18 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const rows = table.rows.filter(
     ({ group, topology }) => group === "own" || [...MAIN_MODES, chosen].includes(topology),
   );
+  const shortcuts = table.rows.filter(({ topology }) => SHORTCUTS.includes(topology));
+  const doHarm = shortcuts.every((row) => worstCell([row])?.harm !== undefined);
   return (
     <article class="comparison">
       <h1>{hazardHeadline(table.rows, chosen, language) ?? headlineOf(choice, language)}</h1>
       <p class="lead">{page.say(own.length === 0 ? "overview-about" : "overview-about-own")}</p>
+      {own.length === 0 && (
+        <p class="lead first-step">
+          <b>{page.say("first-step-question")}</b> {firstStepText(table, chosen, language)}
+        </p>
+      )}
+      <MissingRow design={chosen} />
       {own.map((design) => (
         <p key={design.id} class="lead own-standing">
           {ownStandingText(choice, design, language)}{" "}
@@ -48,13 +57,16 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
       ))}
       {chosen !== undefined && <BrokenWarning report={report} design={chosen} />}
       <HazardTable table={{ ...table, rows }} chosen={chosen} />
+      {table.hazards.map(({ id }) => (
+        <p key={id} class="hint hazards-key">
+          {page.say("overview-labelled", { label: hazardName(id, language), text: hazardSummary(id, language) })}
+        </p>
+      ))}
       <section class="shortcuts">
-        <h2>{page.say("overview-shortcuts")}</h2>
-        {table.rows
-          .filter(({ topology }) => SHORTCUTS.includes(topology))
-          .map((row) => (
-            <Shortcut key={row.topology} row={row} />
-          ))}
+        <h2>{page.say(doHarm ? "overview-shortcuts" : "overview-shortcuts-plain")}</h2>
+        {shortcuts.map((row) => (
+          <Shortcut key={row.topology} row={row} />
+        ))}
       </section>
       <HazardNotes table={table} system={system} rate={measured.system.load.rate} />
       <p class="links">

@@ -48,8 +48,9 @@ export function HazardTable({ table, chosen }: { readonly table: Table; readonly
         </tr>
         <tr>
           {table.hazards.map(({ id }) => (
-            <th key={id} scope="col" title={hazardSummary(id, language)}>
+            <th key={id} scope="col" class="hazards-name" title={hazardSummary(id, language)}>
               {hazardName(id, language)}
+              <small>{page.say(`hazard-brief-${id}`)}</small>
             </th>
           ))}
           {HAZARD_FIGURES.map((id) => (

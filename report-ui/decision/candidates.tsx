@@ -1,13 +1,25 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
-import { missedBy, type Candidate, type NeedJudgement } from "../../evaluation/choice/judge-needs.ts";
+import { NEEDS, type Candidate, type Need, type NeedJudgement } from "../../evaluation/choice/judge-needs.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { factsOf, reasonText } from "../../report/choice/reason.ts";
+import { achievedText, reasonText } from "../../report/choice/reason.ts";
 import { playablePlan } from "../../report/designs/figure-runs.ts";
 import { fullName } from "../../report/designs/names.ts";
+import { roundValue } from "../../report/format-figure.ts";
 import { planAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 
-/** Lists every design with what it achieves, or with the needs that it misses. */
+const HEADS = {
+  lost: "measured-lost-writes",
+  consistency: "head-measured-primary-reads",
+  writesBackWithin: "choice-need-writesBackWithin",
+  rate: "head-measured-highest-rate",
+  minutesAYear: "head-measured-minutes-a-year",
+  writeP99: "head-measured-write-p99-under-load",
+  readP99: "head-measured-read-p99-under-load",
+  budget: "head-measured-monthly-cost",
+} as const;
+
+/** Shows a table of what each design achieves for each need, the preferred design first. */
 export function Candidates({
   choice: { fitting, others, unmeasured },
   measurements,
@@ -16,25 +28,51 @@ export function Candidates({
   readonly measurements: Measurements;
 }) {
   const page = usePage();
-  const row = (design: string, candidate: Candidate | undefined) => (
-    <div key={design} class="candidate" data-topology={design}>
-      <dt>{fullName(design, page.language.value)}</dt>
-      <dd>
-        {candidate === undefined ? (
-          <span class="faint">{page.say("measured-untested")}</span>
-        ) : (
-          <Reasons candidate={candidate} measurements={measurements} />
-        )}
-      </dd>
-    </div>
+  const language = page.language.value;
+  const candidates = [...fitting, ...others];
+  const needs = NEEDS.filter(
+    (need) => need === "budget" || candidates.some(({ judgements }) => judgements.some((each) => each.need === need)),
   );
   return (
     <section class="candidates">
       <h2>{page.say("decide-all")}</h2>
-      <dl>
-        {[...fitting, ...others].map((candidate) => row(candidate.topology.id, candidate))}
-        {unmeasured.map(({ id }) => row(id, undefined))}
-      </dl>
+      <p class="compare-note">{page.say("decide-fits")}</p>
+      <div class="candidates-scroll" tabIndex={0} role="region" aria-label={page.say("decide-all")}>
+        <table class="compare-table">
+          <thead>
+            <tr>
+              <th scope="col">{page.say("column-mode")}</th>
+              {needs.map((need) => (
+                <th key={need} scope="col">
+                  {page.say(HEADS[need]).replace("|", "\n")}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {candidates.map((candidate) => (
+              <tr key={candidate.topology.id} class="candidate" data-topology={candidate.topology.id}>
+                <th scope="row">
+                  {fullName(candidate.topology.id, language)}
+                  {candidate.readsFrom === "replica" && <small>{page.say("choice-fact-replicas")}</small>}
+                  {candidate.guarantees.assumesClocks && <small>{page.say("choice-fact-clocks")}</small>}
+                </th>
+                {needs.map((need) => (
+                  <NeedCell key={need} need={need} candidate={candidate} measurements={measurements} />
+                ))}
+              </tr>
+            ))}
+            {unmeasured.map(({ id }) => (
+              <tr key={id} class="candidate" data-topology={id}>
+                <th scope="row">{fullName(id, language)}</th>
+                <td colSpan={needs.length} class="faint">
+                  {page.say("measured-untested")}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
       <p class="compare-note">
         {page.say("decide-prices", { price: measurements.system.prices.machineMonth })}{" "}
         {measurements.size !== "burst" && page.say("decide-runs-about")}
@@ -43,35 +81,34 @@ export function Candidates({
   );
 }
 
-function Reasons({ candidate, measurements }: { readonly candidate: Candidate; readonly measurements: Measurements }) {
+function NeedCell({
+  need,
+  candidate,
+  measurements,
+}: {
+  readonly need: Need;
+  readonly candidate: Candidate;
+  readonly measurements: Measurements;
+}) {
   const page = usePage();
   const language = page.language.value;
-  const missed = missedBy(candidate);
-  const listed = missed.length > 0 ? missed : candidate.judgements.filter(({ is }) => is === "unsure");
+  const judgement = candidate.judgements.find((each) => each.need === need);
+  if (judgement === undefined)
+    return <td>{need === "budget" ? roundValue(candidate.cost.value, "money") : page.say("measured-untested")}</td>;
+  const value = achievedText(judgement, language);
+  if (judgement.is === "met") return <td>✔ {value}</td>;
+  const run = runAddress(candidate, judgement, measurements);
   return (
-    <ul class="reasons">
-      {missed.length === 0 && (
-        <li>
-          <b>✔ {page.say("decide-fits")}</b>
-          {factsOf(candidate, language).join(page.say("list-semicolon"))}
-        </li>
-      )}
-      {listed.map((judgement) => {
-        const reason = reasonText(judgement, language);
-        const need = page.say("decide-need", { need: page.say(`choice-need-${judgement.need}`) });
-        const run = runAddress(candidate, judgement, measurements);
-        return (
-          <li key={judgement.need}>
-            {judgement.is === "missed" ? <b class="bad">✘ {need}</b> : <b class="warn">? {need}</b>}
-            {judgement.is === "missed" ? reason : page.say("choice-unsure", { reason })}{" "}
-            {run !== undefined && <a href={run}>{page.say("decide-run")}</a>}
-          </li>
-        );
-      })}
-      {missed.length > 0 && candidate.readsFrom === "replica" && (
-        <li class="faint">{page.say("choice-fact-replicas")}</li>
-      )}
-    </ul>
+    <td>
+      <details class="reasons">
+        {judgement.is === "unsure" ? (
+          <summary class="warn">? {value}</summary>
+        ) : (
+          <summary class="bad">✘ {value}</summary>
+        )}
+        {reasonText(judgement, language)} {run !== undefined && <a href={run}>{page.say("decide-run")}</a>}
+      </details>
+    </td>
   );
 }
 

@@ -1,6 +1,13 @@
-import { looserNeeds } from "../../evaluation/choice/remedies.ts";
+import { looserNeeds, untestedRemedies } from "../../evaluation/choice/remedies.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
-import { becauseText, caveatsOf, nextStepText, seedsBehind, warningsOf } from "../../report/choice/recommendation.ts";
+import {
+  becauseText,
+  caveatsOf,
+  nextStepText,
+  seedsBehind,
+  untestedText,
+  warningsOf,
+} from "../../report/choice/recommendation.ts";
 import { headlineOf, ownStandingText } from "../../report/choice/verdicts.ts";
 import { fullName } from "../../report/designs/names.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
@@ -9,6 +16,7 @@ import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { BrokenWarning } from "./broken-warning.tsx";
 import { Candidates } from "./candidates.tsx";
+import { MissingRow } from "./missing-row.tsx";
 import { changeText, NeedsForm } from "./needs-form.tsx";
 import { useChoice } from "./use-choice.ts";
 import "./decision.css";
@@ -22,15 +30,19 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
   const chosen = choice.fitting[0]?.topology.id;
   const headline = headlineOf(choice, language);
   const seeds = seedsBehind(choice);
-  const sentences = [
-    capitalise(becauseText(choice, language, nameOf)),
-    nextStepText(choice, language, nameOf),
+  const remedies = [
+    ...untestedRemedies(choice).map(({ kind, design }) => untestedText(kind, nameOf(design.id), language)),
     ...looserNeeds(choice, asked, known).map(({ changes, design }) =>
       page.say("remedy-looser-needs", {
         changes: changes.map((change) => changeText(page, change)).join(page.say("list-semicolon")),
         design: nameOf(design.id),
       }),
     ),
+  ];
+  const sentences = [
+    capitalise(becauseText(choice, language, nameOf)),
+    nextStepText(choice, language, nameOf),
+    ...(chosen === undefined && remedies.length === 0 ? [page.say("remedy-not-found")] : remedies),
     ...own.map((design) => ownStandingText(choice, design, language)),
     ...warningsOf(choice, language, nameOf),
     asked.size === "burst" ? page.say("designs-burst") : "",
@@ -45,6 +57,7 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
         <h2>{choice.unmeasured.length === 0 ? headline : page.say("headline-so-far", { headline })}</h2>
         {chosen !== undefined && <BrokenWarning report={report} design={chosen} />}
         {sentences.map((sentence) => sentence !== "" && <p key={sentence}>{sentence}</p>)}
+        <MissingRow design={chosen} />
       </section>
       <Candidates choice={choice} measurements={asked} />
       <a href={formatRoute({ at: "figures", settings: { system } })}>{page.say("screen-figures")}</a>

@@ -37,7 +37,7 @@ export function reasonText(judgement: NeedJudgement | Obstacle, language: Langua
 }
 
 function limitText(
-  { need, is, figure, limit, failure, bound, lacksWipe, mayKeepSome, inOneZone }: LimitJudgement,
+  { need, is, figure, limit, failure, part = 0, bound, lacksWipe, mayKeepSome, inOneZone }: LimitJudgement,
   language: Language,
 ): string {
   const { value, unit, assumes } = figure;
@@ -45,6 +45,7 @@ function limitText(
   const params = {
     value: roundValue(value, unit, language),
     limit: roundValue(limit, unit, language),
+    part: roundValue(part, unit, language),
     failure: say(language, `when-${failure ?? "machine"}`),
     setting: setting === undefined ? "" : say(language, "choice-setting", { setting }),
   };
@@ -66,6 +67,20 @@ function limitText(
 export function flawText(flaw: NeedJudgement | Obstacle, language: Language): string {
   const reason = reasonText(flaw, language);
   return flaw.is === "waived" ? say(language, "choice-by-default", { reason, need: flaw.need }) : reason;
+}
+
+/** Says what a design achieves for a need, briefly enough for the cell of a table. */
+export function achievedText(judgement: NeedJudgement, language: Language): string {
+  if (judgement.need === "consistency")
+    return say(language, `promised-${judgement.promised}`).replace("|", say(language, "list-comma"));
+  const { need, is, figure, failure, bound, mayKeepSome } = judgement;
+  if (need === "lost" && figure.value === Infinity)
+    return say(language, mayKeepSome === true ? "hazard-cell-lost-writes" : "measured-everything");
+  if (need === "lost" && is !== "met" && (bound ?? figure.value) === 0)
+    return say(language, failure === undefined ? "measured-no-promise" : "measured-untested");
+  const value = roundValue(bound ?? figure.value, figure.unit, language);
+  if (figure.assumes === undefined) return value;
+  return value + say(language, "choice-setting", { setting: say(language, `overview-assumes-${figure.assumes}`) });
 }
 
 /** Lists what a design promises and achieves, by the figures that it was judged with. */

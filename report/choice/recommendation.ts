@@ -10,13 +10,7 @@ import {
   shortfallAtRealCosts,
   type Choice,
 } from "../../evaluation/choice/choose.ts";
-import {
-  boundsAgeByClock,
-  DURABILITIES,
-  effortStepOf,
-  FAILOVERS,
-  READ_PROMISES,
-} from "../../evaluation/choice/guarantees.ts";
+import { boundsAgeByClock, effortStepOf, FAILOVERS, READ_PROMISES } from "../../evaluation/choice/guarantees.ts";
 import { doubtsOf, judgementOf, type Candidate, type LimitJudgement } from "../../evaluation/choice/judge-needs.ts";
 import { obstaclesOf, type Obstacle } from "../../evaluation/choice/obstacles.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
@@ -72,11 +66,31 @@ export function nextStepText(choice: Choice, language: Language, nameOf = (id: s
   const gains = gainsOf(candidate, chosen, language);
   const [cost, own] = [roundValue(candidate.cost.value, "money"), roundValue(chosen.cost.value, "money")];
   const price = cost === own ? params.work : say(language, "next-price", { ...params, cost, own });
-  return say(language, gains.length === 0 ? "next-nothing" : "next-buys", {
-    ...params,
-    gains: listOf(gains, language),
-    price,
-  });
+  const bought = { ...params, gains: listOf(gains, language), price };
+  const stepOf = (each: Candidate): string => effortStepOf(each.topology, choice.system);
+  // The step does not earn the credit for a throughput that another mode reaches without it.
+  const [other] = choice.fitting
+    .filter(
+      (each) => stepOf(each) === stepOf(chosen) && carriesMore(candidate, chosen) && !carriesMore(candidate, each),
+    )
+    .sort((a, b) => rateOf(b) - rateOf(a));
+  return other === undefined
+    ? say(language, gains.length === 0 ? "next-nothing" : "next-buys", bought)
+    : say(language, "next-buys-matched", {
+        ...bought,
+        other: nameOf(other.topology.id),
+        times: rateRatioText(other, chosen),
+      });
+}
+
+function rateOf(candidate: Candidate): number {
+  return judgementOf(candidate, "rate")?.figure.value ?? NaN;
+}
+
+/** Formats the range of a design's seeds as multiples of the chosen design's throughput. No seed may be near their mean. */
+function rateRatioText(other: Candidate, chosen: Candidate): string {
+  const ratios = judgementOf(other, "rate")?.figure.seeds.map(({ value }) => value / rateOf(chosen)) ?? [];
+  return [...new Set([Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(1)))].join("–");
 }
 
 /** Lists the guarantees that a design has beyond those of the chosen one, and its throughput if that is clearly higher. */
@@ -86,9 +100,8 @@ export function gainsOf(other: Candidate, chosen: Candidate, language: Language)
     of: (candidate: Candidate) => Level,
     idOf: (level: Level) => MessageId,
   ): string[] => (levels.indexOf(of(other)) > levels.indexOf(of(chosen)) ? [say(language, idOf(of(other)))] : []);
-  const rateOf = (candidate: Candidate): number => judgementOf(candidate, "rate")?.figure.value ?? NaN;
   return [
-    ...gain(DURABILITIES, durabilityIn, (level) => `has-durability-${level}`),
+    ...gain(SHOWN_DURABILITIES, durabilityIn, (level) => `has-durability-${level}`),
     ...gain(
       FAILOVERS,
       ({ guarantees }) => guarantees.failover,
@@ -99,15 +112,19 @@ export function gainsOf(other: Candidate, chosen: Candidate, language: Language)
       ({ guarantees, readsFrom }) => guarantees.reads[readsFrom],
       (level) => `has-consistency-${level}`,
     ),
-    ...(carriesMore(other, chosen)
-      ? [say(language, "has-throughput", { times: roundValue(rateOf(other) / rateOf(chosen), "count") })]
-      : []),
+    ...(carriesMore(other, chosen) ? [say(language, "has-throughput", { times: rateRatioText(other, chosen) })] : []),
   ];
 }
 
-/** A promise to keep writes does not cover a zone that holds all their copies. */
-function durabilityIn(candidate: Candidate): (typeof DURABILITIES)[number] {
-  return judgementOf(candidate, "lost")?.inOneZone === true ? "loses-tail" : candidate.guarantees.durability;
+/** The worst comes first, so that an open question never counts as a gain. */
+const SHOWN_DURABILITIES = ["unverified", "one-copy", "loses-tail", "keeps-writes"] as const;
+
+/** A promise to keep writes counts only if the runs confirm it. It does not cover a zone that holds all their copies. */
+function durabilityIn(candidate: Candidate): (typeof SHOWN_DURABILITIES)[number] {
+  const [loss, promised] = [judgementOf(candidate, "lost"), candidate.guarantees.durability];
+  if (loss === undefined || promised !== "keeps-writes") return promised;
+  if (loss.inOneZone === true || loss.figure.value > 0) return "loses-tail";
+  return loss.is === "met" ? promised : "unverified";
 }
 
 /** Names the constant or setting on which a figure's side of its limit depends. */
@@ -163,10 +180,20 @@ function dependenceText(choice: Choice, language: Language, nameOf: (id: string)
   return say(language, then, params);
 }
 
-export function remedyText({ kind, changes, design, timeout }: Remedy, language: Language): string {
+/** Says that a larger system may let a design fit, and that no run has shown it. */
+export function untestedText(kind: Remedy["kind"], design: string, language: Language): string {
+  if (kind === "looser-needs") return "";
+  return say(language, "remedy-untested", { change: say(language, `remedy-change-${kind}`), design });
+}
+
+export function remedyText({ kind, changes, design, timeout, isUntested }: Remedy, language: Language): string {
   const values = changes.map(({ field, value }) =>
     say(language, "remedy-value", { name: field.path, value: valueText(field, value) }),
   );
+  if (isUntested === true) {
+    const remedy = untestedText(kind, design.id, language);
+    return say(language, "remedy-how-to-test", { remedy, changes: listOf(values, language) });
+  }
   const remedy = say(language, `remedy-${kind}`, {
     changes: values.join(say(language, "list-comma")),
     design: design.id,
@@ -178,11 +205,13 @@ export function remedyText({ kind, changes, design, timeout }: Remedy, language:
  * Says briefly which design to choose on a system, what it guarantees, and what the next step would buy.
  *
  * @param nameOf returns what the reader knows a design as, in full or for a second mention
+ * @param isRefuted whether the chosen design broke a promise in the report
  */
 export function overviewText(
   choice: Choice,
   nameOf: (design: string, isFull: boolean) => string,
   language: Language,
+  isRefuted = false,
 ): string {
   const [[first], { machines }] = [choice.fitting, choice.system];
   const where = say(language, machines.zones === 1 ? "where-one-zone" : "where-zones", {
@@ -197,6 +226,7 @@ export function overviewText(
     `consistency-${reads[first.readsFrom]}`,
   ] as const;
   const design = nameOf(first.topology.id, true);
+  if (isRefuted) return say(language, "overview-by-promises", { design, where });
   const guarantees = has.map((id) => say(language, `has-${id}`)).join(say(language, "list-comma"));
   const constant = dependenceOf(choice, language);
   return [

@@ -23,9 +23,9 @@ function standingOf(choice: Choice, { id, is }: OwnDesign, language: Language): 
   if (own === undefined) return [say(language, "standing-no-figures")];
   const [[chosen], [missed], [unsure]] = [choice.fitting, missedBy(own), doubtsOf(own)];
   if (missed !== undefined) return [say(language, "standing-misses", { reason: reasonText(missed, language) })];
+  if (unsure !== undefined) return [say(language, "standing-may-miss", { reason: reasonText(unsure, language) })];
   if (chosen === undefined || own === chosen)
     return [say(language, "standing-kept"), say(language, "standing-achieves")];
-  if (unsure !== undefined) return [say(language, "standing-may-miss", { reason: reasonText(unsure, language) })];
   return [say(language, "standing-kept"), ...differences(own, chosen, choice, language)];
 }
 

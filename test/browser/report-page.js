@@ -218,6 +218,7 @@ async function decide(context, address) {
   await page.reload();
   check("an older address keeps its needs", (await page.inputValue('select[name="rpo"]')) === "1s");
   await page.selectOption('select[name="rpo"]', "");
+  await page.locator('[data-topology="wal-stream:async"] .reasons:has(a) summary').first().click();
   await page.locator('[data-topology="wal-stream:async"]').locator(".reasons a").first().click();
   await page.waitForSelector(".story");
   check("a missed need opens the run that shows it", await page.isVisible('.run-head [data-harm="lost-writes"]'));

@@ -4,6 +4,7 @@ import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { ComparisonScreen } from "../../../report-ui/comparison/comparison-screen.tsx";
 import { HazardTable } from "../../../report-ui/comparison/hazard-table.tsx";
 import { parseRoute } from "../../../report-ui/shell/route.ts";
+import { firstStepText } from "../../../report/hazard-headline.ts";
 import { buildHazardTable } from "../../../report/hazard-table.ts";
 import { english } from "../../../report/messages/english.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
@@ -66,7 +67,23 @@ test("the headline says only what the cells show", () => {
   const passed = "Raft, with ReadIndex reads, passed all 5 tests.";
   expect(firstScreen().all("h1")[0]?.text).toBe(`Replicas on a shared disk broke. ${passed}`);
   expect(screenAfter("shared-disk:as-written", [STALE, STALE]).all("h1")[0]?.text).toBe(passed);
-  expect(screenAfter("raft:read-index", [LOST]).all("h1")[0]?.text).not.toContain("passed");
+  expect(screenAfter("raft:read-index", [LOST]).all("h1")[0]?.text).toBe(
+    "Raft, with ReadIndex reads, lost acknowledged writes.",
+  );
+  expect(screenAfter("raft:local-reads", [SAFE, SAFE, SAFE, SAFE, SAFE]).text).not.toContain("that spoil");
+});
+
+test("the answer to the document's question changes with the cells and with the choice", () => {
+  expect(firstScreen().text).toMatch(/or Raft\? Raft: it lost no write .* returned old values if semi-synchronous/);
+  expect(screenAfter("raft:read-index", [LOST]).text).toContain("or Raft? The runs of this report do not settle it.");
+  expect(screenAfter("wal-stream:semi", [SAFE, SAFE, LOST]).text).toContain("lost acknowledged writes if semi");
+  const table = buildHazardTable(undefined, measurements);
+  expect(firstStepText(table, "wal-stream:standby", "en")).toMatch(/^For this system and its needs, WAL streaming/);
+  expect(firstStepText(table, "sharded:read-index", "en")).toMatch(/^Neither/);
+});
+
+test("the heading does not say that a user's design has a primary", () => {
+  expect(screenAfter("./mine.ts", [SAFE]).text).toContain("Losing a node (the primary, if any)");
 });
 
 test.each([

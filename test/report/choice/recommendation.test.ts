@@ -1,11 +1,19 @@
 import { describe, expect, test } from "vitest";
 import { chooseDesign } from "../../../evaluation/choice/choose.ts";
-import { looserNeeds } from "../../../evaluation/choice/remedies.ts";
+import { readSystem, unstatedNeeds } from "../../../evaluation/choice/read-system.ts";
+import { looserNeeds, untestedRemedies } from "../../../evaluation/choice/remedies.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
 import { MINUTE, SECOND } from "../../../host/time.ts";
-import { caveatsOf, nextStepText, remedyText, warningsOf } from "../../../report/choice/recommendation.ts";
+import { reasonText } from "../../../report/choice/reason.ts";
+import {
+  caveatsOf,
+  nextStepText,
+  overviewText,
+  remedyText,
+  warningsOf,
+} from "../../../report/choice/recommendation.ts";
 import { measured, named, type Changes } from "../../evaluation/support/measured.ts";
 import { needing } from "../support/changed-measurements.ts";
 
@@ -68,4 +76,59 @@ test("a wish for no loss and for writes faster than the round trip is called imp
     "needs.writeP99",
     "needs.lost",
   ]);
+});
+
+const chooseAmong = (designs: Record<string, Changes>, system?: System) =>
+  chooseDesign(MAIN_DESIGNS, measured(designs, system));
+
+test("a gain in throughput has the range of its seeds, and names a simpler mode that matches some of them", () => {
+  const textWith = (rate: number): string => {
+    const all = measured({
+      "raft:read-index": { rate: { rate: 40_000 } },
+      "raft:lease": { rate: { rate } },
+      "sharded:read-index": {},
+    });
+    const values = { rate: [80_000, 52_000, 52_000, 52_000, 80_000, 52_000] };
+    const batches = all.batches.map((batch) =>
+      batch.design === "sharded:read-index" && batch.experiment === "rate" ? { ...batch, values } : batch,
+    );
+    return nextStepText(chooseDesign(MAIN_DESIGNS, { ...all, batches }), "en");
+  };
+  expect(textWith(52_000)).toMatch(/buys 1.3–2.0× the throughput .*; raft:lease gives 1.3× without it/);
+  expect(textWith(40_000)).not.toContain("raft:lease");
+});
+
+test("the largest cause of downtime is told with its own minutes, which need not be most of them", () => {
+  const failuresAYear = { ...DEFAULT_SYSTEM.failuresAYear, zone: 4, process: 3, link: 3 };
+  const slow = { down: 8 * MINUTE };
+  const { others } = chooseAmong(
+    { "raft:lease": { zone: slow, process: slow, link: slow } },
+    { ...DEFAULT_SYSTEM, failuresAYear },
+  );
+  expect(others[0].judgements.map((each) => reasonText(each, "en")).join()).toContain(
+    "80 minutes a year, 32 of them because a rack or zone",
+  );
+});
+
+test("the overview says that no write is lost only if the runs confirm it", () => {
+  const textWith = (link: Changes["link"], isRefuted = false): string =>
+    overviewText(chooseAmong({ "raft:read-index": { link } }), String, "en", isRefuted);
+  expect(textWith({})).toContain("no lost writes");
+  expect(textWith({ lost: null })).toContain("a loss of writes not ruled out");
+  expect(textWith({}, true)).not.toContain("no lost writes");
+});
+
+test.each([
+  [{ count: 2 }, {}, /^A third machine may help: .* raft:read-index. This is untested. .*machines.count 3/],
+  [{ zones: 2 }, {}, /^A third site may help: .* untested/],
+  [{ count: 2 }, { budget: 150 }, /^$/],
+  [{ count: 2 }, { writesBackWithin: "1ms" }, /^$/],
+])("without runs on machines %o with needs %o, only a change that can help is named", (machines, needs, text) => {
+  const { system, defaults } = readSystem({ machines, needs: { lost: 0, writesBackWithin: "1min", ...needs } });
+  const choice = chooseDesign(MAIN_DESIGNS, measured({}, system), { unstated: unstatedNeeds(defaults) });
+  expect(
+    untestedRemedies(choice)
+      .map((remedy) => remedyText(remedy, "en"))
+      .join(),
+  ).toMatch(text);
 });

@@ -9,7 +9,7 @@ import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
 import { headlineOf, ownStandingText } from "../../../report/choice/verdicts.ts";
 import { familyOf } from "../../../report/designs/family.ts";
 import { languages } from "../../../report/messages/render.ts";
-import { changed, needing, RACK, withValues } from "../support/changed-measurements.ts";
+import { changed, needing, withValues } from "../support/changed-measurements.ts";
 
 const choose = (measurements: Measurements) => chooseDesign(MAIN_DESIGNS, measurements);
 /** One of our designs stands in for a user's. */
@@ -38,7 +38,7 @@ describe("the verdicts on designs", () => {
           const sentence = ownStandingText(choice, considered(id), language);
           if (language === "en")
             expect([sentence.includes("meets your needs"), sentence.includes("misses a need")]).toEqual([
-              id === fitting[0],
+              id === fitting[0] && choice.fitting[0].judgements.every(({ is }) => is === "met"),
               !fitting.includes(id),
             ]);
           expect(sentence).not.toMatch(/[{}=]|NaN|Infinity|∞/);
@@ -71,7 +71,12 @@ describe("the verdicts on designs", () => {
   });
 
   test("say what sets back another design that fits, and what it gains", () => {
-    expect(standing("sharded:read-index", RACK)).toMatch(/more work than Raft. It buys [\d.]+× the throughput/);
+    const fast = changed((batch) =>
+      batch.experiment === "rate"
+        ? withValues(batch, { rate: familyOf(batch.design) === "sharded" ? 80_000 : 40_000 })
+        : batch,
+    );
+    expect(standing("sharded:read-index", fast)).toContain("more work than Raft. It buys 2.0× the throughput");
   });
 
   test("judge no design that has not been measured", () => {
