@@ -69,11 +69,13 @@ export function looserNeeds(
   });
   options.sort((a, b) => a.needs - b.needs || a.guarantees - b.guarantees || a.factor - b.factor);
   const remedies = new Map<boolean, Remedy>();
-  for (const { changes, guarantees } of options) {
+  for (const { changes, needs, guarantees } of options) {
     if (remedies.has(guarantees > 0)) continue;
     const changed = { ...measurements, system: withChanges(system, changes) };
     const [first] = chooseDesign(designs, changed, { unstated, known }).fitting;
     if (first === undefined) continue;
+    // The changes were made for another design, and this one does not need all of them.
+    if (others.some((each) => each.topology === first.topology && missedBy(each).length < needs)) continue;
     const setting = judgementOf(first, "writesBackWithin")?.figure.setting?.path;
     const isSlow = changes.some(({ field }) => field.path === "needs.writesBackWithin");
     const timeout = isSlow && setting?.startsWith("timeouts.") === true ? setting : undefined;

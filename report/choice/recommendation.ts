@@ -19,7 +19,7 @@ import { parseVariation, REAL_COST_FACTOR } from "../../evaluation/costs.ts";
 import { copiesOf, machinesOf } from "../../evaluation/deployment.ts";
 import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
 import { consistencyOf, DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
-import { isOwnDesign } from "../designs/family.ts";
+import { familyOf, isOwnDesign } from "../designs/family.ts";
 import { roundFigure, roundValue } from "../format-figure.ts";
 import type { MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
@@ -68,12 +68,13 @@ export function nextStepText(choice: Choice, language: Language, nameOf = (id: s
   const price = cost === own ? params.work : say(language, "next-price", { ...params, cost, own });
   const bought = { ...params, gains: listOf(gains, language), price };
   const stepOf = (each: Candidate): string => effortStepOf(each.topology, choice.system);
-  // The step does not earn the credit for a throughput that another mode reaches without it.
+  const isRelated = (each: Candidate): boolean => familyOf(each.topology.id) === familyOf(chosen.topology.id);
+  // Another mode may reach a similar throughput without the step. One of the same design is the smallest change.
   const [other] = choice.fitting
     .filter(
       (each) => stepOf(each) === stepOf(chosen) && carriesMore(candidate, chosen) && !carriesMore(candidate, each),
     )
-    .sort((a, b) => rateOf(b) - rateOf(a));
+    .sort((a, b) => Number(isRelated(b)) - Number(isRelated(a)) || rateOf(b) - rateOf(a));
   return other === undefined
     ? say(language, gains.length === 0 ? "next-nothing" : "next-buys", bought)
     : say(language, "next-buys-matched", {

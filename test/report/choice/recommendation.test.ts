@@ -119,8 +119,8 @@ test("the overview says that no write is lost only if the runs confirm it", () =
 });
 
 test.each([
-  [{ count: 2 }, {}, /^A third machine may help: .* raft:read-index. This is untested. .*machines.count 3/],
-  [{ zones: 2 }, {}, /^A third site may help: .* untested/],
+  [{ count: 2 }, {}, /^A third machine may let raft:read-index .* This is untested.*machines.count 3/],
+  [{ zones: 2 }, {}, /^A third site may .* untested/],
   [{ count: 2 }, { budget: 150 }, /^$/],
   [{ count: 2 }, { writesBackWithin: "1ms" }, /^$/],
 ])("without runs on machines %o with needs %o, only a change that can help is named", (machines, needs, text) => {
@@ -131,4 +131,11 @@ test.each([
       .map((remedy) => remedyText(remedy, "en"))
       .join(),
   ).toMatch(text);
+});
+
+test("no remedy asks the reader to accept lost writes for a design that loses none", () => {
+  const strict = needing({ minutesAYear: 5, writesBackWithin: 60 * MINUTE });
+  const remedies = looserNeeds(chooseDesign(MAIN_DESIGNS, strict), strict);
+  const ofDurable = remedies.filter(({ design }) => design.id !== "wal-stream:async");
+  expect(ofDurable.flatMap(({ changes }) => changes.map(({ field }) => field.path))).toEqual(["needs.minutesAYear"]);
 });
