@@ -92,7 +92,7 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
       clients: clientsOf(plan),
     },
     faults: report.faults,
-    fieldsUntil: (event, only) => fieldsUntil(traced, event, runner, only),
+    fieldsUntil: (event, only) => fieldsUntil(traced, Math.min(event, report.events), runner, only),
     async recordCopies(write, last) {
       const again = new InsidesRecorder([], familyOf(plan.topology) === "other" ? storedDescriber(plan) : undefined);
       const copies = new CopyRecorder(again, write);

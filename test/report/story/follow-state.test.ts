@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
+import { render } from "../../../report/messages/render.ts";
+import { membersAgree } from "../../../topologies/raft/checks/core-invariants.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import type { StepWatch, Topology } from "../../../topologies/topology.ts";
 import { planOf, told } from "./told.ts";
@@ -34,4 +36,14 @@ test("every step is proved if a node restores a field before it traces anything"
   const settings = { ...plan.cluster.settings, electionTicks: 23 };
   const { story } = await told({ ...plan, cluster: { ...plan.cluster, settings } });
   expect(story.omitted).toEqual([]);
+});
+
+test("nodes that disagree about the members are told with both lists", () => {
+  const cores = [["a", "b"], ["b"]].map((voters) => ({
+    id: voters[0],
+    commit: 5,
+    committedConfiguration: { index: 0, configuration: { voters, learners: [], removed: [] } },
+  }));
+  const { kind, ...params } = membersAgree.watch().check(cores as never, undefined) as { kind: string };
+  expect(render({ id: kind, params })).toMatch(/^b .* voters=\[b\], .* voters=\[a b\]$/);
 });
