@@ -69,8 +69,14 @@ export async function takeLessons(page, address, { check, checkAccess }) {
   const steps = await page.locator(".lesson-progress button").count();
   await page.evaluate('dispatchEvent(new Event("beforeprint"))');
   check("a printed lesson has all its steps", (await slide.count()) === steps, await slide.count());
-  const states = await slide.locator(".data-sentence").evaluateAll((all) => all.map(({ dataset }) => dataset.state));
-  check("it says what happened to the data, without and with the repair", states.join() === "broken,safe", states);
+  const states = await slide
+    .locator(".data-sentence")
+    .evaluateAll((all) => all.map(({ dataset }) => dataset.harm ?? dataset.severity));
+  check(
+    "it says what happened to the data, without and with the repair",
+    states.join() === "failed-reads,none",
+    states,
+  );
   await page.evaluate('dispatchEvent(new Event("afterprint"))');
 
   await page.locator(".lesson-progress button").last().click();
