@@ -31,6 +31,9 @@ const SPLIT_EVERY = 4;
 /** How long a program is busy before it reads. All that arrives meanwhile is joined. */
 const BUSY = { min: 20 * MICROSECOND, max: 500 * MICROSECOND } as const;
 
+/** How long a program that uploads may go without reading: about one time slice of the scheduler. */
+const BUSY_WRITING = 3_000 * MICROSECOND;
+
 /** Node closes handles after the immediates of this turn, and before those that they start. */
 const CLOSING = IMMEDIATE + 1;
 
@@ -233,7 +236,7 @@ export class TcpHandle extends StreamHandle {
     if (this.#isClosed) return;
     if (connection?.isOpen === true) this.#takeArrived(connection, Infinity);
     // Linux tells the peer that its data was not read (RFC 2525, 2.17).
-    this.#release(typeof this.#unread[0] === "object" ? "reset" : "close", closed);
+    this.#release(typeof this.#unread[0] === "object" ? "reset" : "closeSocket", closed);
   }
 
   reset(closed?: () => void): Status {
@@ -241,7 +244,7 @@ export class TcpHandle extends StreamHandle {
     return 0;
   }
 
-  #release(how: "close" | "reset", closed: (() => void) | undefined): void {
+  #release(how: "closeSocket" | "reset", closed: (() => void) | undefined): void {
     this.#isClosed = true;
     this.#keepAlive?.stop();
     if (!this.node.world.isOver) this.#connection?.[how]();
@@ -324,6 +327,7 @@ export class TcpHandle extends StreamHandle {
         this.#keepAlive?.heard();
         this.#hold(bytes ?? FIN);
         this.#takeArrived(connection, MAX_CHUNK);
+        if (this.#writesFirst(connection)) return this.#writeThenRead(connection);
         const busy = this.#busyTime(connection);
         if (busy === 0) this.#read(connection);
         else new Timeout(this.node, busy, () => this.#read(connection)).unref();
@@ -334,6 +338,24 @@ export class TcpHandle extends StreamHandle {
         this.#read(connection);
       },
     );
+  }
+
+  /**
+   * If the peer answers and closes in the middle of an upload, a real program may be busy writing, and meet the reset
+   * before it reads the answer. Computing takes no simulated time, so the seed decides that race.
+   */
+  #writesFirst(connection: SimulatedConnection): boolean {
+    const { other } = connection;
+    const isCutShort = !other.isOpen && this.#bytesSent > (handles.get(other)?.bytesRead ?? 0);
+    return isCutShort && !isLocal(connection) && this.node.host.random("races").chance(1, 2);
+  }
+
+  #writeThenRead(connection: SimulatedConnection): void {
+    new Timeout(this.node, BUSY_WRITING, () => {
+      const code = connection.failedWith;
+      if (code !== undefined) this.#finishWrites(this.#writes.splice(0), () => this.#lost(code));
+      this.node.job(() => this.#read(connection));
+    }).unref();
   }
 
   /** Returns how long to wait for more bytes. A program that writes to itself cannot read between its own writes. */
@@ -391,7 +413,9 @@ export class TcpHandle extends StreamHandle {
 
   #lost(reason = "EPIPE"): Status {
     // Linux reports a reset that follows the peer's FIN in this way.
-    const hasFin = this.#hasEnded || this.#connection?.incoming.finished === true;
+    if (this.#connection !== undefined) this.#takeArrived(this.#connection, Infinity);
+    const hasFin =
+      this.#hasEnded || this.#unread.includes(statusOf("EOF")) || this.#connection?.incoming.finished === true;
     const code = reason === "ECONNRESET" && hasFin ? "EPIPE" : reason;
     const { world, name } = this.node;
     const peer = this.#connection?.peer.host ?? "";

@@ -86,7 +86,7 @@ const sleep: Follower = (node, stack, call, args: unknown[]) =>
 const request: Follower = ({ world: { ownWork } }, stack, call, args: unknown[]) => {
   const step = ownWork.graph?.step(stack);
   const sent: ClientRequest & { readonly res?: object | null } = call(args);
-  const isPending = (): boolean => !sent.res && !sent.destroyed;
+  const isPending = (): boolean => !sent.res && !sent.destroyed && sent.socket?.destroyed !== true;
   const what = `a request to ${sent.protocol}//${sent.host}${sent.path}`;
   ownWork.add({ what, kind: "request", stack, isPending, mayServe: true, step });
   return sent;

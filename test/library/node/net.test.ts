@@ -186,3 +186,32 @@ test("a client that has an early answer survives a reset during its upload", { t
     expect(sim.output("client")).toEqual(["413", "read ECONNRESET"]);
   });
 });
+
+test.for([
+  ["s.destroy()", "write", "heartbeat", false],
+  ["process.exit()", "write", "heartbeat", false],
+  ["s.destroy()", "end", "", true],
+] as const)("only data cuts the download from a closed socket: %s, %s", async ([close, call, text, isWhole]) => {
+  const a = script(`require("net").createServer((s) => s.write(Buffer.alloc(250000), () => ${close})).listen(7)`);
+  await simulate({ seeds: 2, nodes: { a } }, async (sim) => {
+    const socket = net.connect(7, "a").pause();
+    await sim.sleep(200);
+    socket[call](text);
+    await sim.sleep(200);
+    await socket.toArray().catch(String);
+    expect(socket.bytesRead === 250_000).toBe(isWhole);
+  });
+});
+
+test("the seed decides whether a refused upload gets its status or EPIPE", { tags: ["slow"] }, async () => {
+  const a = script(
+    `require("http").createServer((_, r) => r.writeHead(413, { connection: "close" }).end()).listen(80)`,
+  );
+  const seen: unknown[] = [];
+  await simulate({ seeds: 20, nodes: { a } }, async () => {
+    const request = http.request("http://a/", { method: "PUT" }).end(Buffer.alloc(5e6));
+    const answered = once(request.on("error", String), "response") as Promise<[http.IncomingMessage]>;
+    seen.push(await answered.then(([{ statusCode }]) => statusCode, String));
+  });
+  expect(seen).toEqual(expect.arrayContaining([413, "Error: write EPIPE"]));
+});
