@@ -48,8 +48,9 @@ export class CopyRecorder {
       const { host } = store;
       const node = this.nodes.get(host) ?? new NodeCopy(store, this.pair);
       this.nodes.set(host, node);
-      const state = node.update(news.filter((each) => each.host === host));
-      this.add({ host, event, time, record, ...state });
+      // Most steps only send or receive a message, and looking at every node after each would slow the story down.
+      const own = news.filter((each) => each.host === host && !isEvent(each.data, "message-sent", "message-delivered"));
+      if (node.takeSampleCount() || own.length > 0) this.add({ host, event, time, record, ...node.update(own) });
     }
   }
 
@@ -97,6 +98,7 @@ class NodeCopy {
   private database = EMPTY;
   /** The directory of the database that serves; undefined until one is opened after a start or an installation. */
   private directory: string | undefined;
+  private samples = 0;
   private isLogOpen = false;
   private isDown = false;
   private isDiskFaulty = false;
@@ -104,6 +106,14 @@ class NodeCopy {
   constructor(store: StoreHistory, pair: SoughtWrite) {
     this.store = store;
     this.pair = pair;
+  }
+
+  /** Returns whether anything of the node has been sampled since the last call. */
+  takeSampleCount(): boolean {
+    const { entries, replicatedLogs, databases, engineLogs, members } = this.store;
+    const before = this.samples;
+    this.samples = entries.length + replicatedLogs.length + databases.length + engineLogs.length + members.length;
+    return this.samples > before;
   }
 
   /** Takes the node's records of one step. `lostBy` says what took the copy, in case that it is gone now. */

@@ -115,7 +115,7 @@ export async function tellFinding(
   const behind =
     isStall(finding) || (!isBroken && trail.why !== undefined)
       ? []
-      : cluesBehind(run, finding, { ...trail, clues: steps });
+      : cluesBehind(run, finding, { ...trail, clues: steps.filter(isTraced) });
   // Beside a proven cause of another kind, such as a replica that lagged, the losses of files would only mislead.
   const mayConcernFiles =
     trail.why === undefined ||
@@ -124,7 +124,7 @@ export async function tellFinding(
       own.some(({ record }) => is(record, "database-opened")));
   const losses = mayConcernFiles ? lostFileClues(run, strikes, at, write) : [];
   const ofProgram = run.isCompiled && at !== undefined ? programClues(run, at, write, losses) : [];
-  const quorums = quorumClues(run, own);
+  const quorums = quorumClues(run, own.filter(isTraced));
   const sources = { ...run, fields, reported: finding.message };
   const story = compose(
     sources,
@@ -142,6 +142,11 @@ export async function tellFinding(
     claim: (story.explained ? trail.claim : undefined) ?? finding.claim,
     ...chooseTitle(sources, story, titlesOf(finding, story, judged), finding.message.params),
   };
+}
+
+/** A copy may change in a step that leaves no record. Its clue then has the next record, which is about something else. */
+function isTraced({ record, observed = record }: Clue): boolean {
+  return observed.event === record.event;
 }
 
 /** Returns the titles that may fit, the most exact first. */
@@ -220,9 +225,9 @@ function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body 
   const steps: StoryStep[] = [];
   for (const clue of rankClues(trail.clues)) {
     const { record, host = record.host, message: own = eventAt(record), wrong = false, protects } = clue;
-    if (steps.length === maxSteps) break;
+    if (steps.length >= (clue.weight < Weight.IMPORTANT ? Math.min(maxSteps, MAX_STEPS) : maxSteps)) break;
     const found = clue.observed
-      ? { message: own }
+      ? { message: own, evidence: isTraced(clue) ? [record.index] : [] }
       : (proven(own, record) ?? (wrong ? proven(sources.reported, record) : undefined));
     if (found === undefined) continue;
     const named = machinesIn(found.message, all);

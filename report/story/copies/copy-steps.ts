@@ -120,8 +120,9 @@ function changeClues(run: ToldRun, { record, promise, answer, read, takeover }: 
         return [];
       const params = { ...nameWrite(record), host, entry, name: storedAs ?? "", old: current ?? NOTHING };
       const inDatabase = storedAs === undefined ? "wal" : storedAs === record.key ? "database" : "own-key";
-      const where = storyMessage(`copies-in-${entry === 0 ? inDatabase : storedAs === undefined ? "log" : "both"}`);
-      const message = storyMessage(`copies-${kind}`, params, { where, state: storyMessage(`copies-state-${copy}`) });
+      const where = storyMessage(`copies-in-${entry === 0 ? inDatabase : "log"}`);
+      const id = kind === "has" && entry > 0 && storedAs !== undefined ? "applied" : kind;
+      const message = storyMessage(`copies-${id}`, params, { where, state: storyMessage(`copies-state-${copy}`) });
       const isRepeated = kind === "has" && told[place - 1]?.kind === "has" && event > promise.reply.event;
       const isAside = isRepeated || (takeover !== undefined && kind === "replaces");
       const weight = event > last ? Weight.HELPFUL : isAside ? Weight.IMPORTANT : Weight.ESSENTIAL;

@@ -65,7 +65,7 @@ async function expectTrueCopies(story: Story, { topology, plan, trace: { records
   expect(render(count)).toMatch(
     new RegExp(`^When ${reply.host} .*, ${countOf(/synced/)} of .* and ${countOf(/^synced/)} had`),
   );
-  const [cause, holders] = render(story.why).split("Copies then: ");
+  const [cause, holders] = render(story.why).split("Stored copies then: ");
   expect(cause).toContain(turn.host);
   expect(turn.data.kind).toMatch(cause.includes("took over") ? /^(epoch-began|became-leader)$/ : /^message-delivered$/);
   for (const { host, copy } of holders === undefined ? [] : lifelinesAt(story, turn))

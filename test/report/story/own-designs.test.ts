@@ -51,7 +51,7 @@ async function toldOf(first: Serve, second: Serve, kind: string, more: Partial<D
 
 test("a cache is not said to read the primary's files because the cluster has a shared disk", async () => {
   const { story, text } = await toldOf(storing, remembering, "nonlinearizable");
-  expect(text).toMatch(/node-2 got the read without .* in its log or database\. Copies then: node-1 /);
+  expect(text).toMatch(/node-2 got the read without .* in its log or database\. Stored copies then: node-1 /);
   expect(textOf(story, "zh-CN")).not.toMatch(/文件|MANIFEST/);
   expect(story.steps.map(({ time }) => timeInStory(story.steps, time)).join("|")).toMatch(/^(−[\d.]+ ms\|)+0 ms$/);
 });
