@@ -66,12 +66,12 @@ export function withStates(
   );
 }
 
-/** Says why a node reports no state. One that still recovers its data is not down. */
+/** Describes a node without a state. It need not be down: it may still recover its data, or be a service. */
 export function describeAbsence(run: Pick<ToldRun, "trace">, host: string, time: number): Message {
   const last = recordsIn(run, 0, time).findLast(
     (each) => each.host === host && (isDown(each) || is(each, "host-started")),
   );
-  return storyMessage(last === undefined || isDown(last) ? "is-down" : "is-starting", { host });
+  return storyMessage(last === undefined || isDown(last) ? "is-down" : "reports-nothing", { host });
 }
 
 /** Finds where other nodes reached a number that the finding reports, such as that of an entry that was acknowledged. */

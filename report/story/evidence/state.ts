@@ -11,7 +11,7 @@ import type { Evidence, Proofs } from "./evidence.ts";
 export const STATE_PROOFS: Proofs = {
   "story-with-states": (t) => t.some(t.sources.reported),
   "story-is-down": absent,
-  "story-is-starting": absent,
+  "story-reports-nothing": absent,
   "story-has-failed": (t) => t.that(now(t, "fields.failed") === true),
   "story-has-no-role": (t) => t.that(now(t, "role") === "none"),
   "story-role": role,
