@@ -6,6 +6,10 @@ import { nameHarm } from "./describe-data.ts";
 import { withSeverity, type Severity } from "./hazard-table.ts";
 import type { Story } from "./story/story.ts";
 
+export function severityOfHarm(harm: Parameters<typeof nameHarm>[0]): Severity {
+  return withSeverity(nameHarm(harm)).severity;
+}
+
 export function severityOfData(data: CountedData): Severity {
   const harm = mainHarm(data);
   return withSeverity(harm ? nameHarm(harm) : data.state === "allowed" ? "untested" : data.state).severity;
@@ -13,7 +17,7 @@ export function severityOfData(data: CountedData): Severity {
 
 /** Returns how bad the harm of a story is. Its run may have worse ones. Undefined for a mere illustration. */
 export function severityOfStory(story: Story | undefined): Severity | undefined {
-  if (story?.harm !== undefined) return withSeverity(nameHarm(story.harm)).severity;
+  if (story?.harm !== undefined) return severityOfHarm(story.harm);
   if (story?.finding !== undefined) return withSeverity("broken").severity;
   return story?.safe === true ? "none" : undefined;
 }

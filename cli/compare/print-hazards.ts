@@ -1,3 +1,4 @@
+import { paintOfSeverity } from "../../library/terminal/print-data.ts";
 import { DATA_MARKS } from "../../report/describe-data.ts";
 import { figureIn } from "../../report/designs/design-rows.ts";
 import { settingText } from "../../report/designs/figure-text.ts";
@@ -74,7 +75,7 @@ export function printHazards(out: Terminal, table: HazardTable, rate?: number): 
     if (isWide) out.write(`${label}\n`);
     printLine(isWide ? "" : label, (column) => {
       const severity = column.severities?.[at];
-      return aligned(column, column.texts[at] ?? "", severity && paintOf(out, severity));
+      return aligned(column, column.texts[at] ?? "", severity && paintOfSeverity(out, severity));
     });
     for (const broken of [brokenText(row, out.language), elsewhereText(row, out.language)]) {
       if (broken !== undefined)
@@ -96,11 +97,6 @@ function timeoutNote(out: Terminal, { rows }: HazardTable): string[] {
   const figures = rows.flatMap(({ figures: own }) => (own && figureIn(own, "writes-back")) ?? []);
   const settings = new Set(figures.flatMap((figure) => settingText(figure, out.language) ?? []));
   return settings.size === 0 ? [] : [out.say("overview-settings", { settings: out.list([...settings]) })];
-}
-
-function paintOf(out: Terminal, severity: Severity): Terminal["dim"] {
-  const { green, yellow, red, dim } = out;
-  return { none: green, mild: yellow, serious: red, severe: red, unknown: dim, inapplicable: dim }[severity];
 }
 
 function printHeading(out: Terminal, row: HazardRow): void {
@@ -145,7 +141,7 @@ function printLegend(out: Terminal, table: HazardTable): void {
     const part = `${SEVERITY_MARKS[severity]} ${text}`;
     const gap = used === 0 ? "" : used + 3 + displayWidth(part) > out.width ? "\n" : "   ";
     used = (gap === "\n" ? 0 : used + gap.length) + displayWidth(part);
-    out.write(gap + paintOf(out, severity)(part));
+    out.write(gap + paintOfSeverity(out, severity)(part));
   }
   out.write("\n");
 }

@@ -1,7 +1,10 @@
 import { DATA_MARKS, dataRows, describeData, describeHarm, stateOf } from "../../report/describe-data.ts";
+import type { Severity } from "../../report/hazard-table.ts";
+import { SEVERITY_MARKS } from "../../report/hazard-text.ts";
+import { severityOfData, severityOfHarm } from "../../report/severity.ts";
 import type { SuiteReportEntry } from "../../report/suite-report.ts";
 import { mainHarm, type DataOutcome, type DataState } from "../../runs/judge/data-outcome.ts";
-import { wrap, type Terminal } from "./terminal.ts";
+import { printWrapped, type Terminal } from "./terminal.ts";
 import { countRow, withSeed } from "./print-tested.ts";
 
 /** Returns the colour of a state. Only `safe` is green. */
@@ -9,17 +12,17 @@ export function paintOf(out: Terminal, state: DataState): Terminal["red"] {
   return { safe: out.green, allowed: out.yellow, broken: out.red, untested: out.dim }[state];
 }
 
-/** Prints what happened to the data of one run, with a line for each harm. */
+export function paintOfSeverity({ green, yellow, red, dim }: Terminal, severity: Severity): Terminal["dim"] {
+  return { none: green, mild: yellow, serious: red, severe: red, unknown: dim, inapplicable: dim }[severity];
+}
+
+/** Prints what happened to the data of one run. Each harm has a line, with the mark that the table of hazards gives it. */
 export function printDataOfRun(out: Terminal, data: DataOutcome): void {
-  const lines = data.harms.map((harm): [DataState, string] => [
-    harm.allowed ? "allowed" : "broken",
-    describeHarm(harm, out.language),
-  ]);
-  if (mainHarm(data) === undefined) lines.unshift([data.state, describeData(data, out.language)]);
-  for (const [state, text] of lines) {
-    const wrapped = wrap(`  ${DATA_MARKS[state]} ${text}`, out.width, "    ");
-    out.write(`${wrapped.map(paintOf(out, state)).join("\n")}\n`);
-  }
+  const lines = data.harms.map((harm) => ({ severity: severityOfHarm(harm), text: describeHarm(harm, out.language) }));
+  if (mainHarm(data) === undefined)
+    lines.unshift({ severity: severityOfData(data), text: describeData(data, out.language) });
+  for (const { severity, text } of lines)
+    printWrapped(out, `  ${SEVERITY_MARKS[severity]} ${text}`, "    ", paintOfSeverity(out, severity));
 }
 
 /** Prints in how many runs of an entry each harm showed, and how many were safe or untested. */

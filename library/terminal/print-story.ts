@@ -1,6 +1,7 @@
-import { DATA_MARKS } from "../../report/describe-data.ts";
 import { legendOf, notesOf, plainHost, plainMessage } from "../../report/describe-story.ts";
+import { SEVERITY_MARKS } from "../../report/hazard-text.ts";
 import type { MessageId } from "../../report/messages/english.ts";
+import { severityOfStory } from "../../report/severity.ts";
 import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../../report/story/copies/lifelines.ts";
 import { decisiveStep, timeInStory, type Story, type StoryStep } from "../../report/story/story.ts";
 import { wrap, printWrapped, type Terminal } from "./terminal.ts";
@@ -11,7 +12,7 @@ export function printStory(out: Terminal, story: Story, hasTwin = false): void {
   const why = story.harm?.beyondModel ? "story-beyond-model" : "story-allowed";
   const notes = [...(isAllowed(story) ? [out.say(why)] : []), ...(claim === undefined ? [] : [claim])];
   out.write(`\n  ${[out.bold(out.render(title)), ...notes].join(" · ")}\n\n`);
-  const paint = isAllowed(story) ? out.yellow : out.red;
+  const paint = severityOfStory(story) === "mild" ? out.yellow : out.red;
   const moments = steps.map(({ time }) => timeInStory(steps, time));
   const width = Math.max(0, ...moments.map(({ length }) => length));
   const digits = String(steps.length).length;
@@ -83,7 +84,7 @@ function isAllowed({ finding, harm }: Story): boolean {
 }
 
 function textOf({ message, wrong, protects }: StoryStep, story: Story, out: Terminal): string {
-  const mark = wrong ? DATA_MARKS[isAllowed(story) ? "allowed" : "broken"] : protects && DATA_MARKS.safe;
+  const mark = wrong ? SEVERITY_MARKS[severityOfStory(story) ?? "severe"] : protects && SEVERITY_MARKS.none;
   return `${out.render(plainMessage(story, message))}${mark === undefined ? "" : ` ${mark}`}`;
 }
 
