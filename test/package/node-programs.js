@@ -109,9 +109,8 @@ async function checkVersion(home, node) {
 
   const { stdout } = await run([node, "libraries.mjs"], home);
   check(`${version}: koa and socket.io run unchanged`, stdout.startsWith("from koa,from socket.io\n"), stdout);
-  const isRefused = /threads are not simulated\n +at node_modules\/thread-stream\/index\.js:\d+\n +at pino\.cjs:1/.test(
-    stdout,
-  );
+  const isRefused =
+    /threads are not simulated.*\n +at node_modules\/thread-stream\/index\.js:\d+\n +at pino\.cjs:1/.test(stdout);
   check(`${version}: pino's transport is refused for its thread`, isRefused, stdout);
 }
 

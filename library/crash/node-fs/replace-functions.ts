@@ -149,7 +149,8 @@ function realCallOf(name: string, style: Style, [target, ...rest]: readonly unkn
   if (simulatedProcess?.machine === undefined) return undefined;
   const path = absolute(target) ?? "";
   if (name === "openAsBlob") simulatedProcess.machine.refuse(`called fs.${name}() for ${path}`);
-  if (/^\/dev\/u?random$/.test(path)) simulatedProcess.machine.refuse(`read ${path}`);
+  if (/^\/dev\/u?random$/.test(path))
+    simulatedProcess.machine.refuse(`read ${path}`, "which would not repeat: use crypto.randomBytes()");
   // Node would look for a relative path in the real working directory.
   // The real disk also lacks the folder that a path such as "/data/.." leads through.
   const args = [path === "" ? target : simulatedProcess.machine.owns(path) ? resolve(path) : path, ...rest];
@@ -160,7 +161,7 @@ function realCallOf(name: string, style: Style, [target, ...rest]: readonly unkn
 function refuseMissing(name: string, [paths, options]: readonly unknown[]): void {
   const { cwd } = (options ?? {}) as { readonly cwd?: unknown };
   if ([paths, cwd].flat().every((path) => onSimulatedDisk(path) === undefined)) return;
-  callingProcess()?.machine?.refuse(`called fs.${name}()`, "which is not simulated");
+  callingProcess()?.machine?.refuse(`called fs.${name}()`, "which is not simulated: list files with fs.readdir()");
   noteEscape(callingOrLatestProcess(), msg`it called fs.${name}(), which is not simulated`);
   const error = new Error(`fs.${name}() is not simulated in a crash test; use another function, or ask for it`);
   throw Object.assign(error, { name: "NotSimulatedError" });

@@ -223,5 +223,8 @@ class Rewriter {
 }
 
 function refusePhase({ phase }: Syntax): void {
-  if (phase) throw new UnsupportedFileError(`but "import ${phase}" is not simulated`);
+  if (phase)
+    throw new UnsupportedFileError(
+      `but "import ${phase}" is not simulated: use a plain import, or WebAssembly.compile()`,
+    );
 }

@@ -56,26 +56,31 @@ function copyOf(real: Record<string, unknown>): object {
   return copy;
 }
 
-function standInFor(node: NodeProcess, id: string, { functions, values }: RefusedModule): object {
-  const refusals = functions.map((name) => [name, refusing(node, `used ${name} of ${id}`)] as const);
-  return { ...values, ...Object.fromEntries(refusals) };
+function standInFor(node: NodeProcess, id: string, { functions, values, reason }: RefusedModule): object {
+  const refusals = functions.map((name) => [name, refusing(node, `used ${name} of ${id}`, reason)] as const);
+  return { ...Object.fromEntries(refusals), ...values };
 }
 
-function refusing(node: NodeProcess, deed: string): () => never {
+function refusing(node: NodeProcess, deed: string, reason?: string): () => never {
   // No arrow, because it may be called with `new`.
   return function () {
-    return node.refuse(deed);
+    return node.refuse(deed, reason);
   };
 }
 
 function moduleClassFor(node: NodeProcess, real: object): unknown {
   const Module = refusing(node, "created a Module by hand");
+  // Tracing libraries register hooks as they start, and work without them. The note explains a program that does not.
+  const ignoreHooks = (): object => {
+    node.world.journal.show("note", node.name, "registers module hooks, which have no effect; see the option modules");
+    return { deregister: () => undefined };
+  };
   return Object.assign(Module, real, {
     Module,
     createRequire: (from: string | URL) =>
       node.loader.requireFor(String(from).startsWith("file:") ? fileURLToPath(from) : String(from)),
-    register: refusing(node, "registered module hooks"),
-    registerHooks: refusing(node, "registered module hooks"),
+    register: () => void ignoreHooks(),
+    ...("registerHooks" in real && { registerHooks: ignoreHooks }),
     // It would write to the real disk.
     enableCompileCache: () => ({ status: 0 }),
     syncBuiltinESMExports: () => node.loader.updateImportsOfNode(),

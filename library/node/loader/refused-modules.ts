@@ -6,9 +6,22 @@ export interface RefusedModule {
   readonly functions: readonly string[];
   /** What libraries read from it without using it. */
   readonly values?: object;
+  /** The end of the refusal, if a more exact cure than the usual one is known. */
+  readonly reason?: string;
 }
 
-const INSPECTOR = { functions: ["Session", "open", "close", "url", "waitForDebugger"] };
+const INSPECTOR = {
+  functions: ["Session", "open", "close", "url", "waitForDebugger"],
+  // Libraries ask this to find out whether a debugger is attached.
+  values: { url: () => undefined },
+  reason: "which is not simulated: turn off profilers and debuggers, such as Sentry's includeLocalVariables",
+};
+
+const SQLITE = {
+  functions: ["DatabaseSync", "StatementSync", "Session", "backup"],
+  values: { constants: {} },
+  reason: "which is not simulated: use the package node-sqlite3-wasm",
+};
 
 const FFI_NUMBERS = ["Int8", "Uint8", "Int16", "Uint16", "Int32", "Uint32", "Int64", "Uint64", "Float32", "Float64"];
 const FFI_FUNCTIONS = [
@@ -33,7 +46,7 @@ export const REFUSED_MODULES: ReadonlyMap<string, RefusedModule> = new Map<strin
     "node:repl",
     { functions: ["start", "writer", "isValidSyntax", "REPLServer", "Recoverable"], values: { builtinModules } },
   ],
-  ["node:sqlite", { functions: ["DatabaseSync", "StatementSync", "Session", "backup"], values: { constants: {} } }],
+  ["node:sqlite", SQLITE],
   ["node:trace_events", { functions: ["createTracing", "getEnabledCategories"] }],
   ["node:wasi", { functions: ["WASI"] }],
 ]);

@@ -33,7 +33,8 @@ export function hostNamed(node: NodeProcess, host: string, deed: string): string
   if (isLoopback(host) || isWildcard(host)) return node.name;
   const names = [...node.world.nodes.keys()];
   const found = names.find((name) => name === host.toLowerCase() || addressOf(node.world, name) === host);
-  return found ?? node.refuse(deed, `but real hosts are out of reach; the simulated ones are ${names.join(", ")}`);
+  const cure = `add a node with that host's name, or use one of ${names.join(", ")}`;
+  return found ?? node.refuse(deed, `but real hosts are out of reach: ${cure}`);
 }
 
 /** Whether a process may bind a socket to an IP address. */
@@ -81,7 +82,7 @@ export function patchAddresses(patches: Patches): void {
 }
 
 /** Machines have no IPv6 address but that of their loopback. */
-function lookUp(node: NodeProcess, host: string, family: number): string | undefined {
+export function lookUp(node: NodeProcess, host: string, family: number): string | undefined {
   const name = hostNamed(node, host, `looked up ${host}`);
   if (isLoopback(host)) return family === 6 ? "::1" : LOOPBACK;
   return family === 6 ? undefined : addressOf(node.world, name);

@@ -19,8 +19,9 @@ export function patchServers(patches: Patches): void {
     function (this: Server & { _handle: object | null }, node, args: ListenArguments, real) {
       const [given, port, type, backlog, fd] = args;
       const isReal = this._handle ? !(this._handle instanceof ListenHandle) : fd !== undefined;
-      if (isReal) node.refuse("listened on a real socket");
-      if (!this._handle && type === -1) node.refuse(`listened on the Unix socket ${given}`);
+      if (isReal) node.refuse("listened on a real socket", "which is not simulated: give listen() a port");
+      if (!this._handle && type === -1)
+        node.refuse(`listened on the Unix socket ${given}`, "which is not simulated: use a port");
       const address = given ?? "0.0.0.0";
       this._handle ??= new ListenHandle(node, socketAddress(address, port));
       real.call(this, address, port, type, backlog);

@@ -88,7 +88,8 @@ function connect(this: NodeSocket, node: NodeProcess, args: unknown[], real: Rea
   const normalize = Reflect.get(net, "_normalizeArgs") as (args: unknown[]) => unknown[];
   const [options] = Array.isArray(args[0]) ? (args[0] as unknown[]) : normalize(args);
   const { host, port, path, lookup } = options as ConnectOptions;
-  if (typeof path === "string" && path !== "") node.refuse(`connected to the Unix socket ${path}`);
+  if (typeof path === "string" && path !== "")
+    node.refuse(`connected to the Unix socket ${path}`, "which is not simulated: use a port");
   // Node connects later, when the line that asked for it is no longer on the stack.
   if (typeof host === "string" && !isInvalidName(host) && (!lookup || net.isIP(host) !== 0)) {
     hostNamed(node, host, `connected to ${host}:${port}`);

@@ -250,7 +250,7 @@ export class TlsHandle extends StreamHandle {
   }
 
   exportKeyingMaterial(): never {
-    return this.node.refuse("exported the keys of a TLS connection", "but simulated TLS has no keys");
+    return this.node.refuse("exported the keys of a TLS connection");
   }
 
   #shakeHands(): void {

@@ -56,7 +56,7 @@ export function patchTls(patches: Patches): void {
 /** @param plain the socket that is upgraded; null if the TLS socket will connect by itself */
 function wrapHandle(this: NodeTlsSocket, node: NodeProcess, [plain]: [NodeSocket | null]): TlsHandle {
   const options = this._tlsOptions;
-  if (options.pskCallback) node.refuse("used TLS with a pre-shared key");
+  if (options.pskCallback) node.refuse("used TLS with a pre-shared key", "which is not simulated: use a certificate");
   if (plain !== null) requireOwn(node, plain);
   const given = plain?._handle;
   const below = handleBelow(node, plain);

@@ -7,9 +7,9 @@ const FRACTIONS = 2 ** 52;
 
 export function patchChance(patches: Patches): void {
   patches.replace(Math, "random", ({ random }) => random.below(FRACTIONS) / FRACTIONS);
-  const bytes = nowOrLater((node, [size]: [number]) => fill(node, [Buffer.alloc(size)]));
+  const bytes = nowOrLater((node, [size]: [number]) => fillRandomly(node, [Buffer.alloc(size)]));
   for (const name of ["randomBytes", "pseudoRandomBytes"]) patches.replace(crypto, name, bytes);
-  for (const name of ["randomFill", "randomFillSync"]) patches.replace(crypto, name, nowOrLater(fill));
+  for (const name of ["randomFill", "randomFillSync"]) patches.replace(crypto, name, nowOrLater(fillRandomly));
   patches.replace(
     crypto,
     "randomInt",
@@ -17,7 +17,7 @@ export function patchChance(patches: Patches): void {
       max === undefined ? random.below(first) : random.between(first, max - 1),
     ),
   );
-  patches.replace(crypto.webcrypto, "getRandomValues", fill);
+  patches.replace(crypto.webcrypto, "getRandomValues", fillRandomly);
   for (const owner of [crypto, crypto.webcrypto]) patches.replace(owner, "randomUUID", (node) => uuid(node, 4));
   patches.replaceIfPresent(crypto, "randomUUIDv7", (node) => uuid(node, 7));
 
@@ -37,7 +37,10 @@ export function patchChance(patches: Patches): void {
 }
 
 /** @param range counted in elements of the target */
-function fill({ random }: NodeProcess, [target, ...range]: [ArrayBufferView | ArrayBuffer, number?, number?]): unknown {
+export function fillRandomly(
+  { random }: NodeProcess,
+  [target, ...range]: [ArrayBufferView | ArrayBuffer, number?, number?],
+): unknown {
   const view = ArrayBuffer.isView(target) ? target : new Uint8Array(target);
   const width = "BYTES_PER_ELEMENT" in view ? Number(view.BYTES_PER_ELEMENT) : 1;
   const [offset = 0, size = view.byteLength / width - offset] = range;
@@ -51,7 +54,7 @@ function fill({ random }: NodeProcess, [target, ...range]: [ArrayBufferView | Ar
 
 /** See RFC 9562. */
 function uuid(node: NodeProcess, version: 4 | 7): string {
-  const bytes = fill(node, [Buffer.alloc(16)]) as Buffer;
+  const bytes = fillRandomly(node, [Buffer.alloc(16)]) as Buffer;
   if (version === 7) bytes.writeUIntBE(Date.now(), 0, 6);
   bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | (version << 4), 6);
   bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);

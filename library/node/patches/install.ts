@@ -2,6 +2,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { patchEmitters } from "../failure/emitters.ts";
 import { patchAddresses } from "../net/addresses.ts";
 import { patchHttpServers } from "../net/http-server.ts";
+import { patchResolver } from "../net/resolver.ts";
 import { patchServers } from "../net/server.ts";
 import { patchSockets } from "../net/socket.ts";
 import { patchTls } from "../net/tls.ts";
@@ -14,7 +15,9 @@ import { patchFetch } from "./fetch.ts";
 import { patchFiles } from "./files.ts";
 import { patchFlock } from "./flock.ts";
 import { patchLoopDelay } from "./loop-delay.ts";
-import { patchMachine } from "./machine.ts";
+import { patchMachine, patchProcessFiles } from "./machine.ts";
+import { patchMessageChannel } from "./message-channel.ts";
+import { patchObservers } from "./observers.ts";
 import { patchOldTimers } from "./old-timers.ts";
 import { Patches } from "./patches.ts";
 import { patchRefusals } from "./refusals.ts";
@@ -31,14 +34,18 @@ const PARTS = [
   patchOldTimers,
   patchClocks,
   patchLoopDelay,
+  patchObservers,
+  patchMessageChannel,
   patchChance,
   patchMachine,
   patchFiles,
+  patchProcessFiles,
   patchSockets,
   patchServers,
   patchHttpServers,
   patchTls,
   patchAddresses,
+  patchResolver,
   patchRefusals,
   patchFlock,
   patchWebCrypto,

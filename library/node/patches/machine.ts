@@ -4,6 +4,7 @@ import { isBuiltin } from "node:module";
 import os from "node:os";
 import process from "node:process";
 import util from "node:util";
+import v8 from "node:v8";
 import { codeOf, nodeError, systemError } from "../../crash/disk/system-error.ts";
 import { isCalledByNode } from "../../crash/node-fs/call-site.ts";
 import { SECOND } from "../../../host/time.ts";
@@ -15,10 +16,25 @@ import { Immediate, Timeout } from "../process/timers.ts";
 import { warn, warnForNode } from "../process/warnings.ts";
 import { exitCodeOf } from "../simulated-node.ts";
 import { hiddenField, type Patches } from "./patches.ts";
+import { nowOrLater } from "./thread-pool.ts";
 
 const MEBIBYTE = 2 ** 20;
 const MEMORY = { rss: 64 * MEBIBYTE, heapTotal: 32 * MEBIBYTE, heapUsed: 16 * MEBIBYTE, external: 0, arrayBuffers: 0 };
 const TOTAL_MEMORY = 4_096 * MEBIBYTE;
+
+/** V8's other figures are zero. */
+const HEAP: Readonly<Record<string, number>> = {
+  total_heap_size: MEMORY.heapTotal,
+  used_heap_size: MEMORY.heapUsed,
+  heap_size_limit: TOTAL_MEMORY / 2,
+  total_available_size: TOTAL_MEMORY / 2 - MEMORY.heapUsed,
+};
+
+/** What collectors of metrics read about their process. The real files describe the test runner, and keep changing. */
+const PROCESS_FILES = new Map<unknown, string>([
+  ["/proc/self/status", ["VmSize", "VmRSS", "VmData"].map((name) => `${name}:\t${MEMORY.rss / 1_024} kB\n`).join("")],
+  ["/proc/self/limits", "Limit  Soft Limit  Hard Limit  Units\nMax open files  65536  65536  files\n"],
+]);
 
 export function patchMachine(patches: Patches): void {
   patches.perProcess(globalThis, "process", (node) => node.process);
@@ -45,17 +61,47 @@ export function patchMachine(patches: Patches): void {
   for (const [name, valueIn] of Object.entries(values)) patches.replace(os, name, valueIn);
 }
 
+/** Call this after `node:fs` has been replaced. */
+export function patchProcessFiles(patches: Patches): void {
+  const readers = {
+    readdir: (path: unknown) => (path === "/proc/self/fd" ? ["0", "1", "2", "3"] : undefined),
+    readFile(path: unknown, options: unknown) {
+      const text = PROCESS_FILES.get(path);
+      const isText = typeof options === "string" || Boolean((options as fs.ObjectEncodingOptions | null)?.encoding);
+      return text === undefined || isText ? text : Buffer.from(text);
+    },
+  };
+  for (const [name, read] of Object.entries(readers)) {
+    for (const form of [name, `${name}Sync`]) {
+      patches.replace(fs, form, (node, args: unknown[], real) => {
+        const content = read(args[0], args[1]);
+        return content === undefined ? real(...args) : nowOrLater(() => content)(node, args, real);
+      });
+    }
+    patches.replace(fs.promises, name, (_, args: unknown[], real) => {
+      const content = read(args[0], args[1]);
+      return content === undefined ? real(...args) : Promise.resolve(content);
+    });
+  }
+}
+
+function withFixedFigures(real: unknown): object {
+  const fields = Object.entries(real as Record<string, unknown>);
+  return Object.fromEntries(fields.map(([key, value]) => [key, typeof value === "number" ? (HEAP[key] ?? 0) : value]));
+}
+
 function patchProcess(patches: Patches): void {
+  for (const name of ["getHeapStatistics", "getHeapCodeStatistics"]) {
+    patches.replace(v8, name, (_, __, real) => withFixedFigures(real()));
+  }
+  patches.replace(v8, "getHeapSpaceStatistics", (_, __, real) => (real() as object[]).map(withFixedFigures));
+  patches.replace(process, "availableMemory", () => TOTAL_MEMORY / 2);
+  patches.replace(process, "constrainedMemory", () => 0);
   patches.replace(process.memoryUsage, "rss", () => MEMORY.rss);
   patches.replace(process, "memoryUsage", () => ({ ...MEMORY }));
-  patches.replace(process, "cpuUsage", (_, args: unknown[], real) => ({
-    ...(real(...args) as object),
-    user: 0,
-    system: 0,
-  }));
-  patches.replace(process, "resourceUsage", (_, __, real) =>
-    Object.fromEntries(Object.keys(real() as object).map((key) => [key, 0])),
-  );
+  for (const name of ["cpuUsage", "threadCpuUsage", "resourceUsage"]) {
+    patches.replaceIfPresent(process, name, (_, args: unknown[], real) => withFixedFigures(real(...args)));
+  }
   // Node's own modules see the real process.
   patches.replace(util, "parseArgs", ({ process: { argv } }, [config]: [util.ParseArgsConfig?], real) =>
     real({ ...config, args: config?.args ?? argv.slice(2) }),

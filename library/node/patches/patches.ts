@@ -13,11 +13,15 @@ type Simulated = (this: never, node: NodeProcess, args: never, real: RealFunctio
 /** Returns a part of Node's native side. There is no public way to it. */
 export function nodeBinding(name: string): Record<string, unknown> {
   const real = process as unknown as { binding(name: string): Record<string, unknown> };
-  if (process.noDeprecation === true) return real.binding(name);
-  // With --pending-deprecation, Node would warn of a call that the user has not made, or even throw.
+  return withoutDeprecation(() => real.binding(name));
+}
+
+/** Node would otherwise warn of a call that the user has not made, or even throw. */
+export function withoutDeprecation<T>(call: () => T): T {
+  if (process.noDeprecation === true) return call();
   process.noDeprecation = true;
   try {
-    return outside(() => real.binding(name));
+    return outside(call);
   } finally {
     delete process.noDeprecation;
   }

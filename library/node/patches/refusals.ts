@@ -8,7 +8,6 @@ import fs from "node:fs";
 import http2 from "node:http2";
 import { createRequire } from "node:module";
 import os from "node:os";
-import { PerformanceObserver } from "node:perf_hooks";
 import process from "node:process";
 import v8 from "node:v8";
 import threads from "node:worker_threads";
@@ -34,43 +33,38 @@ export function patchRefusals(patches: Patches): void {
   const noProcesses = "but child processes are not simulated: make that program a node";
   refuse("child_process.", childProcess, /^(exec|spawn|fork)/, noProcesses);
   refuse("cluster.", cluster, /^fork$/, noProcesses);
-  refuse("worker_threads.", threads, /^(Worker|MessageChannel|BroadcastChannel)$/, "but threads are not simulated");
-  for (const name of ["MessageChannel", "BroadcastChannel"]) {
-    patches.replaceIfPresent(globalThis, name, (node) => node.refuse(`created a ${name}`));
+  const noThreads = "but threads are not simulated: work in the main thread (in pino, leave out the option transport)";
+  refuse("worker_threads.", threads, /^Worker$/, noThreads);
+  for (const owner of [globalThis, threads]) {
+    patches.replace(owner, "BroadcastChannel", (node) => node.refuse("created a BroadcastChannel"));
   }
-  refuse("Atomics.", Atomics, /^wait/);
-  refuse("process.", process, /^dlopen$/, "but native addons are not simulated");
+  refuse("Atomics.", Atomics, /^wait/, "which is not simulated: wait with setTimeout()");
+  refuse("process.", process, /^dlopen$/, "but native addons are not simulated: replace it with the option modules");
   refuse("process.", process, /^(execve|initgroups|set(e?[ug]id|groups))$/);
   refuse("process.report.", process.report, /^writeReport$/);
   refuse("v8.", v8, /^(writeHeapSnapshot|setFlagsFromString|takeCoverage)$/);
-  refuse("PerformanceObserver.", PerformanceObserver.prototype, /^observe$/);
-  refuse("fs.", fs, /^openAsBlob$/);
+  refuse("fs.", fs, /^openAsBlob$/, "which is not simulated: use new Blob([fs.readFileSync(path)])");
   refuse("os.", os, /^setPriority$/);
 
-  const noHttp2 = "but HTTP/2 is not simulated, and so neither is gRPC: use HTTP/1.1 in the test, with or without TLS";
+  const noHttp2 =
+    "but HTTP/2 is not simulated, and so neither is gRPC: use HTTP/1.1, or replace the client with the option modules";
   refuse("http2.", http2, /^(connect|create.*Server|performServerHandshake)$/, noHttp2);
-  refuse("dgram.", dgram, /^createSocket$/, "but UDP is not simulated");
-  const onlyLookup = "but of DNS, only lookup() is simulated";
-  const queries = /^(resolve|reverse|lookupService)/;
-  for (const owner of [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype]) {
-    refuse("dns.", owner, queries, onlyLookup);
+  const noUdp = "but UDP is not simulated: use TCP, or replace the client with the option modules";
+  refuse("dgram.", dgram, /^createSocket$/, noUdp);
+  for (const owner of [dns, dns.promises]) {
+    refuse("dns.", owner, /^lookupService$/, "which is not simulated: use dns.reverse()");
   }
 
-  const inOpenSsl = "whose random numbers come from OpenSSL and would not repeat: give the program fixed keys";
+  const inOpenSsl = "whose random numbers come from OpenSSL and would not repeat: use fixed keys or crypto.subtle";
   refuse("crypto.", crypto, /^(generate(Key|Prime)|createECDH|createDiffieHellman|getDiffieHellman)/, inOpenSsl);
-  refuse("crypto.subtle.", Object.getPrototypeOf(crypto.subtle) as object, /^(?!digest|importKey)/);
 
   // The same once more at a lower level, for libraries that the test's file has loaded, and that have kept the
   // originals.
   const resolver = nodeBinding("cares_wrap");
   refuse("ChildProcess.", childProcess.ChildProcess.prototype, /^spawn$/, noProcesses);
   refuse("child_process.", nodeBinding("spawn_sync"), /^spawn$/, noProcesses);
-  refuse("dgram.Socket.", dgram.Socket.prototype, /^(bind|connect|send)/, "but UDP is not simulated");
+  refuse("dgram.Socket.", dgram.Socket.prototype, /^(bind|connect|send)/, noUdp);
   patches.replace(resolver, "getnameinfo", (node) => node.refuse("called dns.lookupService()", KEPT_ORIGINAL));
-  const { prototype: channel } = resolver["ChannelWrap"] as { readonly prototype: object };
-  for (const name of functionsOf(channel, /^(query|getHostBy)/)) {
-    patches.replace(channel, name, (node) => node.refuse("called dns.resolve() or one of its relatives", onlyLookup));
-  }
   const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
   if (moduleLoadList.includes("NativeModule sqlite")) {
     refuse("node:sqlite ", createRequire(import.meta.url)("node:sqlite") as object, /^(Database|backup)/);

@@ -2,6 +2,8 @@
 import asyncHooks, { type AsyncHook } from "node:async_hooks";
 import { channel, subscribe, unsubscribe, type Channel } from "node:diagnostics_channel";
 import v8 from "node:v8";
+import { currentProcess } from "../process/current.ts";
+import type { NodeProcess } from "../process/node-process.ts";
 import type { Patches, RealFunction } from "./patches.ts";
 
 export function patchSubscriptions(patches: Patches): void {
@@ -20,13 +22,34 @@ export function patchSubscriptions(patches: Patches): void {
     };
     return Object.fromEntries(Object.keys(promiseHooks).map((name) => [name, stopping(name)]));
   });
+  patchChannels(patches);
+}
+
+/**
+ * All processes share Node's diagnostics channels. A tracer must get only the events of its own process, or it would
+ * report and change the requests of other nodes, even after a kill. The test may watch all nodes.
+ */
+function patchChannels(patches: Patches): void {
   const prototype = activeChannelPrototype();
-  for (const [name, opposite] of Object.entries({ subscribe: "unsubscribe", bindStore: "unbindStore" })) {
-    patches.replace(prototype, name, function (this: Channel, { world }, args: unknown[], real) {
-      world.cleanUps.push(() => (Reflect.get(this, opposite) as RealFunction).call(this, args[0]));
-      return real.apply(this, args);
-    });
-  }
+  const confined = new WeakMap<RealFunction, RealFunction>();
+  const confine = (node: NodeProcess, callback: RealFunction): RealFunction => {
+    if (typeof callback !== "function" || node.node.isTest) return callback;
+    const own: RealFunction = (...args) => (currentProcess() === node ? callback(...args) : undefined);
+    if (!confined.has(callback)) confined.set(callback, own);
+    return confined.get(callback) ?? own;
+  };
+  patches.replace(prototype, "subscribe", function (this: Channel, node, [listener]: [RealFunction], real) {
+    const own = confine(node, listener);
+    node.world.cleanUps.push(() => unsubscribe(this.name, own));
+    return real.call(this, own);
+  });
+  patches.replace(prototype, "unsubscribe", function (this: Channel, node, [listener]: [RealFunction], real) {
+    return real.call(this, confine(node, listener));
+  });
+  patches.replace(prototype, "bindStore", function (this: Channel, node, [store, map]: [never, RealFunction], real) {
+    node.world.cleanUps.push(() => this.unbindStore(store));
+    return real.call(this, store, confine(node, map));
+  });
 }
 
 /** Every subscription passes through the class that a channel has while somebody listens. Node does not export it. */

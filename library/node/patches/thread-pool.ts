@@ -37,13 +37,6 @@ export function patchThreadPool(patches: Patches): void {
       name,
       nowOrLater((_, args: unknown[], real) => real(...args)),
     );
-  patches.replace(crypto.subtle, "digest", (node, [algorithm, data]: [string | { name: string }, ArrayBuffer]) => {
-    const name = typeof algorithm === "string" ? algorithm : algorithm.name;
-    return new Promise((resolve) => {
-      const digest = crypto.createHash(name).update(bytesOf(data)).digest();
-      node.background(() => resolve(new Uint8Array(digest).buffer));
-    });
-  });
   patchCompression(patches);
   patchWebAssembly(patches);
 }

@@ -16,7 +16,7 @@ const NATIVE =
 
 /**
  * These do their work at once. The functions that would do it on another thread are replaced. A resolver
- * of DNS waits for nothing until it is asked, which refusals.ts refuses.
+ * of DNS waits for nothing until it is asked, and net/resolver.ts answers in its place.
  */
 const HARMLESS = /^(HTTPCLIENT|SCRYPT|PBKDF2|DERIVEBITS|ARGON2|SIGN|CHECKPRIME)REQUEST$|^UNDICI_|^DNSCHANNEL$/;
 

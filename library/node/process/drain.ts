@@ -30,12 +30,18 @@ export class JobDrain implements Drain {
   private readonly jobs: { readonly node: NodeProcess; readonly run: () => void }[] = [];
   /** The process of the latest job, until it has been told that the job is over. */
   private latest: NodeProcess | undefined;
+  private readonly realWork: (() => Promise<void>)[] = [];
   private idleSteps = 0;
   private hasMore = true;
 
   /** Runs something in a process before the next event. */
   add(node: NodeProcess, run: () => void): void {
     this.jobs.push({ node, run });
+  }
+
+  /** Does real work after the current job, outside all processes. Nothing simulated happens until it has ended. */
+  waitFor(work: () => Promise<void>): void {
+    this.realWork.push(work);
   }
 
   run(step: () => boolean): Promise<void> {
@@ -66,12 +72,18 @@ export class JobDrain implements Drain {
         enter(latest);
         return;
       }
-      if (this.hasMore) this.runBatch(step, done);
+      if (this.realWork.length > 0) void this.doRealWork().then(() => this.runBatch(step, done));
+      else if (this.hasMore) this.runBatch(step, done);
       else done();
       setYielding(true);
     };
     for (let count = 0; count < BATCH; count++) setImmediate(next);
     setImmediate(end);
+  }
+
+  /** One piece follows the other, since the order in which they end must not depend on real threads. */
+  private async doRealWork(): Promise<void> {
+    for (const work of this.realWork.splice(0)) await work();
   }
 
   private takeStep(step: () => boolean): void {
@@ -82,6 +94,7 @@ export class JobDrain implements Drain {
       return;
     }
     enter(undefined);
+    if (this.realWork.length > 0) return;
     this.latest?.becameQuiet();
     let job = this.jobs.shift();
     while (job !== undefined && !job.node.isAlive) job = this.jobs.shift();

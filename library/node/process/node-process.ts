@@ -132,7 +132,10 @@ export class NodeProcess {
   /** Returns the host's clocks for the program to read. */
   readClock(): Host["clock"] {
     if (++this.clockReads > MAX_CLOCK_READS) {
-      this.refuse("waits for the clock in a loop", "but simulated time passes only between callbacks");
+      this.refuse(
+        "waits for the clock in a loop",
+        "but simulated time passes only between callbacks: use setTimeout()",
+      );
     }
     return this.host.clock;
   }

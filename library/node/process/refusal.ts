@@ -8,6 +8,8 @@ const OWN_FOLDER = `${dirname(fileURLToPath(import.meta.url)).replace(/\/process
 
 const SIMULATOR_FOLDER = OWN_FOLDER.replace(/library\/node\/$/, "sim/");
 
+const USUAL_REASON = "which is not simulated: turn that off in the test, or replace its module with the option modules";
+
 export function isOwnPlace(place: string): boolean {
   return place.startsWith(OWN_FOLDER) || place.startsWith(SIMULATOR_FOLDER);
 }
@@ -27,7 +29,7 @@ export function shownPath(path: string): string {
 export class NotSimulatedError extends Error {
   override readonly name = "NotSimulatedError";
 
-  constructor(node: string, deed: string, reason = "which is not simulated") {
+  constructor(node: string, deed: string, reason = USUAL_REASON) {
     const places = callers();
     // The module that did it, and the line of the user's own code that led there.
     const shown = new Set([places[0], places.find((place) => !place.includes("/node_modules/"))]);

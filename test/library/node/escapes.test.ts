@@ -44,8 +44,8 @@ test.each([
   [`require("node:fs").promises.rm(__filename).catch(() => {})`, "tried to change"],
   [`require("node:crypto").generateKeyPairSync("ed25519")`, "random numbers come from OpenSSL"],
   [`new (require("node:inspector").Session)()`, "used Session of node:inspector"],
-  [`new (require("node:dns").promises.Resolver)().resolveTxt("a")`, "called dns.resolveTxt()"],
-  [`new PerformanceObserver(() => {}).observe({ type: "gc" })`, "called PerformanceObserver.observe()"],
+  [`require("node:dns").resolve4("b.test", () => {})`, "add a node with that host's name"],
+  [`new PerformanceObserver(() => {}).observe({ type: "http" })`, "may observe only mark, measure and gc"],
   [`require("node:fs").openAsBlob(__filename)`, "called fs.openAsBlob()"],
   [`require("node:domain").create()`, "used create of node:domain"],
   [`for (const end = Date.now() + 1; Date.now() < end; );`, "waits for the clock in a loop"],
@@ -81,7 +81,7 @@ test("no real server is reached: 127.0.0.1 is the simulated machine, and other h
   ]) {
     const { message } = await failureOf(valueIn(reach));
     expect(message).toMatch(
-      /real hosts are out of reach; the simulated ones are test\n +at test\/library\/node\/escapes.test.ts:\d+/,
+      /real hosts are out of reach: .* one of test\n +at test\/library\/node\/escapes.test.ts:\d+/,
     );
   }
   expect(await visitors()).toBe(0);

@@ -1,4 +1,5 @@
-import { KeyObject } from "node:crypto";
+import type { webcrypto } from "node:crypto";
+import dns from "node:dns";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../library/node/index.ts";
@@ -72,17 +73,59 @@ describe("crypto.subtle", () => {
     expect(await valueIn(usePassword)).toEqual(await usePassword());
   });
 
-  it("draws a new key for HMAC from the seed", async () => {
-    const draw = async (): Promise<string> => {
-      const key = await crypto.subtle.generateKey({ name: "HMAC", hash: "SHA-384" }, true, ["sign"]);
-      return KeyObject.from(key).export().toString("hex");
+  const rsa = { modulusLength: 1_025, publicExponent: Uint8Array.of(1, 0, 1) };
+  it.each([
+    ["sign", { name: "HMAC" }],
+    ["sign", { name: "Ed25519" }],
+    ...["P-256", "P-384", "P-521"].map((namedCurve) => ["sign", { name: "ECDSA", namedCurve }] as const),
+    ["sign", { name: "RSA-PSS", ...rsa, saltLength: 20 }],
+    ["encrypt", { name: "RSA-OAEP", ...rsa, label: Uint8Array.of(7) }],
+    ["encrypt", { name: "AES-GCM", length: 256, iv: new Uint8Array(12) }],
+  ] as const)("can %s by the seed, and real Node accepts the result: %o", { tags: ["slow"] }, async (use, given) => {
+    const [algorithm, text] = [{ ...given, hash: "SHA-384" }, Buffer.from("text")];
+    const work = async () => {
+      const made = await crypto.subtle.generateKey(algorithm, false, [use, use === "sign" ? "verify" : "decrypt"]);
+      const pair: webcrypto.CryptoKeyPair = "publicKey" in made ? made : { publicKey: made, privateKey: made };
+      const reused = Buffer.from(text);
+      const result = crypto.subtle[use](algorithm, use === "sign" ? pair.privateKey : pair.publicKey, reused);
+      reused.fill(0);
+      return { ...pair, bytes: Buffer.from(await result) };
     };
-    const [first, again, other] = [await valueIn(draw), await valueIn(draw), await valueIn(draw, { seed: 2 })];
-    expect([first === again, first === other, first.length]).toEqual([true, false, (await draw()).length]);
+    const [{ publicKey, privateKey, bytes }, again] = [await valueIn(work), await valueIn(work)];
+    const isValid =
+      use === "sign"
+        ? await crypto.subtle.verify(algorithm, publicKey, bytes, text)
+        : text.equals(Buffer.from(await crypto.subtle.decrypt(algorithm, privateKey, bytes)));
+    expect([isValid, again.bytes]).toEqual([true, bytes]);
+    expect((await valueIn(work, { seed: 2 })).bytes).not.toEqual(bytes);
   });
+});
 
-  it("refuses a signature with random parts, and names the algorithm", async () => {
-    const { message } = await failureOf(outputOf(script(`crypto.subtle.sign({ name: "ECDSA" });`)));
-    expect(message).toContain("called crypto.subtle.sign() with ECDSA, but only HMAC is simulated there");
+it("answers DNS queries with the simulated machines, and leaves the real name servers alone", async () => {
+  const servers = dns.getServers();
+  const a = script(`const dns = require("node:dns"), resolver = new dns.promises.Resolver();
+    dns.setServers(["127.0.0.1:5353"]);
+    dns.resolve("a.", async (_, [address]) => {
+      const cancelled = resolver.resolve4("a");
+      resolver.cancel();
+      const queries = [resolver.reverse(address), resolver.resolve6("a"), dns.promises.resolveSrv("_http._tcp.a")];
+      const answers = await Promise.all([...queries, cancelled].map((each) => each.catch(({ code }) => code)));
+      console.log([address, ...answers, dns.promises.getServers()].join(" "));
+    });`);
+  expect(await outputOf(a)).toEqual(["192.0.2.1 a ENODATA ENOTFOUND ECANCELLED 127.0.0.1:5353"]);
+  expect(dns.getServers()).toEqual(servers);
+});
+
+it("lets a tracer start, and shows it only its own process, with figures that repeat", async () => {
+  const tracer = script(`require("node:module").register("./hooks.mjs");
+    new PerformanceObserver(console.log).observe({ type: "gc" });
+    const channel = require("node:diagnostics_channel").channel("requests");
+    channel.subscribe((name) => console.log(name));
+    setTimeout(() => channel.publish(require("node:os").hostname()), 100);
+    const [, rss] = require("node:fs").readFileSync("/proc/self/status", "utf8").match(/VmRSS:\\s+(\\d+)/);
+    console.log(rss / 1024, require("node:v8").getHeapStatistics().used_heap_size / 2 ** 20);`);
+  await simulate({ seeds: 1, nodes: { a: tracer, b: tracer } }, async (sim) => {
+    await sim.sleep(200);
+    expect([...sim.output("a"), ...sim.output("b")]).toEqual(["64 16", "a", "64 16", "b"]);
   });
 });
