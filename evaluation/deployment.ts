@@ -4,12 +4,7 @@ import type { Duration } from "../host/time.ts";
 import type { ClusterConfig, ClusterSettings, NodePlacement, Placement, Topology } from "../topologies/topology.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "./system.ts";
 import { timeoutSettingsOf } from "./timeouts.ts";
-
-/**
- * Settings by which designs keep logs of the usual size: PostgreSQL's segments have 16 MiB. The defaults are small, so
- * that hunts for bugs soon come to a full log.
- */
-const LOG_SIZES: ClusterSettings = { segmentBytes: 16 << 20, keptBytes: 64 << 20, mostKeptBytes: 256 << 20 };
+import { windowSettingsOf } from "./windows.ts";
 
 /** A digest of the content lets hunts compare replicas. It costs a read for each write, which `single` would not pay. */
 const NO_DIGEST: ClusterSettings = { digest: false };
@@ -31,7 +26,7 @@ export function multipleOf(topology: Topology, system: System): number {
 }
 
 /** Returns how many machines accept writes. */
-function primariesOf(topology: Topology, { machines }: System): number {
+export function primariesOf(topology: Topology, { machines }: System): number {
   return isSharded(topology) ? Math.min(machines.count, machines.shards) : 1;
 }
 
@@ -51,7 +46,7 @@ export function clusterOf(topology: Topology, system: System): ClusterConfig {
   return {
     replicas: (isSharded(topology) ? used : copies) - 1,
     engine: {},
-    settings: { ...LOG_SIZES, ...NO_DIGEST, ...BATCHING, ...sharding, ...timeoutSettingsOf(topology, system) },
+    settings: { ...windowSettingsOf(system), ...NO_DIGEST, ...BATCHING, ...sharding, ...timeoutSettingsOf(topology, system) },
   };
 }
 

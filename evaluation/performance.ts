@@ -2,12 +2,13 @@
 
 import { DEFAULT_OPTIONS } from "../engine/base/options.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
+import { linkProfile } from "../runs/hardware.ts";
 import { expectedOperations, LOAD_CLIENTS, type Load } from "../runs/load/load.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { Plan } from "../runs/plan.ts";
 import { requestCostOf } from "./costs.ts";
-import { multipleOf, replicasOf, shardsOf } from "./deployment.ts";
-import { UNREDUCED, type Reduction } from "./hardware.ts";
+import { MAX_SIMULATED_MACHINES, multipleOf, primariesOf, replicasOf, shardsOf } from "./deployment.ts";
+import { hardwareOf, linkOf, UNREDUCED, type Reduction } from "./hardware.ts";
 import { scaleOf } from "./scale.ts";
 import type { System } from "./system.ts";
 import {
@@ -41,7 +42,7 @@ const MAX_OPERATIONS = 60_000;
 /** Above this rate, the load and the machines are scaled down together, or a measurement would span only milliseconds. */
 const MAX_SIMULATED_RATE = 20_000;
 
-/** Requests in progress that saturate a cluster, for every three shards. */
+/** Requests in progress that saturate one machine that accepts writes. */
 const IN_FLIGHT = 128;
 /** If they waited longer for a processor, so would heartbeats, and followers would begin elections. */
 const MAX_QUEUE: Duration = 100 * MILLISECOND;
@@ -138,28 +139,31 @@ export function throughput(readFrom: ReadFrom): Experiment {
 }
 
 /**
- * Timers, syncs and round trips take no longer on the weaker machines. So the rate that is estimated from them is too high
- * if requests take turns to wait for those. The system's own machines get more and more requests in progress, until they
- * reach the estimate or their rate stops growing.
+ * Timers and long waits are not slowed down with the weaker machines. So the estimated rate is too high if requests
+ * take turns to wait for those. The system's own machines get more and more requests in progress, until they reach the
+ * estimate or their rate stops growing.
  */
 function* checkAtFullSpeed(estimate: SeedValues, trial: Trial, readFrom: ReadFrom): Runs {
   const offered = MAX_RATE * multipleOf(trial.topology, trial.system);
   const expected = Math.min(offered, estimate["rate"] ?? 0);
-  // At full speed, the flushes of a scale model's small write buffer would be the limit.
-  const { writeBufferBytes, level1Bytes } = DEFAULT_OPTIONS;
   let before = 0;
   for (const { times, minGrowth } of CHECKS) {
-    const inFlight = times * clusterInFlightOf(trial);
-    // A run shorter than that of the estimate would have colder caches.
-    const load = saturatingLoad(trial, inFlight, scaleOf(trial.system, trial.size).operations + 4 * inFlight);
-    const plan = saturatingPlan(trial, { ...load, readFrom }, UNREDUCED);
-    const engine = { ...plan.cluster.engine, writeBufferBytes, level1Bytes };
-    const rate = rateOf(yield { ...plan, cluster: { ...plan.cluster, engine } }, trial, UNREDUCED);
+    const rate = rateOf(yield fullSpeedPlan(trial, readFrom, times * clusterInFlightOf(trial)), trial, UNREDUCED);
     if (rate >= CONFIRMING_SHARE * expected) break;
     if (rate <= minGrowth * before) return { ...estimate, rate: Math.max(rate, before) };
     before = rate;
   }
   return estimate;
+}
+
+/** Returns a plan that keeps a number of requests in progress on the system's own machines. */
+export function fullSpeedPlan(trial: Trial, readFrom: ReadFrom, inFlight: number): Plan {
+  // A run shorter than that of the estimate would have colder caches.
+  const load = saturatingLoad(trial, inFlight, scaleOf(trial.system, trial.size).operations + 4 * inFlight);
+  const plan = saturatingPlan(trial, { ...load, readFrom }, UNREDUCED);
+  // At full speed, the flushes of a scale model's small write buffer would be the limit.
+  const { writeBufferBytes, level1Bytes } = DEFAULT_OPTIONS;
+  return { ...plan, cluster: { ...plan.cluster, engine: { ...plan.cluster.engine, writeBufferBytes, level1Bytes } } };
 }
 
 /** All operations are due at once, and wait for their turn. None may time out, so a longer queue gets more time. */
@@ -170,17 +174,42 @@ function saturatingLoad(trial: Trial, inFlight: number, operations: number): Tim
 
 function saturatingPlan(trial: Trial, load: TimedLoad, reduction: Reduction): Plan {
   // Requests queue far longer than under the system's load, and must not look like a failure.
-  const system = { ...trial.system, timeouts: PATIENT };
-  return planOf({ ...trial, system }, `throughput-reading-${load.readFrom}`, load, reduction);
+  const system = { ...withLongerWaits(trial.system, reduction), timeouts: PATIENT };
+  const plan = planOf({ ...trial, system }, `throughput-reading-${load.readFrom}`, load, reduction);
+  // The bandwidth of a link follows from its real round trip, not from the longer one.
+  const { bandwidth } = linkProfile(hardwareOf(trial.system, reduction).network);
+  return { ...plan, network: { ...linkOf(system.roundTrip["node-node"]), bandwidth } };
 }
 
-function rateOf(metrics: RunMetrics, { topology, system }: Trial, { cores, speed }: Reduction): number {
+/**
+ * Slows round trips and local syncs down with the processors. Requests that arrive during such a wait share the next
+ * message or sync. If the waits kept their length, fewer would share one, and Raft would lose a quarter of its rate.
+ */
+function withLongerWaits(system: System, { cores, speed }: Reduction): System {
+  const { machines, roundTrip, disk } = system;
+  const queueTime = (inFlightOf(system) * requestCostOf(system) * speed * cores) / machines.cores;
+  // A write waits for two round trips and two syncs. If these grew beyond half of the queue, processors could idle.
+  const lengthen = (wait: Duration, max = queueTime / 8): Duration =>
+    Math.max(wait, Math.round(Math.min(wait * speed, max)));
+  return {
+    ...system,
+    roundTrip: {
+      "client-primary": lengthen(roundTrip["client-primary"]),
+      "node-node": lengthen(roundTrip["node-node"]),
+      "within-zone": lengthen(roundTrip["within-zone"]),
+    },
+    disk: { ...disk, sync: { p50: lengthen(disk.sync.p50), p99: lengthen(disk.sync.p99, queueTime) } },
+  };
+}
+
+/** Returns the operations per second of the whole system, given a saturated run on machines with this reduction. */
+export function rateOf(metrics: RunMetrics, { topology, system }: Trial, { cores, speed }: Reduction): number {
   const gap = quantileOf(metrics, "load-answer-gap", 1) ?? Infinity;
   return Math.round((multipleOf(topology, system) * cores * speed * SECOND) / gap);
 }
 
 function clusterInFlightOf({ topology, system }: Trial): number {
-  return inFlightOf(system) * Math.ceil(shardsOf(topology, system) / 3);
+  return inFlightOf(system) * Math.min(MAX_SIMULATED_MACHINES, primariesOf(topology, system));
 }
 
 function readingFrom(readFrom: ReadFrom): Pick<Experiment, "appliesTo"> {

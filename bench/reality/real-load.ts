@@ -85,7 +85,7 @@ export class RealLoad {
     await this.usage();
     const begin = machineTime();
     const pings = await this.pingDuring(() =>
-      Promise.all(this.clients.map(({ host, client }) => runLoadClient(host, client, fullLoad(load), surroundings))),
+      Promise.all(this.clients.map(({ host, client }) => runLoadClient(host, [client], fullLoad(load), surroundings))),
     );
     const seconds = (machineTime() - begin) / SECOND;
     const { processorTimes, clientPauses, nodes } = await this.usage();

@@ -32,13 +32,13 @@ export interface LoadSurroundings extends OperationRecorder {
  */
 export async function runLoadClient(
   host: Host,
-  client: ClusterClient,
+  sessions: readonly ClusterClient[],
   load: FullLoad,
   surroundings: LoadSurroundings,
 ): Promise<void> {
   const { clock } = host;
   while (!surroundings.ready()) await clock.sleep(READY_POLL);
-  const requests = new Requests(host, client, load, surroundings);
+  const requests = new Requests(host, sessions, load, surroundings);
   const arrivals = host.random("arrivals");
   const periods = ratePeriods(load);
   const next = (at: number): number => nextArrival(periods, at, drawExponential(arrivals));
@@ -76,7 +76,7 @@ function nextArrival(periods: readonly RatePeriod[], after: number, drawn: numbe
 /** Runs requests concurrently. Each has its own process number while it lasts. */
 class Requests {
   private readonly host: Host;
-  private readonly client: ClusterClient;
+  private readonly sessions: readonly ClusterClient[];
   private readonly load: FullLoad;
   private readonly surroundings: LoadSurroundings;
   private readonly free: number[] = [];
@@ -84,9 +84,9 @@ class Requests {
   private count = 0;
   private onEnd: (() => void) | undefined;
 
-  constructor(host: Host, client: ClusterClient, load: FullLoad, surroundings: LoadSurroundings) {
+  constructor(host: Host, sessions: readonly ClusterClient[], load: FullLoad, surroundings: LoadSurroundings) {
     this.host = host;
-    this.client = client;
+    this.sessions = sessions;
     this.load = load;
     this.surroundings = surroundings;
   }
@@ -106,7 +106,8 @@ class Requests {
    * @param at its place in the load, counted from the beginning
    */
   async carryOut(due: MonotonicTime, at: Duration): Promise<void> {
-    const { host, client, load, surroundings } = this;
+    const { host, sessions, load, surroundings } = this;
+    const client = sessions[this.count % sessions.length] as ClusterClient;
     const { clock } = host;
     const stepOf = this.drawOperation(at);
     const request = { due: surroundings.now() - (clock.monotonic() - due), measured: at >= load.warmUp };

@@ -31,6 +31,7 @@ export const loadSchema = v.strictObject({
   storageNetwork: v.exactOptional(networkSchema),
   zones: v.exactOptional(v.strictObject({ count: between(1, 1_000), network: networkSchema })),
   inFlight: v.exactOptional(between(1, 100_000)),
+  sessions: v.exactOptional(between(1, 128)),
   recovery: v.exactOptional(v.strictObject({ from: natural, writes: between(1, 10_000) })),
 });
 

@@ -1,4 +1,6 @@
+import { SECOND } from "../../host/time.ts";
 import type { Machine } from "../../sim/machine.ts";
+import { defaultConnectionOptions } from "../../sim/network/connection-options.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { LinkProfile } from "../../sim/network/profile.ts";
 import type { Simulation } from "../../sim/simulation.ts";
@@ -10,11 +12,17 @@ import { PREPARATION_PROCESS } from "../machine-names.ts";
 import { type Plan } from "../plan.ts";
 import type { UsedKeys } from "../verifier.ts";
 import { runLoadClient } from "./load-client.ts";
-import { attemptTime, fullLoad, heldUpTime, LOAD_CLIENTS, type FullLoad, type Load } from "./load.ts";
+import { attemptTime, fullLoad, heldUpTime, LOAD_CLIENTS, WINDOW_ROUND_TRIPS, type FullLoad, type Load } from "./load.ts";
 import { RecoveryWatch } from "./recovery-watch.ts";
 
 /** How many keys are read once more after a healing. Reading all would take longer than the load. */
 const MAX_VERIFIED = 2_000;
+
+/** Returns a TCP window with which one connection can fill a link, as an operator would set it with `tcp_rmem`. */
+export function receiveWindowFor({ bandwidth, latency, jitter }: LinkProfile): number {
+  const wait = WINDOW_ROUND_TRIPS * 2 * (latency + jitter);
+  return Math.max(defaultConnectionOptions.receiveWindow, Math.ceil((bandwidth * wait) / SECOND));
+}
 
 /** The clients of a load in the simulated world. */
 export class LoadWorld {
@@ -51,7 +59,8 @@ export class LoadWorld {
     };
     this.clients = LOAD_CLIENTS.map((name) => {
       const machine = simulation.host(name, async (host) => {
-        await runLoadClient(host, topology.connect(host, config, attemptTime(this.load)), this.load, surroundings);
+        const connect = () => topology.connect(host, config, attemptTime(this.load));
+await runLoadClient(host, Array.from({ length: load.sessions ?? 1 }, connect), this.load, surroundings);
         // A client may go on asking about each unanswered write. If the cluster never recovers, that would take minutes.
         if (load.recovery !== undefined) simulation.at(0, () => machine.kill());
       });

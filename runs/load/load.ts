@@ -57,6 +57,11 @@ export interface Load {
    * that no design reaches, this keeps a cluster saturated without overloading it. Default: no limit.
    */
   readonly inFlight?: number;
+  /**
+   * How many clients of the design each client machine uses in turn. Raft rewrites the unconfirmed results of a client's
+   * session with each write, so thousands of requests in progress must not share a few sessions. Default 1.
+   */
+  readonly sessions?: number;
   /** Ends the load as soon as writes work again after a failure. Default: it takes its whole duration. */
   readonly recovery?: Recovery;
 }
@@ -78,7 +83,7 @@ export interface RateChange {
 /** A load with its defaults filled in. */
 export type FullLoad = Required<Omit<Load, WithoutDefault>> & Pick<Load, WithoutDefault>;
 
-type WithoutDefault = "idle" | "readAge" | "storageNetwork" | "zones" | "inFlight" | "recovery";
+type WithoutDefault = "idle" | "readAge" | "storageNetwork" | "zones" | "inFlight" | "sessions" | "recovery";
 
 /** Fills in the defaults of a load. */
 export function fullLoad(load: Load): FullLoad {
@@ -136,6 +141,12 @@ export function expectedOperations(load: Load): number {
   );
   return Math.round(operations / SECOND);
 }
+
+/**
+ * How many usual round trips a window must cover under load. A connection delivers in order, so on a busy one each
+ * late packet holds up those behind it, and an acknowledgement takes much longer than a ping.
+ */
+export const WINDOW_ROUND_TRIPS = 4;
 
 /** Bytes that the key and its bookkeeping add to each value. */
 export const ENTRY_OVERHEAD = 32;

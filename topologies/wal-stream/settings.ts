@@ -8,6 +8,9 @@ import type { ClusterConfig, SyncMode } from "../topology.ts";
  */
 export type AcknowledgementPoint = "received" | "flushed" | "applied";
 
+/** The default limits on changes that wait for acknowledgements. Further changes are refused. They suit one rack. */
+export const STREAM_WINDOWS = { unpublishedEntries: 1_024, unpublishedBytes: 4 << 20 };
+
 /** The default settings. Durations are in nanoseconds. */
 const DEFAULTS = {
   /** The acknowledgement that a change waits for by default: "async", "semi" or "full". */
@@ -17,9 +20,7 @@ const DEFAULTS = {
   asWritten: false,
   /** How long a change waits for its acknowledgements before its client is told that the result is unknown. */
   waitTimeout: 2 * SECOND,
-  /** The maximum number of changes that wait for acknowledgements. Further ones are refused. */
-  unpublishedEntries: 1_024,
-  unpublishedBytes: 4 << 20,
+  ...STREAM_WINDOWS,
   /** Changes are refused while every replica lags by more than this number of entries. 0 turns this off. */
   mostLag: 0,
   /** The longest time that a working connection is silent. */

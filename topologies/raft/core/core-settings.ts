@@ -90,6 +90,10 @@ export interface HardState {
   readonly commit: number;
 }
 
+/** The default limits on what a leader has in progress. They suit one rack; distant followers need larger ones. */
+export const RAFT_WINDOWS = { maxInflightAppends: 64, maxInflightBytes: 1 << 20, maxUncommittedBytes: 1 << 24 };
+export const MAX_APPEND_BYTES = 1 << 16;
+
 const DEFAULTS: Omit<CoreSettings, "id" | "incarnation"> = {
   electionTicks: 10,
   heartbeatTicks: 1,
@@ -98,11 +102,9 @@ const DEFAULTS: Omit<CoreSettings, "id" | "incarnation"> = {
   checkQuorum: true,
   leaseDriftPpm: undefined,
   batchAppends: false,
-  maxAppendBytes: 1 << 16,
+  maxAppendBytes: MAX_APPEND_BYTES,
   maxAppendEntries: 1_024,
-  maxInflightAppends: 64,
-  maxInflightBytes: 1 << 20,
-  maxUncommittedBytes: 1 << 24,
+  ...RAFT_WINDOWS,
   maxApplyBytes: 1 << 20,
 };
 
