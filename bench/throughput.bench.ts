@@ -48,7 +48,8 @@ for (const name of options.system) {
     const topology = topologies.get(design);
     if (topology === undefined) throw new Error(`there is no design ${design}`);
     if (!experiment.appliesTo(topology, system)) continue;
-    const run = async (plan: Plan) => (await runPlanOn(topology, plan, { drain: new NodeDrain(), answersOnly: true })).metrics;
+    const run = async (plan: Plan) =>
+      (await runPlanOn(topology, plan, { drain: new NodeDrain(), answersOnly: true })).metrics;
     const trial = { system, topology, size: "quick", seed } as const;
     const estimate = Number(experiment.values(await run(experiment.plan(trial)), trial)["rate"]);
     // By Little's law, fewer requests could not reach the estimate while they wait for distant replicas.

@@ -46,7 +46,13 @@ export function clusterOf(topology: Topology, system: System): ClusterConfig {
   return {
     replicas: (isSharded(topology) ? used : copies) - 1,
     engine: {},
-    settings: { ...windowSettingsOf(system), ...NO_DIGEST, ...BATCHING, ...sharding, ...timeoutSettingsOf(topology, system) },
+    settings: {
+      ...windowSettingsOf(system),
+      ...NO_DIGEST,
+      ...BATCHING,
+      ...sharding,
+      ...timeoutSettingsOf(topology, system),
+    },
   };
 }
 

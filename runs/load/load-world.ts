@@ -12,7 +12,15 @@ import { PREPARATION_PROCESS } from "../machine-names.ts";
 import { type Plan } from "../plan.ts";
 import type { UsedKeys } from "../verifier.ts";
 import { runLoadClient } from "./load-client.ts";
-import { attemptTime, fullLoad, heldUpTime, LOAD_CLIENTS, WINDOW_ROUND_TRIPS, type FullLoad, type Load } from "./load.ts";
+import {
+  attemptTime,
+  fullLoad,
+  heldUpTime,
+  LOAD_CLIENTS,
+  WINDOW_ROUND_TRIPS,
+  type FullLoad,
+  type Load,
+} from "./load.ts";
 import { RecoveryWatch } from "./recovery-watch.ts";
 
 /** How many keys are read once more after a healing. Reading all would take longer than the load. */
@@ -60,7 +68,7 @@ export class LoadWorld {
     this.clients = LOAD_CLIENTS.map((name) => {
       const machine = simulation.host(name, async (host) => {
         const connect = () => topology.connect(host, config, attemptTime(this.load));
-await runLoadClient(host, Array.from({ length: load.sessions ?? 1 }, connect), this.load, surroundings);
+        await runLoadClient(host, Array.from({ length: load.sessions ?? 1 }, connect), this.load, surroundings);
         // A client may go on asking about each unanswered write. If the cluster never recovers, that would take minutes.
         if (load.recovery !== undefined) simulation.at(0, () => machine.kill());
       });
