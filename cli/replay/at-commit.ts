@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync } from "node:fs";
-import { isAbsolute, join, resolve } from "node:path";
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { isAbsolute, join, relative, resolve } from "node:path";
 import { isOwnDesign } from "../../report/designs/family.ts";
 import { REPORT_PATH } from "../files/saved-report.ts";
 import { isScenarioFile } from "../../library/files/scenario-word.ts";
@@ -12,6 +13,7 @@ import type { Arguments } from "../../library/terminal/syntax.ts";
 import { wordsOf, type Sentence } from "../../library/terminal/usage-error.ts";
 import { isCellAddress } from "./cell-run.ts";
 import { checkOut } from "./check-out.ts";
+import { MERGED_PREFIX, mergeFolders } from "./merge-folders.ts";
 
 /**
  * Runs `faultline replay` with the sources and packages of an earlier commit. Files that the commit does not have are read
@@ -31,10 +33,12 @@ export async function replayAtCommit(
     if (!interrupted.aborted) throw error;
   });
   if (checkout === undefined) return ExitCode.INTERRUPTED;
+  const paths: string[] = [];
   const input = (word: string): string => {
     const path = repository.pathOf(resolve(word));
-    if (path === undefined || !existsSync(join(checkout.top, path))) return existsSync(word) ? resolve(word) : word;
-    return isAbsolute(word) ? join(checkout.top, path) : word;
+    if (path === undefined) return existsSync(word) ? resolve(word) : word;
+    if (existsSync(word)) paths.push(path);
+    return isAbsolute(word) ? `./${relative(".", word)}` : word;
   };
   const placed = (option: string, value: string): string => {
     if (option === "history" || option === "files") return resolve(value);
@@ -49,12 +53,21 @@ export async function replayAtCommit(
     return value.startsWith("-") ? [`--${option}=${placed(option, value)}`] : [`--${option}`, placed(option, value)];
   });
   const subject = words.map((word) => (isScenarioFile(word) ? input(word) : word));
-  // The current folder may be newer than the commit.
-  mkdirSync(checkout.cwd, { recursive: true });
-  const { status } = spawnSync(process.execPath, [checkout.launcher, "replay", ...subject, ...options], {
-    cwd: checkout.cwd,
-    env: environmentWithoutRepository(),
-    stdio: "inherit",
-  });
-  return status ?? ExitCode.INTERRUPTED;
+  // A new file must import the commit's files, so both kinds need one folder. The cache stays as the commit is.
+  const hasNewInput = paths.some((path) => !existsSync(join(checkout.top, path)));
+  const top = hasNewInput ? mkdtempSync(join(tmpdir(), MERGED_PREFIX)) : checkout.top;
+  try {
+    if (hasNewInput) mergeFolders([checkout.top, repository.top], top);
+    const cwd = join(top, relative(checkout.top, checkout.cwd));
+    // The current folder may be newer than the commit.
+    mkdirSync(cwd, { recursive: true });
+    const { status } = spawnSync(process.execPath, [checkout.launcher, "replay", ...subject, ...options], {
+      cwd,
+      env: environmentWithoutRepository(),
+      stdio: "inherit",
+    });
+    return status ?? ExitCode.INTERRUPTED;
+  } finally {
+    if (hasNewInput) rmSync(top, { recursive: true, force: true });
+  }
 }

@@ -117,11 +117,23 @@ describe("replay --at-build", { tags: ["slow"] }, () => {
     expect(replay(`failover --at-build ${old}`).stdout).toBe("old npm replay failover\n");
   });
 
+  test("gives a new file the commit's version of all that it imports", () => {
+    const { old, write, replay } = project({
+      "package.json": '{ "name": "faultline" }',
+      "cli/faultline.js": 'import(require("node:path").resolve(process.argv[3]));',
+      "design.mjs": 'console.log("good");',
+    });
+    write("design.mjs", 'console.log("broken");');
+    write("drafts/helper.mjs", 'import "../design.mjs";');
+    write("new.mjs", 'import "./drafts/helper.mjs";');
+    expect(replay(`./new.mjs --at-build ${old}`).stdout).toBe("good\n");
+  });
+
   test("writes results to the current folder, and reads from there only files that the commit lacks", () => {
     const { top, write, replay } = project({ "package-lock.json": "", "old.mjs": "" });
     for (const file of ["replay/notes", "single", "new.mjs"]) write(file, "");
     expect(replay("./old.mjs --design=./new.mjs --against single --history out.jsonl --at-build HEAD").stdout).toBe(
-      `new npm replay ./old.mjs --topology ${top}/new.mjs --against single --history ${top}/out.jsonl\n`,
+      `new npm replay ./old.mjs --topology ./new.mjs --against single --history ${top}/out.jsonl\n`,
     );
     expect(existsSync(join(top, "node_modules"))).toBe(false);
   });
