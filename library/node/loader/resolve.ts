@@ -6,6 +6,7 @@ import { outside } from "../process/current.ts";
 import { oncePerFile } from "./file-cache.ts";
 import { exactFile } from "./import-rules.ts";
 import { MissingToolkitError, toolkit, type Toolkit } from "./toolkit.ts";
+import { inheritTsconfig, tsconfigOf } from "./tsconfig.ts";
 
 /** How a module asks for another. Packages may export different files for the two. */
 export type ImportKind = "require" | "import";
@@ -58,8 +59,14 @@ function search(specifier: string, from: string, request: ImportKind, isExact: b
     if (error instanceof MissingToolkitError) return byNode();
     throw error;
   }
-  const { path, builtin, error = "" } = resolver.resolveFileSync(from, wanted);
+  let result = resolver.resolveFileSync(from, wanted);
+  // The resolver applies the `paths` of a tsconfig.json only to the files that it lists.
+  if (result.error !== undefined && isTyped && !PATH.test(specifier)) {
+    result = resolver.resolveFileSync(tsconfigOf(from)?.listedFile ?? from, wanted);
+  }
+  const { path, builtin, error = "" } = result;
   const found = builtin?.resolved ?? path?.replace(/\?.*$/, "");
+  if (found !== undefined && isTyped && TYPESCRIPT.test(found)) inheritTsconfig(found, from);
   if (found !== undefined) return found;
   if (error.includes("is not exported") || error.includes('not defined by "exports"')) {
     throw nodeError("ERR_PACKAGE_PATH_NOT_EXPORTED", `${error}, imported from ${from}`);

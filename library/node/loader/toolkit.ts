@@ -5,6 +5,8 @@ import { createRequire } from "node:module";
 import type * as Experimental from "rolldown/experimental";
 import type * as Utils from "rolldown/utils";
 
+export type { default as TypeScript } from "typescript";
+
 export interface Toolkit {
   readonly parse: typeof Utils.parseSync;
   readonly transform: typeof Utils.transformSync;

@@ -1,5 +1,6 @@
 /** TypeScript must print in a simulation what it prints in Node after tsc has compiled it. */
 import { execFileSync } from "node:child_process";
+import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { failureOf, folderWith, outputOf } from "./support/programs.ts";
@@ -117,4 +118,29 @@ test("a crash in a decorated class names the line that was written", async () =>
   const main = `const keep = () => {};\n@keep\nclass A {\n  @keep\n  run(): void {\n    throw new Error("boom");\n  }\n}\nnew A().run();`;
   const file = join(folderWith({ "main.ts": main }), "main.ts");
   expect((await failureOf(outputOf({ file }))).message).toContain(`boom\n    at ${file}:6\n    at ${file}:9\n`);
+});
+
+const WITH_TYPES = {
+  "tsconfig.json": `{ "files": ["main.ts", "size.d.ts"], "compilerOptions": { "module": "commonjs", "strict": false,
+    "lib": ["es5"], "types": [], "experimentalDecorators": true, "emitDecoratorMetadata": true } }`,
+  "size.d.ts": `declare const enum Size { Large = 7 }`,
+  "main.ts": `Reflect.metadata = (_, type) => (_, key) => console.log(key, type?.name);
+    import "./order";
+    namespace N { export const a = Size.Large; } namespace N { console.log(a); }`,
+  "order.ts": `import { Level, keep } from "./item"; type Status = "open" | "paid";
+    export class Order { @keep level: Level; @keep status: Status; @keep paid: Date | undefined; }`,
+  "item.ts": `import { Order } from "./order"; export enum Level { Low } export function keep() {}
+    class Item { @keep order: Order; }`,
+};
+
+test("the project's own compiler supplies what depends on types", { tags: ["slow"] }, async () => {
+  const folder = folderWith(WITH_TYPES);
+  symlinkSync(join(import.meta.dirname, "../../../node_modules"), join(folder, "node_modules"));
+  const expected = ["order undefined", "level Number", "status String", "paid Date", "7"];
+  expect(await outputOf({ file: join(folder, "main.ts") })).toEqual(expected);
+});
+
+test("without that compiler, such metadata is refused", async () => {
+  const { message } = await failureOf(outputOf({ file: join(folderWith(WITH_TYPES), "main.ts") }));
+  expect(message).toMatch(/order\.ts.*the type Level: install typescript/);
 });
