@@ -36,9 +36,10 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
   const follow = <T>(what: string, kind: Work["kind"], promise: Promise<T>): Promise<T> =>
     world.ownWork.follow(promise, { what, kind, stack: new CallStack(follow), isOfSim: true });
   const sleepFor = async (duration: number): Promise<void> => void (await sleep(test, durationOf(duration)));
-  const exited: Sim["exited"] = async (name) => {
+  const exited = async (name: string, isPretended: () => boolean): Promise<number> => {
     const node = world.node(name);
-    await world.until(test, () => !node.machine.running);
+    await world.until(test, () => !node.machine.running || isPretended());
+    if (isPretended()) return 0;
     world.failedStarts.delete(name);
     return node.exitCode;
   };
@@ -94,7 +95,16 @@ export function createSim(test: NodeProcess, faults: Faults, history: History, s
       const isListening = (): boolean => node.ports.some((each) => each === (port ?? each));
       return follow(`sim.listening("${name}")`, "wait", world.until(test, isListening));
     },
-    exited: (name) => follow(`sim.exited("${name}")`, "guard", exited(name)),
+    exited(name) {
+      let isPretended = false;
+      const pretend = (): void => {
+        isPretended = true;
+        world.changed();
+      };
+      const start = { what: `sim.exited("${name}")`, stack: new CallStack(), isOfSim: true, pretend };
+      const promise = exited(name, () => isPretended);
+      return world.ownWork.follow(promise, { ...start, kind: "guard" });
+    },
     output(name) {
       world.node(name);
       return world.journal.entries.flatMap(({ kind, who, text }) => (kind === "output" && who === name ? text : []));

@@ -2,8 +2,8 @@
 import { EventEmitter } from "node:events";
 import { hiddenField, type Patches } from "../patches/patches.ts";
 import type { NodeProcess } from "../process/node-process.ts";
-import { CallStack } from "../unfinished/call-stack.ts";
-import { blamedPlaces } from "./error-text.ts";
+import { CallStack, placeOfFrame } from "../unfinished/call-stack.ts";
+import { blamedPlaces, errorPlace } from "./error-text.ts";
 
 const MAX_PLACES = 3;
 
@@ -20,9 +20,18 @@ export function patchEmitters(patches: Patches): void {
 }
 
 /** If an error was thrown because an "error" event had no listener, returns the function that Node leaves on it. */
-export function enhancerOf(error: unknown): (() => unknown) | undefined {
+function enhancerOf(error: unknown): (() => unknown) | undefined {
   const enhance = error instanceof Error ? hiddenField(error, /^kEnhanceStackBeforeInspector$/) : undefined;
   return typeof enhance === "function" ? (enhance as () => unknown) : undefined;
+}
+
+/** For such an error, returns the line that has emitted it and, unless a connection has, the line that has made it. */
+export function emissionOf(error: unknown): (string | undefined)[] | undefined {
+  const enhance = enhancerOf(error);
+  if (enhance === undefined) return undefined;
+  const [, name = "", frame = ""] = /^Emitted 'error' event(?: on (\S+))?.*\n(.*)/m.exec(String(enhance())) ?? [];
+  const isConnection = /Socket$|^(ClientRequest|IncomingMessage)$/.test(name);
+  return [...placeOfFrame(frame), isConnection ? undefined : errorPlace(error as Error)];
 }
 
 /** For such an error, returns a sentence that says whose event it was. */

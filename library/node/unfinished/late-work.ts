@@ -4,7 +4,7 @@
  * one is new, a watched run of the seed decides whether it was the test's own.
  */
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
-import { enhancerOf } from "../failure/emitters.ts";
+import { emissionOf } from "../failure/emitters.ts";
 import { errorText, placesIn } from "../failure/error-text.ts";
 import { TEST } from "../options.ts";
 import { outside } from "../process/current.ts";
@@ -25,6 +25,9 @@ const IDLE_SECONDS = 3;
 /** Then the test's remaining timers fire early. That takes several rounds, because a timer may start the next. */
 const EARLY = { rounds: 10, length: 100 * MILLISECOND } as const;
 
+/** A watched run follows the test's loops further, in shorter rounds. */
+const LOOPS = { rounds: 200, length: 5 * MILLISECOND } as const;
+
 /** A loop of immediates would take a million events for each second. */
 const MAX_EVENTS_PER_ROUND = 3_000;
 
@@ -35,6 +38,8 @@ export class LateWork {
   private readonly world: World;
   /** The timer that has begun the current job, and the test's line that has started it, if any has. */
   private firing: { readonly what: string; readonly place: string | undefined } | undefined;
+  /** What the test has thrown since an exit was pretended. */
+  private reactions: unknown[] | undefined;
 
   /** Make this at the moment at which the test has returned. */
   constructor(test: NodeProcess) {
@@ -53,14 +58,17 @@ export class LateWork {
       if (!isBusy && own().length === 0) return;
       await this.advance(SECOND);
     }
-    for (let round = 0; round < EARLY.rounds && !world.isOver; round++) {
-      const timeouts = own().flatMap(({ timeout }) => timeout ?? []);
-      if (timeouts.length === 0) break;
-      if (round === 0) world.journal.show("note", TEST, "fires its remaining timers early");
-      test.job(() => timeouts.forEach((timeout) => Object.assign(timeout, { _idleTimeout: 1 }).refresh()));
-      await this.advance(EARLY.length);
-    }
+    if (!world.isOver && own().some(({ timeout }) => timeout))
+      world.journal.show("note", TEST, "fires its remaining timers early");
+    await this.fireEarly(own, EARLY);
     this.requireFinished("wait");
+    if (!world.isWatched) return;
+    await this.fireEarly(() => this.awaited(({ timeout }) => (timeout?._idleTimeout ?? 0) >= 1), LOOPS);
+    // An interval has shown what it does. What follows a chain of timers is still unknown.
+    this.failFor(this.awaited(({ timeout }) => timeout?._repeat === null));
+    for (const exit of this.awaited(({ kind, step }) => kind === "guard" && step?.waits.length !== 0)) {
+      if (!world.isOver && !(await this.forbids(exit))) this.failFor([exit]);
+    }
   }
 
   /** Called before a timer of the test's machine fires. @returns false if it is to be left out */
@@ -97,9 +105,11 @@ export class LateWork {
 
   /** Called for an error that nobody on the test's machine has caught. */
   threw(error: unknown): void {
-    // A connection that ends after the test has no need of a listener for its error.
-    if (enhancerOf(error) !== undefined) return;
+    if (this.reactions !== undefined) return void this.reactions.push(error);
     outside(() => {
+      const emission = emissionOf(error);
+      // A connection that ends after the test has no need of a listener for its error.
+      if (emission !== undefined && !emission.some((place) => this.world.ownWork.isOwn(place))) return;
       const isOfTest = (place: string): boolean =>
         this.firing === undefined ? !isOfPackage(place) : this.world.ownWork.isOwn(place);
       if (error instanceof Error && this.firing?.place === undefined && !placesIn(error).some(isOfTest)) return;
@@ -117,6 +127,40 @@ export class LateWork {
     if (!step || (step.cause?.promise !== undefined && isGivenUp(step))) return;
     const place = stack.places.find((each) => ownWork.isOwn(each)) ?? stack.places[0];
     outside(() => this.fail([`${this.actor()} ${deed} afterwards${place ? `, at ${shownPath(place)}` : ""}`]));
+  }
+
+  private async fireEarly(pending: () => Work[], { rounds, length }: typeof EARLY | typeof LOOPS): Promise<void> {
+    for (let round = 0; round < rounds && !this.world.isOver; round++) {
+      const timeouts = pending().flatMap(({ timeout }) => timeout ?? []);
+      if (timeouts.length === 0) return;
+      this.test.job(() => timeouts.forEach((timeout) => Object.assign(timeout, { _idleTimeout: 1 }).refresh()));
+      await this.advance(length);
+    }
+  }
+
+  /** Returns pending work that the test itself has started, and has not given up. */
+  private awaited(matches: (work: Work) => boolean): Work[] {
+    const { ownWork } = this.world;
+    const started = ownWork.pending().filter((work) => matches(work) && ownWork.starterOf(work) !== undefined);
+    return started.filter(({ step }) => step === undefined || !isGivenUp(step));
+  }
+
+  /**
+   * Returns whether the test waits for an exit only to forbid it: even a clean exit makes it throw, without comparing
+   * anything. Any other code that waits for an exit was meant to run.
+   */
+  private async forbids(exit: Work): Promise<boolean> {
+    const reactions: unknown[] = (this.reactions = []);
+    exit.pretend?.();
+    await this.advance(MILLISECOND);
+    return reactions.some((error) => {
+      const { actual, expected } = Object(error) as Record<string, unknown>;
+      return actual === undefined && expected === undefined;
+    });
+  }
+
+  private failFor(works: readonly Work[]): void {
+    this.fail(works.map((work) => `${work.what}, started at ${shownPath(this.world.ownWork.starterOf(work) ?? "")}`));
   }
 
   private actor(): string {

@@ -27,6 +27,8 @@ export interface Work {
   /** Whether a client library may be doing this for a request of the test. */
   readonly mayServe?: boolean;
   readonly timeout?: Timeout;
+  /** Ends a guard as if the program had exited with 0. */
+  readonly pretend?: () => void;
   /** Its place among the promises, in a watched run. */
   readonly step: AsyncStep | undefined;
 }
@@ -89,7 +91,7 @@ export class OwnWork {
   }
 
   /** Adds work that ends with a promise. @returns the promise to use in its place */
-  follow<T>(promise: Promise<T>, start: Start & Pick<Work, "kind">): Promise<T> {
+  follow<T>(promise: Promise<T>, start: Start & Pick<Work, "kind" | "pretend">): Promise<T> {
     let isOver = false;
     const followed = promise.finally(() => (isOver = true));
     this.add({ ...start, isPending: () => !isOver, step: this.graph?.stepOf(followed) });

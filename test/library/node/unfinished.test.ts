@@ -1,5 +1,5 @@
 import assert from "node:assert";
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import fs from "node:fs";
 import http from "node:http";
 import net from "node:net";
@@ -66,6 +66,10 @@ async function healAndCheck(sim: Sim): Promise<void> {
   check();
 }
 
+async function sleepOften(sim: Sim, count: number): Promise<void> {
+  for (let left = count; left > 0; left--) await sim.sleep(1000);
+}
+
 async function flap(sim: Sim): Promise<void> {
   for (let round = 0; round < 3; round++) {
     sim.partition("a");
@@ -96,6 +100,9 @@ test.for<[string, Story]>([
   ["a connection that is being made", () => void net.connect(7, "a", check)],
   ['sim.after("a", "file")', (sim) => void sim.after("a", "file", { fault: "kill" })],
   ['sim.after("a", "file")', (sim) => void sim.after("a", "file").then(() => sim.kill("a"))],
+  ['sim.exited("a")', (sim) => void sim.exited("a").then((code) => assert.equal(code, 0))],
+  ['sim.exited("a")', (sim) => void sim.exited("a").then(compare)],
+  ["sim.sleep(1000)", (sim) => void sleepOften(sim, 5000).then(check)],
   ["the restart of a", (sim) => void sim.restart("a")],
   ['sim.listening("a")', (sim) => void sim.listening("a", 99).then(check)],
   ["a request to http://a/helped", () => void helpers.read("http://a/helped")],
@@ -138,6 +145,8 @@ test.for<[string, Story]>([
   ["failed", async () => void (await connected()).on("data", helpers.refuse).write("x")],
   ["failed", async () => void (await connected(net.connect(8, "a"))).on("data", compare).write("x")],
   ["failed", async () => void (await connected()).resume().on("close", check).end()],
+  ["failed", () => void setTimeout(() => new EventEmitter().emit("error", new Error("wrong")), 100)],
+  ["called sim.kill()", (sim) => void sleepOften(sim, 25).then(() => sim.kill("a"))],
   ["called sim.partition()", (sim) => void flap(sim)],
   ["called sim.kill()", (sim) => void setTimeout(sim.kill, HOUR, "a")],
   ["called sim.kill()", (sim) => new Promise((resolve) => (setTimeout(sim.kill, 50, "a"), setTimeout(resolve, 9)))],
@@ -206,6 +215,7 @@ test.for<[string, Story]>([
       void fs.promises.rm("/data/note").then(ignore);
     },
   ],
+  ["many sleeps before it would heal", (sim) => void sleepOften(sim, 25).then(sim.heal)],
   ["a timer that would heal", (sim) => void setTimeout(sim.heal, 900)],
   ["a sleep that would heal", (sim) => void sim.sleep(900).then(() => sim.heal())],
   ["the long poll of a client in the project", (sim) => (helpers.watch("http://a/never"), sim.sleep(10))],
