@@ -435,22 +435,28 @@ function readsInSteps(operation: Operation): boolean {
   return operation.f === "txn" && microOperationsOf(operation).some(({ f }) => f === "read");
 }
 
+/** Returns whether an operation shows what the store holds, if it succeeds. */
+export function isEvidence(model: HistoryModel, operation: Operation): boolean {
+  const { evidence } = model;
+  if (evidence === undefined || evidence.includes(nameIn(model, operation.f))) return true;
+  return evidence.includes("read") && readsInSteps(operation);
+}
+
 /**
  * Returns the verdict for a history in which its model found nothing. The results of changes may still show a violation.
  * And a test that never reached the store must not look like a pass, so without any evidence the verdict is unknown.
  */
 function provenValid(
-  { name, evidence, lacks }: HistoryModel,
+  model: HistoryModel,
   operations: readonly Operation[],
   options: CheckOptions,
   brokenModels: CountedCheckResult["brokenModels"],
 ): CountedCheckResult {
+  const { name, evidence, lacks } = model;
   const { judged, ignored, ...result } = judgeResults(name, operations, options);
   const found = { ...result, count: result.violations.length, brokenModels, ignoredResults: ignored || undefined };
-  const proves = (operation: Operation): boolean =>
-    evidence === undefined || evidence.includes(operation.f) || (evidence.includes("read") && readsInSteps(operation));
   if (judged || (name === "counter" && returnsCounts(operations))) return found;
-  const counts = (operation: Operation): boolean => operation.outcome === "ok" && proves(operation);
+  const counts = (operation: Operation): boolean => operation.outcome === "ok" && isEvidence(model, operation);
   if (operations.some(counts)) {
     const lacking = lacks?.(operations.filter(counts), options);
     return lacking === undefined ? found : { ...found, verdict: "unknown", unknown: lacking };

@@ -1,13 +1,45 @@
 import type { HistoryValue } from "../history.ts";
 import { identityOf } from "../identity.ts";
-import { isStatusWord } from "./reported-outcome.ts";
+import { isError, isStatusWord } from "./reported-outcome.ts";
 import { fieldFor, isMap, roleOf, type Fields } from "./usual-fields.ts";
-import { ASKING } from "./usual-names.ts";
+import { ASKING, CONDITIONAL } from "./usual-names.ts";
 
 /** Functions that replace a value, and may return the old one. */
 const REPLACING: ReadonlySet<string> = new Set(["write", "put", "append", "delete"]);
 
 const PREVIOUS = /^(?:prev|old)/i;
+
+/** Reads the answer in an ok completion, from a file or from `sim.record`. Without an effect, it stays ok. */
+export function completionOf(
+  entry: Fields,
+  f: string,
+  value: unknown,
+): { readonly effect: "ok" | "fail" | "info" | undefined; readonly result: HistoryValue | undefined } {
+  const effect = effectOf(entry, f);
+  if (effect === "info") return { effect, result: undefined };
+  return { effect, result: effect === "fail" ? refusal(entry, f) : resultBeside(entry, f, value) };
+}
+
+/**
+ * Returns how an ok completion ended if the entry says so in other fields. Some clients return whether a compare-and-set replaced the
+ * value, or whether the store did as it was told.
+ */
+function effectOf(entry: Fields, f: string): "ok" | "fail" | "info" | undefined {
+  const { value, success, ok, result } = entry;
+  if (!CONDITIONAL.has(f)) {
+    return success === false || ok === false || (result === false && !ASKING.has(f)) ? "info" : undefined;
+  }
+  const reported = fieldFor(entry, "success");
+  // Databases count the rows that they changed.
+  const replaced = typeof reported === "number" ? reported > 0 : reported;
+  const done = typeof value === "boolean" ? value : (fieldFor(entry, "answer") ?? replaced);
+  return typeof done === "boolean" ? (done ? "ok" : "fail") : undefined;
+}
+
+/** Returns false for a compare-and-set that replaced nothing, unless an error gives another reason than the value. */
+function refusal(entry: Fields, f: string): false | undefined {
+  return f === "cas" && !isError(fieldFor(entry, "error")) ? false : undefined;
+}
 
 /**
  * Returns what an ok completion says besides its value and its status, such as the value that a put replaced.
@@ -15,7 +47,7 @@ const PREVIOUS = /^(?:prev|old)/i;
  * @param value what was taken for the operation's value
  * @returns null for an empty result, and undefined for none
  */
-export function resultBeside(entry: Fields, f: string, value: unknown): HistoryValue | undefined {
+function resultBeside(entry: Fields, f: string, value: unknown): HistoryValue | undefined {
   const isRead = f === "read" || f === "get";
   if (f === "txn" || (ASKING.has(f) && !isRead)) return undefined;
   const result = resultIn(entry, f);

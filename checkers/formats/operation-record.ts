@@ -1,14 +1,14 @@
 import { describeValue } from "../describe-value.ts";
 import type { HistoryEntry, HistoryValue } from "../history.ts";
 import { callValuesOf } from "./call-values.ts";
-import { resultBeside } from "./change-result.ts";
+import { completionOf } from "./change-result.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { isTransaction } from "../transactions/micro-operation.ts";
 import { plainValue, requireExact } from "./syntax/plain-value.ts";
-import { isError, withReplyAsStatus } from "./reported-outcome.ts";
+import { withReplyAsStatus } from "./reported-outcome.ts";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
 import { nameOrNumber, fieldFor, type Fields } from "./usual-fields.ts";
-import { ASKING, CONDITIONAL, usualFunction, usualProcess } from "./usual-names.ts";
+import { ASKING, usualFunction, usualProcess } from "./usual-names.ts";
 
 const KINDS: ReadonlySet<unknown> = new Set<HistoryEntry["type"]>(["invoke", "ok", "fail", "info"]);
 
@@ -84,7 +84,8 @@ export function operationRecord(data: unknown, line: number): OperationRecord {
   requireExact(time, line);
   const timed = time !== undefined && time !== null && time !== NO_TIME;
   const index = typeof entry["index"] === "number" ? entry["index"] : undefined;
-  const done = type === "ok" ? effectOf(entry, named) : undefined;
+  const completion = type === "ok" ? completionOf(entry, named, value) : undefined;
+  const done = completion?.effect;
   return {
     type: done ?? type,
     f: named,
@@ -98,8 +99,7 @@ export function operationRecord(data: unknown, line: number): OperationRecord {
     error: error === undefined || error === null ? undefined : describeValue(plainValue(error, line)),
     node: node === undefined || node === null ? undefined : String(node),
     position: position ?? undefined,
-    result:
-      done === "fail" ? refusal(entry, named) : (done ?? type) === "ok" ? resultBeside(entry, named, value) : undefined,
+    result: completion?.result,
     final: entry["final?"] === true || entry["final"] === true ? true : undefined,
   };
 }
@@ -120,27 +120,6 @@ function wrongField({ type, f, process, time, node, position }: Fields): keyof V
   if (!isMissing(time) && typeof time !== "string" && !Number.isFinite(time)) return "time";
   if (!isMissing(node) && typeof node !== "string" && typeof node !== "number") return "node";
   return isMissing(position) || Number.isFinite(position) ? undefined : "position";
-}
-
-/**
- * Returns how an ok completion ended if the entry says so in other fields. Some clients return whether a compare-and-set replaced the
- * value, or whether the store did as it was told.
- */
-function effectOf(entry: Fields, f: string): "ok" | "fail" | "info" | undefined {
-  const { value, success, ok, result } = entry;
-  if (!CONDITIONAL.has(f)) {
-    return success === false || ok === false || (result === false && !ASKING.has(f)) ? "info" : undefined;
-  }
-  const reported = fieldFor(entry, "success");
-  // Databases count the rows that they changed.
-  const replaced = typeof reported === "number" ? reported > 0 : reported;
-  const done = typeof value === "boolean" ? value : (fieldFor(entry, "answer") ?? replaced);
-  return typeof done === "boolean" ? (done ? "ok" : "fail") : undefined;
-}
-
-/** Returns false for a compare-and-set that replaced nothing, unless an error gives another reason than the value. */
-function refusal(entry: Fields, f: string): false | undefined {
-  return f === "cas" && !isError(fieldFor(entry, "error")) ? false : undefined;
 }
 
 function orderOf(entry: Fields, index: number | undefined): EntryOrderHint | undefined {

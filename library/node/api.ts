@@ -146,7 +146,7 @@ export interface Sim {
 
   /**
    * Performs an operation and adds it to the history. An error becomes its outcome. The action returns what a read or a
-   * transaction has found; for a compare-and-set, false if the value was another.
+   * transaction has found; for a compare-and-set or a lock, false if it was refused.
    */
   readonly record: <T>(operation: OperationToRecord, action: () => T | Promise<T>) => Promise<Outcome<T>>;
   /** Judges the history by a model of `faultline check`. @throws Error unless it is valid */

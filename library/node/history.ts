@@ -1,17 +1,19 @@
-import { judge, models, type CheckOptions } from "../../checkers/catalogue.ts";
-import { operationsOf, type HistoryEntry, type HistoryValue } from "../../checkers/history.ts";
+import { isEvidence, judge, models, type CheckOptions, type HistoryModel } from "../../checkers/catalogue.ts";
+import { usualFunction } from "../../checkers/formats/usual-names.ts";
+import { HistoryError, operationsOf, type HistoryEntry, type Operation } from "../../checkers/history.ts";
 import { sentencesOf } from "../terminal/judgement-sentences.ts";
 import type { Duration } from "../../host/time.ts";
 import { describeError } from "../../sim/failure.ts";
 import type { OperationToRecord, Outcome } from "./api.ts";
+import type { Faults } from "./faults/faults.ts";
 import { demand, demandOptions, TEST } from "./options.ts";
+import { completeWith, copyValue } from "./recorded-values.ts";
 import type { Failure, World } from "./world.ts";
-
-/** Functions whose result takes the place of the value that they were invoked with. */
-const ANSWERED = /^(read|get|scan|txn|send|poll)$/;
 
 /** These are mistakes in the test, and no outcome of an operation. */
 const MISTAKES = /^(Assertion|Reference|NotSimulated)Error$/;
+
+const REFUSABLE: ReadonlySet<string> = new Set(["cas", "acquire", "dequeue", "pop"]);
 
 const MAX_VIOLATIONS = 3;
 
@@ -63,9 +65,15 @@ export class History {
   private readonly busy = new Set<number>();
   /** How many of the entries a model has seen. */
   private judged = 0;
+  private readonly faults: Faults;
+  /** The period without faults to which an operation belongs, by the position of its invocation. */
+  private readonly periods = new Map<number, number | undefined>();
+  /** Why the first result that is missing from the entries could not be recorded. */
+  private unrecorded: Error | undefined;
 
-  constructor(world: World) {
+  constructor(world: World, faults: Faults) {
     this.world = world;
+    this.faults = faults;
   }
 
   /** Returns the entries to a test that may judge them by itself, also those that are added later. */
@@ -83,7 +91,7 @@ export class History {
 
   async record<T>(operation: OperationToRecord, action: () => T | Promise<T>): Promise<Outcome<T>> {
     demandOptions("record's first argument", operation, ["f", "key", "value", "process", "failed"]);
-    const { f, key, value, failed, process = this.freeProcess() } = operation;
+    const { f, key, failed, process = this.freeProcess() } = operation;
     demand(typeof f === "string", "f", 'the name of a function, such as "read"', f);
     demand(key === undefined || typeof key === "string", "key", "a string", key);
     demand(typeof action === "function", "record's second argument", "a function", action);
@@ -93,27 +101,36 @@ export class History {
       "the number of a client that is free",
       process,
     );
-    const add = (type: HistoryEntry["type"], shown: unknown, error?: string): void =>
-      this.add({ process, type, f, key, value: plain(shown), time: this.world.simulation.kernel.now, error });
+    const value = copyValue(`the value of ${f}`, operation.value);
+    const add = (fields: Pick<HistoryEntry, "type"> & Partial<HistoryEntry>): void =>
+      this.add({ process, f, key, value, time: this.world.simulation.kernel.now, error: undefined, ...fields });
+    const start = this.entries.length;
+    const period = this.faults.periodWithoutFaults();
+    const damaged = period === undefined ? [] : this.faults.damagedConnections();
     this.busy.add(process);
-    add("invoke", value);
+    add({ type: "invoke" });
     let result: T;
     try {
       result = await action();
     } catch (error) {
       if (error instanceof Error && MISTAKES.test(error.name)) throw error;
       const type = failed?.(error) === true ? "fail" : "info";
-      add(type, value, describeError(error instanceof Error && error.cause instanceof Error ? error.cause : error));
+      const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+      add({ type, error: describeError(cause) });
+      // A fault has not ended for an operation that may have run into a connection which it has damaged.
+      if (damaged.every((end) => end.isOpen && !end.outgoing.isStalled)) this.periods.set(start, period);
       return { type, error };
     } finally {
       this.busy.delete(process);
     }
-    if (f === "cas" && result === false) {
-      add("fail", value, "mismatch");
-      return { type: "fail", error: new Error("the value was another") };
+    const completion = completeWith(f, value, result, (error) => (this.unrecorded ??= error));
+    const { type } = completion;
+    this.periods.set(start, this.faults.periodWithoutFaults());
+    if (type === "fail" || type === "info") {
+      add({ ...completion, error: f === "cas" ? "mismatch" : "refused" });
+      return { type, error: new Error(f === "cas" ? "the value was another" : `${f} returned false`) };
     }
-    const isAnswered = ANSWERED.test(f) || (value === undefined && f !== "delete" && result !== undefined);
-    add("ok", isAnswered ? (result ?? null) : value);
+    add(completion);
     return { type: "ok", value: result };
   }
 
@@ -123,9 +140,10 @@ export class History {
     demand(model !== undefined, "the model", `one of ${[...models.keys()].join(", ")}`, name);
     demandOptions(`the model ${name}`, options, [...model.options, "results"]);
     this.judged = Math.max(this.judged, this.entries.length);
-    const operations = operationsOf(this.entries);
-    const { verdict, violations, unknown, count } = judge(model, operations, options);
-    if (verdict === "valid") return;
+    if (options.results === "check" && this.unrecorded !== undefined) throw this.unrecorded;
+    const operations = operationsOf(this.entries.map((entry) => ({ ...entry, f: usualFunction(entry.f) })));
+    const { verdict, violations, unknown, count } = judgeRecorded(model, operations, options);
+    if (verdict === "valid") return this.requireRecovery(model, operations);
     const say = sentencesOf({ timed: true, lineOf: new Map() }, "en");
     const [first] = violations;
     if (first === undefined) {
@@ -141,6 +159,23 @@ export class History {
     const witnesses = first.operations.flatMap((index) => operations[index] ?? []);
     const times = witnesses.map(({ invoked, completed }) => (completed === Infinity ? invoked : completed));
     throw new CheckError([`the history breaks the model ${name}`, ...sentences].join("\n  "), first.kind, times);
+  }
+
+  /** Models accept any number of errors, and so a store that a fault has destroyed. */
+  private requireRecovery(model: HistoryModel, operations: readonly Operation[]): void {
+    const { period } = this.faults;
+    const reads = operations.filter((each) => this.periods.get(each.start) === period && isEvidence(model, each));
+    const last = reads.at(-1);
+    // A lock that is taken, or a queue that is empty, has answered although the operation fails.
+    const isAnswered = ({ f, outcome }: Operation): boolean =>
+      outcome === "ok" || (outcome === "fail" && REFUSABLE.has(f));
+    if (last === undefined || reads.some(isAnswered)) return;
+    const { f, error = "" } = last;
+    throw new CheckError(
+      `nothing could be read after the faults had ended and the nodes were up. The last ${f} failed: ${error}\n` +
+        "  If the store needs time to recover, repeat the last read until it succeeds.",
+      "not-recovered",
+    );
   }
 
   private freeProcess(): number {
@@ -170,7 +205,13 @@ export class History {
   }
 }
 
-/** Copies a value, which the test may change later. */
-function plain(value: unknown): HistoryValue | undefined {
-  return value === undefined ? undefined : (JSON.parse(JSON.stringify(value)) as HistoryValue);
+/** Like `judge`, but its advice names the option of `sim.check` instead of the flag of the command. */
+function judgeRecorded(...args: Parameters<typeof judge>): ReturnType<typeof judge> {
+  try {
+    return judge(...args);
+  } catch (error) {
+    if (error instanceof HistoryError)
+      error.message = error.message.replaceAll(/--results (\w+)/g, '{ results: "$1" }');
+    throw error;
+  }
 }

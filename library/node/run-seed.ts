@@ -65,7 +65,7 @@ export async function runSeed(
   settings.signal?.throwIfAborted();
   const world = new World(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, watching);
   const faults = new Faults(world, variant.omitted);
-  const history = new History(world);
+  const history = new History(world, faults);
   const { journal, simulation } = world;
   // Runs are compared and counted up to the moment at which the test returns.
   const summarize = (): Summary => ({

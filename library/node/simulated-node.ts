@@ -46,6 +46,10 @@ export class SimulatedNode {
   exitCode = 0;
   /** When the SIGKILL was sent that has not ended the process yet. */
   killedAt: Duration = Infinity;
+  /** The latest incarnation that has listened on a port; 0 if none has. */
+  listenedIn = 0;
+  /** The latest incarnation that has failed by itself. */
+  private failedIn = 0;
   private startsAfterKill = false;
 
   /** @param main runs the program in a new process */
@@ -76,6 +80,11 @@ export class SimulatedNode {
   /** Whether a client has nothing more to wait for: the program listens, or has ended. */
   get isReady(): boolean {
     return !this.machine.running || this.ports.length > 0;
+  }
+
+  /** Whether the program listens, is no server, or has had its chance and failed before it listened again. */
+  get hasComeUp(): boolean {
+    return this.ports.length > 0 || this.listenedIn === 0 || this.failedIn > this.listenedIn;
   }
 
   /** The ports on which its program listens. */
@@ -173,6 +182,7 @@ export class SimulatedNode {
     const { world, machine, name } = this;
     const { onCrash } = world.settings;
     world.crashes++;
+    this.failedIn = host.incarnation;
     // Neither a fault nor another node can be the cause yet, so a module or an argument is wrong.
     const cannotStart = host.incarnation === 1 && host.clock.monotonic() === started;
     if (onCrash === "fail" || this.isTest || cannotStart) {

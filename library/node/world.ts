@@ -126,6 +126,7 @@ export class World {
 
   /** Called when a node begins to listen, or ends. */
   changed(): void {
+    for (const node of this.nodes.values()) if (node.ports.length > 0) node.listenedIn = node.machine.incarnation;
     for (const check of this.watchers) check();
   }
 }

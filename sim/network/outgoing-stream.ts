@@ -65,6 +65,11 @@ export class OutgoingStream {
     return this.senders.tasks;
   }
 
+  /** Whether an answer of the peer is overdue. */
+  get isStalled(): boolean {
+    return this.silentSince >= 0;
+  }
+
   /** Sends the ACK that completes the handshake. */
   acknowledgeOpening(): void {
     this.enqueue("ack", undefined);

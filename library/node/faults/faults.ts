@@ -194,6 +194,30 @@ export class Faults {
     return [...this.lasting.values()].filter(lasts).map(({ text }) => text);
   }
 
+  /** A number that grows with each fault, and whenever a program listens again after a restart. */
+  get period(): number {
+    return [...this.world.nodes.values()].reduce((sum, node) => sum + node.listenedIn, this.struck.length);
+  }
+
+  /** Returns {@link period} if all faults so far have ended and the nodes are up. */
+  periodWithoutFaults(): number | undefined {
+    const { world } = this;
+    const isDown = [...this.lasting.values()].some(({ host }) => !world.node(host).machine.running);
+    const areUp = !isDown && [...world.nodes.values()].every((node) => node.isTest || node.hasComeUp);
+    return areUp && this.unhealed().length === 0 ? this.period : undefined;
+  }
+
+  /** Returns the open ends of connections that wait for a retransmission, or do not know that their peer is gone. */
+  damagedConnections(): SimulatedConnection[] {
+    const { nodes, simulation } = this.world;
+    return [...nodes.keys()]
+      .flatMap((name) => simulation.network.connectionsOf(name))
+      .filter(({ isOpen, outgoing, other }) => {
+        const isPeerGone = !other.incarnation.alive || other.failedWith !== undefined;
+        return isOpen && (outgoing.isStalled || isPeerGone);
+      });
+  }
+
   private program(name: string): SimulatedNode {
     demand(name !== TEST, "the subject of this fault", "a node", name);
     return this.world.node(name);

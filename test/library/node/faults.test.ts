@@ -32,7 +32,10 @@ async function keepsWrites(sim: Sim): Promise<void> {
     await sim.record({ f: "read" }, () => call(""));
   }
   await faults;
-  await sim.record({ f: "read" }, () => call(""));
+  for (let attempt = 1; attempt <= 10; attempt++) {
+    if ((await sim.record({ f: "read" }, () => call(""))).type === "ok") break;
+    await sim.sleep(1000);
+  }
   sim.check("register");
 }
 
@@ -49,6 +52,23 @@ test.for([
 test("a store that saves before it answers passes the same faults", { tags: ["slow"] }, async () => {
   const { faults } = await simulate({ nodes: store(`prepare(text), commit(), answer()`) }, keepsWrites);
   expect(faults).toBeGreaterThan(80);
+});
+
+test("a store that answers only with errors after a kill is no pass", { tags: ["slow"] }, async () => {
+  const db = script(`const fs = require("fs"), isDestroyed = fs.existsSync("used"); fs.writeFileSync("used", "");
+    require("http").createServer((_, response) => response.end(isDestroyed ? "" : "null")).listen(80);`);
+  const readsAround = (fault: "kill" | "powerLoss") => async (sim: Sim) => {
+    await sim.record({ f: "read" }, () => call(""));
+    await sim.sleep(10);
+    sim[fault]("db");
+    await sim.restart("db");
+    await sim.record({ f: "read" }, () => call(""));
+    sim.check("register");
+    return sim.history.at(-1)?.type;
+  };
+  expect((await failureOf(valueIn(readsAround("kill"), { nodes: { db } }))).message).toContain("nothing could be read");
+  // A correct store is not to blame for the connection that the client has kept through a power loss.
+  expect(await valueIn(readsAround("powerLoss"), { nodes: store(IN_PLACE) })).toBe("info");
 });
 
 test("a kill can fall inside a synchronous write that a timer makes", { tags: ["slow"] }, async () => {

@@ -105,6 +105,21 @@ test("operations get the values and outcomes that the models expect", async () =
   ]);
 });
 
+test.for<[string, string, unknown[], string]>([
+  ["counter", "add", [1, 2, 3], "valid"],
+  ["counter", "add", [1, 2, 2], "breaks the model"],
+  ["counter", "add", [1, NaN], "not NaN"],
+  ["mutex", "acquire", [true, false], "valid"],
+  ["mutex", "acquire", [true, true], "breaks the model"],
+  ["register", "read", [{ within: new Map() }], "not Map(0)"],
+])("results are read as in a file: %s, %s returns %o", async ([model, f, answers, verdict]) => {
+  const judged = valueIn(async (sim) => {
+    for (const answer of answers) await sim.record(f === "add" ? { f, value: 1 } : { f }, () => answer);
+    sim.check(model, { results: "check" });
+  });
+  expect(await judged.then(() => "valid", String)).toContain(verdict);
+});
+
 test("transactions are judged too, and a history in which nothing succeeded is no pass", async () => {
   const losesAppend = async (sim: Sim) => {
     await sim.record({ f: "txn", value: [["append", "x", 1]] }, () => [["append", "x", 1]]);
