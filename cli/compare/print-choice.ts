@@ -162,8 +162,17 @@ function printConfidence(out: Terminal, { choice, measurements }: Answer): void 
   const [chosen] = choice.fitting;
   const seeds = seedsBehind(choice);
   const all = [...choice.fitting, ...choice.others];
-  if (chosen !== undefined)
-    printItem(out, "  ", out.say(seeds < MIN_SEEDS ? "choice-sure-few" : "choice-sure-estimates", { seeds }));
+  if (chosen !== undefined) {
+    const failures = measurements.batches.filter(
+      ({ design, values }) => design === chosen.topology.id && "down" in values,
+    );
+    const failureSeeds = Math.min(seeds, ...failures.map((batch) => batch.seeds.length));
+    printItem(
+      out,
+      "  ",
+      out.say(seeds < MIN_SEEDS ? "choice-sure-few" : "choice-sure-estimates", { seeds, failureSeeds }),
+    );
+  }
   if (seeds > 1 && all.some(({ cost }) => cost.seeds.length === 1)) printItem(out, "  ", out.say("choice-sure-one"));
   for (const note of methodOf(measurements, out.language)) printItem(out, "  ", note);
 }

@@ -111,6 +111,8 @@ function pairLines(out: Terminal, one: DesignRow, other: DesignRow): string[] {
       open.push(title);
       return [];
     }
+    // Losses are ranked only as none, some or all, so two of the same rank may differ greatly.
+    if (is === "same" && a.runs !== undefined && a.value > 0) return [out.say("versus-both-lose", { title })];
     if (ratio === undefined) return [out.say(`versus-${is}`, { title })];
     const [low, high] = [roundValue(ratio.low, "count"), roundValue(ratio.high, "count")];
     const factor = low === high ? low : out.say("versus-range", { low, high });

@@ -183,11 +183,12 @@ function printSweep(out: Terminal, { field }: Sweep, points: readonly Point[]): 
       const missed = judgements.find(({ is }) => is === "missed");
       if (missed === undefined) continue;
       const reason = reasonText(missed, out.language);
-      printWrapped(out, `  ${out.say("sweep-why", { design: topology.id, reason })}`, "    ");
+      printWrapped(out, `  ${out.say("sweep-why", { to: range.to, design: topology.id, reason })}`, "    ");
     }
   }
   const [first, last] = [known[0], known.at(-1)];
-  if (changes === 0 && first !== undefined && last !== undefined) {
-    out.write(`${out.say("sweep-same", { from: shown(first.value), to: shown(last.value) })}\n`);
+  if (changes === 0 && first !== undefined && last !== undefined && first !== last) {
+    const compared = { count: known.length, from: shown(first.value), to: shown(last.value) };
+    printWrapped(out, out.say(ids(first).length === 0 ? "sweep-never" : "sweep-same", compared), "  ");
   }
 }

@@ -41,7 +41,9 @@ export function recommendationText(choice: Choice, language: Language): string {
 export function becauseText(choice: Choice, language: Language, nameOf = (id: string): string => id): string {
   const [[first], rival] = [choice.fitting, rivalOf(choice)];
   if (first === undefined) return "";
-  const because = say(language, doubtsOf(first).some(isBeyond) ? "choice-because-may" : "choice-because");
+  const doubts = doubtsOf(first);
+  const withinLimits = doubts.length > 0 ? "choice-because-unsure" : "choice-because";
+  const because = say(language, doubts.some(isBeyond) ? "choice-because-may" : withinLimits);
   if (rival?.flaws[0] === undefined) return because;
   return say(language, "choice-rival", {
     because,

@@ -134,7 +134,20 @@ describe("faultline compare --system", () => {
     ) as RegExpExecArray;
     expect(Number(from)).toBeLessThanOrEqual(4);
     expect(Number(to)).toBeGreaterThan(4);
-    expect(text).toContain("raft:read-index misses a need: 1 of 100 writes takes longer than");
+    expect(text).toContain(`At ${to}ms, raft:read-index misses a need: 1 of 100 writes takes longer than`);
+  });
+
+  test("says that downtime rests on fewer seeds than the other figures", async () => {
+    const { out } = await answer(`compare --quick --system ${systemFile("plain.json5", "{}")}`);
+    expect(flowing(out)).toContain("from 6 seeds, and downtime from at least 2");
+  });
+
+  test("does not call the choice the same in a sweep in which nothing fits, or only one value is valid", async () => {
+    const poor = await compare(systemFile("poor.json5", "{ needs: { budget: 1 } }"), "machineMonth=50..500");
+    expect(poor).toContain("No design meets all needs at the 5 values compared");
+    const few = await compare(systemFile("few.json5", "{ machines: { copies: 3 } }"), "machines.count=2..3");
+    expect(few).toContain("could not be measured");
+    expect(poor + few).not.toContain("The choice is the same");
   });
 
   test("agrees with the plain answer in a sweep, also where a default is ignored", async () => {
@@ -142,7 +155,7 @@ describe("faultline compare --system", () => {
       systemFile("far.json5", `{ roundTrip: { "node-node": "20ms" } }`),
       "machineMonth=50..500",
     );
-    expect(text).toContain("The choice is the same everywhere");
+    expect(text).toContain("The choice is the same at the 5 values compared");
     expect(text).not.toContain("no design");
   });
 

@@ -8,6 +8,7 @@ import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
 import { MINUTE, SECOND } from "../../../host/time.ts";
 import { reasonText } from "../../../report/choice/reason.ts";
 import {
+  becauseText,
   caveatsOf,
   nextStepText,
   overviewText,
@@ -96,6 +97,14 @@ test("a gain in throughput has the range of its seeds, and names a simpler mode 
   };
   expect(textWith(52_000)).toMatch(/buys 1.3–2.0× the throughput .*; raft:lease gives 1.3× without it/);
   expect(textWith(40_000)).not.toContain("raft:lease");
+});
+
+test("a design whose seeds fall on both sides of a limit only seems to meet the needs", () => {
+  const all = measured({ "raft:read-index": {} });
+  const values = { rate: [5_900, 5_500, 5_900, 6_200, 6_100, 7_400] };
+  const batches = all.batches.map((batch) => (/rate/i.test(batch.experiment) ? { ...batch, values } : batch));
+  expect(becauseText(chooseDesign(MAIN_DESIGNS, { ...all, batches }), "en")).toContain("seems to meet");
+  expect(becauseText(chooseDesign(MAIN_DESIGNS, all), "en")).toContain("that meets");
 });
 
 test("the largest cause of downtime is told with its own minutes, which need not be most of them", () => {

@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { printPairs } from "../../../cli/compare/print-designs.ts";
+import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { designRows } from "../../../report/designs/design-rows.ts";
+import { measured } from "../../evaluation/support/measured.ts";
+
+test.each([
+  [1, 5000, "both lost data"],
+  [0, 5000, "better"],
+  [0, 0, "cannot be told apart"],
+])("designs that lose %i and %i writes are compared as: %s", (one, other, words) => {
+  const out = textTerminal();
+  const all = measured({ single: { machine: { lost: one } }, "wal-stream:async": { machine: { lost: other } } });
+  printPairs(out, designRows(all, ["lost-writes"]));
+  expect(out.text).toContain(words);
+});
