@@ -74,12 +74,32 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
   });
   if (overtaken !== undefined && finding.kind === "session-broken") return followLack(run, overtaken);
   return (
-    explainOverlap(run, proof, sights) ?? {
+    explainOverlap(run, proof, sights) ??
+    explainRefusedWrite(run, proof) ?? {
       clues: proofClues(run, proof),
       why: undefined,
       ...(await explainOldRead(run, proof)),
     }
   );
+}
+
+/** Recognizes by the history alone that a read has returned the value of a write that was reported as failed. */
+function explainRefusedWrite(run: ToldRun, [read]: readonly RecordedOperation[]): Trail | undefined {
+  const [seen] = read?.op === "read" ? observationsOf(read) : [];
+  const at = read && endOf(run, read);
+  if (read === undefined || seen === undefined || at === undefined || seen.value === NOTHING) return undefined;
+  const [write, rival] = run.operations.filter(
+    (each) =>
+      each.invoked <= read.completed &&
+      effectsOf(each).some((effect) => isAt(effect, seen) && effect.explains("", seen.value)),
+  );
+  if (write?.op !== "write" || write.outcome !== "fail" || rival !== undefined) return undefined;
+  const params = { key: seen.key, shown: seen.value, code: write.error ?? "", operation: write.index };
+  return {
+    clues: [...proofClues(run, [read, write]), ...operationClue(run, write, Weight.ESSENTIAL, write.invoked)],
+    why: storyMessage("why-refused-but-read", { ...params, answerRecord: at.index }),
+    keys: [seen.key],
+  };
 }
 
 /** Recognizes an outdated read of a register by the history alone, for a design whose stores the trace does not show. */

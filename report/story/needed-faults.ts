@@ -73,7 +73,9 @@ function faultClue(run: ToldRun, struck: Struck): Clue[] {
   const detail =
     "shape" in fault ? fault.shape : "action" in fault ? fault.action : "message" in fault && fault.message;
   let event = eventAt(record, hosts);
-  if (detail) event = storyMessage("fault-with", { place: params.place, detail }, { event });
+  // A single host has no link to itself, so that shape would not describe what is cut.
+  if (detail && (detail !== "between" || hosts.length > 1))
+    event = storyMessage("fault-with", { place: params.place, detail }, { event });
   // Another fault may keep a machine down for longer or bring it back sooner, and a step of a clock is never undone.
   const startOf = (host: string) =>
     own.find((each) => each.host === host && each.index > record.index && is(each, "host-started"));

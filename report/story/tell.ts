@@ -157,6 +157,7 @@ function titlesOf(
 ): IdAfter<"story-title-">[] {
   const cause = TITLED.find((id) => why.id === `story-why-${id}`);
   if (cause !== undefined) return [cause === "threw-at" ? "threw" : cause];
+  if (why.id === "story-why-refused-but-read") return ["refused-but-stored"];
   if (judged?.all === true) return ["lost-all"];
   if (judged?.harm === "offline") return ["offline"];
   // These findings say only that a read was too old. The final reads have proved that the write is gone.

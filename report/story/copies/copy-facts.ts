@@ -6,7 +6,7 @@ import { termAt } from "../../picture/log-history.ts";
 import { listOf, storyMessage } from "../clues.ts";
 import { is } from "../events.ts";
 import type { ToldRun } from "../told-run.ts";
-import type { Exchange, FollowedCopies } from "./follow-copies.ts";
+import { resumesOldEpoch, type Exchange, type FollowedCopies } from "./follow-copies.ts";
 
 /** Returns the parameters with which sentences name the write. */
 export function nameWrite({ key, value }: CopyRecord): Message["params"] {
@@ -30,6 +30,13 @@ export function stateCause({
   const holders = listHolders(record, turn.event);
   const had = (host: string, event: number, fits: (change: CopyChange) => boolean): boolean =>
     record.changes.some((each) => each.host === host && each.event < event && fits(each));
+  // If the write was gone for good before its acknowledgement, no later leader or reader could have had it.
+  const { reply } = promise;
+  const isGone =
+    record.nodes.every((node) => copyAt(record, node, reply.event).copy === "none") &&
+    !record.changes.some((each) => each.event > reply.event && hasCopy(each));
+  if (witness === undefined && isGone && had(promise.node, reply.event, hasCopy))
+    return storyMessage("copies-lost-before-reply", { ...params, host: promise.node, turnRecord: reply.index });
   let why: Message;
   if (turn === takeover) {
     const id = had(turn.host, turn.event, hasCopy) ? "why-led-after-loss" : "why-led-without";
@@ -73,7 +80,7 @@ export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
     facts.push(storyMessage("copies-then", {}, { holders: listHolders(record, promise.reply.event) }));
   for (const exchange of witness === undefined ? [promise, answer] : [answer]) {
     const { node: host, arrival, reply } = exchange;
-    const latest = takeovers.findLast(({ index }) => index < reply.index);
+    const latest = takeovers.findLast((each) => each.index < reply.index && !resumesOldEpoch(each, takeovers));
     if (latest === undefined || latest.host === host || !copyAt(record, host, arrival.event).leads) continue;
     const id = exchange === answer ? "copies-former-answers" : "copies-former-acknowledges";
     facts.push(storyMessage(id, { host, successor: latest.host, age: reply.time - latest.time }));

@@ -31,7 +31,7 @@ export interface FollowedCopies extends MissedWrite {
   readonly answer: Exchange;
   /** All takeovers up to the answer. */
   readonly takeovers: readonly StoryRecord[];
-  /** The first takeover of a node that has no copy and gets none before the next takeover. */
+  /** The first takeover of a node that has no copy and gets none before the next, if possible in a current epoch. */
   readonly takeover: StoryRecord | undefined;
 }
 
@@ -72,7 +72,7 @@ export async function followCopies(run: ToldRun, missed: MissedWrite): Promise<F
     (each) => isTakeover(each) && each.data.group === group && each.index < answer.reply.index,
   );
   const since = Math.min(changes.find(hasCopy)?.event ?? Infinity, promise.reply.event);
-  const takeover = takeovers.find(({ host, event }, place) => {
+  const lacking = takeovers.filter(({ host, event }, place) => {
     const until = takeovers[place + 1]?.event ?? Infinity;
     const later = changes.filter((each) => each.host === host && each.event > event && each.event < until);
     const own = copyAt(record, host, event);
@@ -86,7 +86,17 @@ export async function followCopies(run: ToldRun, missed: MissedWrite): Promise<F
     const lacksIt = !isAhead && own.copy !== "unknown" && ![own, ...later].some(hasCopy);
     return event > since && until > promise.reply.event && lacksIt;
   });
+  const takeover = lacking.find((each) => !resumesOldEpoch(each, takeovers)) ?? lacking[0];
   return { read, write, witness, record, stores, group, promise, answer, takeovers, takeover };
+}
+
+/** Whether a restarted node only leads its own epoch again after a later one has begun. It then replaces no leader. */
+export function resumesOldEpoch({ host, index, data }: StoryRecord, takeovers: readonly StoryRecord[]): boolean {
+  const earlier = takeovers.filter((each) => each.index < index);
+  return (
+    earlier.some((each) => each.host === host && each.data.epoch === data.epoch) &&
+    earlier.some((each) => Number(each.data.epoch) > Number(data.epoch))
+  );
 }
 
 /** Returns the value that an operation gives a register; undefined for other operations. */

@@ -178,6 +178,11 @@ export const VALUE_PROOFS: Proofs = {
     const [change, stored] = [changeOf(t), t.named("storeRecord", { host: t.text("host") })];
     t.that(change.outcome === "fail" && change.error === t.text("code") && storesBy(t, change).includes(stored));
   },
+  "story-why-refused-but-read": (t) => {
+    const [change, read] = [changeOf(t), t.operationOf(t.named("answerRecord", { kind: "client-answered" }))];
+    t.that(change.outcome === "fail" && change.error === t.text("code") && change.input === t.text("shown"));
+    t.that(hasRead(t, read, t.text("shown")));
+  },
   "story-why-changed-meanwhile": (t) => {
     const read = t.operationOf(t.named("answerRecord", { host: t.text("client"), kind: "client-answered" }));
     const { time } = t.named("storeRecord", storeOf(t, t.text("value")));

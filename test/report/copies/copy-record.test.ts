@@ -9,6 +9,9 @@ import { printStory } from "../../../library/terminal/print-story.ts";
 import { textTerminal } from "../../../library/terminal/terminal.ts";
 import type { CopyRecord } from "../../../report/copies/copy-record.ts";
 import { render } from "../../../report/messages/render.ts";
+import { stateCause } from "../../../report/story/copies/copy-facts.ts";
+import { resumesOldEpoch, type FollowedCopies } from "../../../report/story/copies/follow-copies.ts";
+import type { StoryRecord } from "../../../report/story/events.ts";
 import { lifelinesAt } from "../../../report/story/copies/lifelines.ts";
 import type { Story } from "../../../report/story/story.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
@@ -114,4 +117,29 @@ test("no node is said to lack a value that a service stores", async () => {
   expect(story.copies).toBeUndefined();
   expect(text).toContain("The copies are not counted: the value is in a service");
   expect(text).not.toContain("without");
+});
+
+test("a restarted leader resumes an old epoch only if a later one has begun", () => {
+  const takeovers = [1, 1, 2, 1, 2].map(
+    (epoch, index) => ({ host: `node-${epoch}`, index, data: { epoch } }) as StoryRecord,
+  );
+  expect(takeovers.map((each) => resumesOldEpoch(each, takeovers))).toEqual([false, false, false, true, false]);
+});
+
+test.each([
+  [2, "a acknowledged x = 1 after it had lost its copy"],
+  [4, "b took over without x = 1"],
+])("if the only copy is lost in event %i and acknowledged in event 3, %s", (event, cause) => {
+  const changes = [
+    { host: "a", event: 1, copy: "unsynced" },
+    { host: "a", event, copy: "none" },
+  ];
+  const followed: unknown = {
+    record: { key: "x", value: "1", nodes: ["a", "b"], changes },
+    write: { index: 0 },
+    promise: { node: "a", reply: { event: 3, index: 3 } },
+    takeover: { host: "b", event: 5, index: 5 },
+    answer: { node: "b", arrival: { event: 6 } },
+  };
+  expect(render(stateCause(followed as FollowedCopies))).toContain(cause);
 });

@@ -70,6 +70,20 @@ test("an outdated read is told in plain words, also if the trace shows no stores
   expect(text).toMatch(/node-2 answered that k\d+ is \S+, although a newer change of k\d+ had been acknowledged/);
 });
 
+test("a refused write that a read returns is named as the cause, also if the trace shows no stores", async () => {
+  const refusing: Serve = () => {
+    const values = new Map<string, string | undefined>();
+    return (operation) => {
+      const { op, key, value } = operation as { op: string; key: string; value?: string };
+      if (op === "read") return Promise.resolve({ ok: true, value: values.get(key) ?? null });
+      values.set(key, value);
+      return Promise.resolve({ ok: false, outcome: "failed", code: "busy", message: "" });
+    };
+  };
+  const { text } = await toldOf(refusing, refusing, "foreign-value", { route: () => "node-1" });
+  expect(text).toMatch(/^A change that had failed took effect.*had failed .*, but a read returned that value/s);
+});
+
 /** Stores a record for each change, but goes on answering with a key's last value after its deletion. */
 const ignoringDeletions =
   (mark: Uint8Array): Serve =>
