@@ -4,9 +4,10 @@ import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { fileURLToPath } from "node:url";
 import { EngineProcess, type EngineRequest } from "./engine/engine-process.ts";
+import { type Figures, measureLarge } from "./engine/large-database.ts";
 import { installPeers } from "./engine/peers.ts";
-import { BASELINE, CONTENDERS, ROWS, Runner, type Footprint } from "./engine/runner.ts";
-import { WORKLOADS, type WorkloadTiming } from "./engine/workloads.ts";
+import { BASELINE, CONTENDERS, ROWS, Runner } from "./engine/runner.ts";
+import type { WorkloadTiming } from "./engine/workloads.ts";
 import { median, rate } from "./measure.ts";
 
 /**
@@ -14,11 +15,12 @@ import { median, rate } from "./measure.ts";
  * in each row. Each has its own process.
  */
 
-const USAGE = `usage: npm run bench:engine -- [--keys 100000,1000000] [--rounds N] [--only ROWS] [--engines NAMES] [--directory PATH]
+const USAGE = `usage: npm run bench:engine -- [--part NAME] [--keys SIZES] [--rounds N] [--only ROWS] [--engines NAMES] [--directory PATH]
 
-  --keys       entries to load; several sizes, separated by commas
+  --part       only "workloads" (those of db_bench) or "large" (latency, space and memory beyond the cache)
+  --keys       entries to load; several sizes, separated by commas (default: 100000, and 2000000 for "large")
   --rounds     how often all is done anew; medians are printed (default: 3, above 200000 keys 1)
-  --only       a regular expression: only rows whose "name, mode" it matches are timed
+  --only       a regular expression: only workloads whose "name, mode" it matches are timed
   --engines    which of ${Object.keys(CONTENDERS).join(", ")}
   --directory  where the databases go (default: under dist/)`;
 
@@ -46,7 +48,7 @@ async function serve([name = "", directory = "", keys = "", durableWrites]: read
     const answer = async (): Promise<unknown> => {
       if (request.kind === "warm-up") return runner.warmUp();
       if (request.kind === "row") return runner.row(request.row);
-      if (request.kind === "footprint") return runner.footprint();
+      if (request.kind === "large") return measureLarge(name, benchFolder, directory, scale.keys);
       await runner.close();
       return undefined;
     };
@@ -66,7 +68,8 @@ async function serve([name = "", directory = "", keys = "", durableWrites]: read
 async function compare(): Promise<void> {
   const { values } = parseArgs({
     options: {
-      keys: { type: "string", default: "100000,1000000" },
+      part: { type: "string" },
+      keys: { type: "string" },
       rounds: { type: "string" },
       only: { type: "string", default: "" },
       engines: { type: "string", default: Object.keys(CONTENDERS).join(",") },
@@ -75,9 +78,14 @@ async function compare(): Promise<void> {
     },
   });
   const engines = values.engines.split(",");
-  const sizes = values.keys.split(",").map(Number);
+  const sizes = values.keys?.split(",").map(Number);
+  const part = values.part ?? (values.only === "" ? "all" : "workloads");
+  const roundsAt = (keys: number): number => Number(values.rounds ?? (keys > 200_000 ? 1 : 3));
   const bad =
-    engines.some((name) => !(name in CONTENDERS)) || sizes.some((size) => !Number.isSafeInteger(size) || size < 1_000);
+    !["all", "workloads", "large"].includes(part) ||
+    !/^[1-9]\d*$/.test(values.rounds ?? "1") ||
+    engines.some((name) => !(name in CONTENDERS)) ||
+    sizes?.some((size) => !Number.isSafeInteger(size) || size < 1_000) === true;
   if (values.help || bad) {
     console.log(USAGE);
     process.exitCode = values.help ? 0 : 254;
@@ -87,11 +95,14 @@ async function compare(): Promise<void> {
   mkdirSync(values.directory, { recursive: true });
   const directory = mkdtempSync(join(values.directory, "run-"));
   try {
-    for (const keys of sizes) {
-      const rounds = Number(values.rounds ?? (keys > 200_000 ? 1 : 3));
-      await compareAt(keys, rounds, engines, new RegExp(values.only), directory);
+    if (part !== "large") {
+      const only = new RegExp(values.only);
+      for (const keys of sizes ?? [100_000]) await compareAt(keys, roundsAt(keys), engines, only, directory);
+      if (only.test("fillsync, awaited")) reportSyncs(engines, directory);
     }
-    if (new RegExp(values.only).test("fillsync, awaited")) reportSyncs(engines, directory);
+    if (part !== "workloads") {
+      for (const keys of sizes ?? [2_000_000]) await compareLarge(keys, roundsAt(keys), engines, directory);
+    }
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -105,16 +116,11 @@ async function compareAt(
   directory: string,
 ): Promise<void> {
   const outcomes = new Map<string, number[]>();
-  const footprints = new Map<string, Footprint>();
   for (let round = 0; round < rounds; round++) {
     console.error(`round ${round + 1} of ${rounds} with ${keys} keys`);
     const processes = engines.map((name) => new EngineProcess(script, name, join(directory, name), keys));
     for (const child of processes) await child.ask({ kind: "warm-up" });
     for (const [row, { name, mode, on }] of ROWS.entries()) {
-      if (row === WORKLOADS.length) {
-        for (const child of processes)
-          footprints.set(child.name, (await child.ask({ kind: "footprint" })) as Footprint);
-      }
       // Also run the rows that write the data which later rows read.
       const needed = only.test(`${name}, ${mode}`) || (on === "new" && name === "fillrandom") || name === "overwrite";
       if (!needed) continue;
@@ -151,13 +157,30 @@ async function compareAt(
       }),
     ]);
   }
-  const footprintRow = (label: string, unit: string, value: (footprint: Footprint) => string): void => {
-    cells.push([label, unit, ...engines.map((engine) => value(footprints.get(engine) as Footprint))]);
-  };
-  footprintRow("resident memory", "largest", ({ residentBytes }) => `${(residentBytes / 1e6).toFixed(0)} MB`);
-  footprintRow("space amplification", "compacted", ({ spaceAmplification }) => spaceAmplification.toFixed(2));
-  footprintRow("space amplification", "without reserve", ({ withoutReserve }) => withoutReserve.toFixed(2));
   printTable(cells);
+}
+
+/** Prints the table of docs/benchmarks.md. Each round goes to standard error, because a median hides a single stall. */
+async function compareLarge(keys: number, rounds: number, engines: readonly string[], parent: string): Promise<void> {
+  const results = engines.map((): Figures[] => []);
+  const format = (value: number): string => value.toLocaleString("en", { maximumSignificantDigits: 3 });
+  for (let round = 1; round <= rounds; round++) {
+    for (const [column, name] of engines.entries()) {
+      const child = new EngineProcess(script, name, join(parent, "large"), keys);
+      const figures = (await child.ask({ kind: "large" })) as Figures;
+      await child.ask({ kind: "end" });
+      rmSync(join(parent, "large"), { recursive: true });
+      results[column]?.push(figures);
+      console.error(`round ${round} of ${rounds}, ${name}: ${Object.values(figures).map(format).join(" | ")}`);
+    }
+  }
+  console.log(`\n| ${keys.toLocaleString("en")} keys | ${engines.join(" | ")} | ratio |`);
+  console.log(`| --- |${" --: |".repeat(engines.length + 1)}`);
+  for (const row of Object.keys(results[0]?.[0] ?? {})) {
+    const medians = results.map((all) => median(all.map((figures) => figures[row] as number)));
+    const ratio = Number(medians[engines.indexOf("faultline")]) / Number(medians[engines.indexOf(BASELINE)]);
+    console.log(`| ${row} | ${medians.map(format).join(" | ")} | ${Number.isFinite(ratio) ? ratio.toFixed(2) : ""} |`);
+  }
 }
 
 /** Counts the system calls that flush to the disk, to show that each engine really syncs in the row "fillsync". */

@@ -134,7 +134,7 @@ export class BackgroundWork {
     const { versions, log } = state;
     const retired = versions.logNumber;
     const table = await this.writeTables("flush", (newNumber) =>
-      new context.parts.FlushJob(context).run(memtable, newNumber()),
+      new context.parts.FlushJob(context, state.snapshots.oldest).run(memtable, newNumber()),
     );
     if (table === undefined) return;
     await log.rotated();
@@ -152,7 +152,7 @@ export class BackgroundWork {
   private async compactOnce(): Promise<void> {
     const { state } = this;
     const request = this.manual.shift();
-    const version = state.versions.current.acquire();
+    const version = state.versions.current;
     // Table by table, a compaction needs little room. Level 0 goes as a whole, since flushes keep adding to it.
     const stepwise = this.context.standalone && request?.level !== 0;
     let goesOn = false;
@@ -161,13 +161,15 @@ export class BackgroundWork {
         request === undefined
           ? this.picker.pick(version, (level) => state.versions.compactPointer(level))
           : this.picker.pickRange(version, request.level, request.from, request.to, stepwise);
-      if (compaction !== undefined) await this.compact(compaction, request === undefined);
+      if (compaction !== undefined && this.context.standalone && compaction.upper.length > 1) {
+        await this.compactWholeOrInSteps(compaction, request === undefined);
+      } else if (compaction !== undefined) {
+        await this.compact(compaction, request === undefined);
+      }
       goesOn = compaction !== undefined && stepwise;
     } catch (error) {
       request?.reject(error);
       if (request === undefined || !this.maySurvive(error)) throw error;
-    } finally {
-      version.release();
     }
     await this.obsolete.collect();
     if (request !== undefined && goesOn) this.manual.unshift(request);
@@ -175,10 +177,36 @@ export class BackgroundWork {
   }
 
   /**
+   * Merges several tables at once, which is the least work. If the disk has no room for that, it merges them one by one.
+   * The reserve therefore need not grow with the backlog of compactions.
+   */
+  private async compactWholeOrInSteps(whole: Compaction, patient: boolean): Promise<void> {
+    const { versions } = this.state;
+    try {
+      await this.compact(whole, false);
+      return;
+    } catch (error) {
+      if (!this.maySurvive(error)) throw error;
+      this.context.trace({ kind: "disk-full", reason: reasonOf(error) });
+    }
+    // The oldest table of level 0 goes first, or its entries would end up above newer ones.
+    for (const file of whole.upper.toReversed()) {
+      for (let level = -1; level !== whole.level && !this.stopping;) {
+        await this.obsolete.collect();
+        await this.room.adjust();
+        const step = this.picker.pickStep(versions.current, whole.level, file, whole.reason);
+        if (!(await this.compact(step, patient))) return;
+        level = step.level;
+      }
+    }
+  }
+
+  /**
+   * @returns false if the compaction was given up
    * @param patient whether to try again when the disk is full; a caller that waits for the compaction wants to know
    *   instead
    */
-  private async compact(compaction: Compaction, patient: boolean): Promise<void> {
+  private async compact(compaction: Compaction, patient: boolean): Promise<boolean> {
     const { context } = this;
     const { level, outputLevel, reason } = compaction;
     const inputs = compactionInputs(compaction);
@@ -191,21 +219,27 @@ export class BackgroundWork {
       reason,
     });
     const moves = isTrivialMove(compaction, GRANDPARENT_TABLES * context.options.tableBytes);
-    const merged = moves ? { outputs: compaction.upper, dropped: 0 } : await this.merge(compaction, patient);
-    if (merged === undefined) return;
-    const { outputs, dropped } = merged;
-    await this.install(compaction, outputs);
-    if (moves) context.counters.movedTables += outputs.length;
-    else context.counters.noteCompaction(outputLevel, totalSize(inputs), totalSize(outputs));
-    context.trace({
-      kind: "compaction-finished",
-      level,
-      outputLevel,
-      inputs: joinNumbers(inputs),
-      outputs: joinNumbers(outputs),
-      bytes: totalSize(outputs),
-      dropped,
-    });
+    const version = compaction.version.acquire();
+    try {
+      const merged = moves ? { outputs: compaction.upper, dropped: 0 } : await this.merge(compaction, patient);
+      if (merged === undefined) return false;
+      const { outputs, dropped } = merged;
+      await this.install(compaction, outputs);
+      if (moves) context.counters.movedTables += outputs.length;
+      else context.counters.noteCompaction(outputLevel, totalSize(inputs), totalSize(outputs));
+      context.trace({
+        kind: "compaction-finished",
+        level,
+        outputLevel,
+        inputs: joinNumbers(inputs),
+        outputs: joinNumbers(outputs),
+        bytes: totalSize(outputs),
+        dropped,
+      });
+      return true;
+    } finally {
+      version.release();
+    }
   }
 
   private merge(

@@ -20,6 +20,8 @@ interface PendingCommit {
 
 /** The first write of a group, if it is small, does not wait for more than this many bytes of others. */
 const SMALL_GROUP_BYTES = 1 << 17;
+/** The bytes that compactions must merge for each written byte: at the slowdown trigger, and at the stop trigger. */
+const [MIN_PACE, MAX_PACE] = [8, 128];
 
 /**
  * Group commit: while one group of writes goes to the log, later ones queue up and are logged together as the next
@@ -218,7 +220,9 @@ export class CommitQueue {
       if (mayDelay && level0 >= options.level0SlowdownTrigger) {
         // A short delay for each write now prevents a long one for a single write later.
         mayDelay = false;
-        await this.stall("level0-slowdown", () => context.host.clock.sleep(options.slowdownDelay));
+        await this.stall("level0-slowdown", () =>
+          context.standalone ? this.keepPace(level0) : context.host.clock.sleep(options.slowdownDelay),
+        );
       } else if (!force && state.memtable.size < options.writeBufferBytes) {
         return;
       } else if (state.memtable.count === 0) {
@@ -244,6 +248,26 @@ export class CommitQueue {
         force = false;
       }
     }
+  }
+
+  /**
+   * Delays the next group of writes until compactions have done their share of work for it. With a fixed delay, large
+   * batches outrun the compactions, and one of them then waits at the stop trigger for all the work that is left.
+   */
+  private async keepPace(level0: number): Promise<void> {
+    const { state } = this;
+    const { counters, health, host, options } = this.context;
+    // Below the compaction trigger, there may be no compaction to wait for.
+    const trigger = Math.max(options.level0SlowdownTrigger, options.level0CompactionTrigger);
+    const urgency = Math.min(1, (level0 - trigger) / Math.max(1, options.level0StopTrigger - trigger));
+    const group = this.takeGroup(this.queue[this.head] as PendingCommit);
+    const bytes = group.reduce((sum, { batch }) => sum + (batch?.byteLength ?? 0), 0);
+    // A compaction advances by whole transfers. Small writes must not wait for one each.
+    const share = bytes * (MIN_PACE + (MAX_PACE - MIN_PACE) * urgency * urgency) - options.transferBytes;
+    const goal = counters.mergedBytes + (options.slowdownDelay > 0 ? share : 0);
+    const isBehind = (): boolean => counters.mergedBytes < goal && state.versions.current.level(0).length >= trigger;
+    do await host.clock.sleep(options.slowdownDelay);
+    while (isBehind() && state.stuck.size === 0 && !health.failed);
   }
 
   private async stall(reason: StallReason, wait: () => Promise<void>): Promise<void> {

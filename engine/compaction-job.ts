@@ -3,7 +3,7 @@ import type { Compaction } from "./version/compaction.ts";
 import { compactionInputs } from "./version/compaction.ts";
 import type { InternalIterator } from "./table/internal-iterator.ts";
 import type { Entry } from "./base/internal-key.ts";
-import { EntryType, MAX_SEQUENCE } from "./base/internal-key.ts";
+import { EntryType, MAX_SEQUENCE, TRAILER_BYTES } from "./base/internal-key.ts";
 import { MergingIterator } from "./table/merging-iterator.ts";
 import { RangeTombstones } from "./table/range-tombstones.ts";
 import type { TableBuilder } from "./table/table-builder.ts";
@@ -132,6 +132,8 @@ export class CompactionJob {
 
   /** Writes an entry to the output, or leaves it out. */
   private take(entry: Entry): Promise<void> | undefined {
+    const { keyStart, keyEnd, valueStart, valueEnd } = entry;
+    this.context.counters.mergedBytes += keyEnd - keyStart + TRAILER_BYTES + valueEnd - valueStart;
     const isNewKey = this.keyLength < 0 || !this.isCurrentKey(entry);
     if (isNewKey) {
       this.enterKey(entry);

@@ -105,7 +105,7 @@ export class DatabaseIterator {
     this.backwards = true;
     if (upper === undefined) return this.answer(inner.last(), this.settleBackwards);
     const sequence = upper.inclusive ? BEHIND_ALL_VERSIONS : MAX_SEQUENCE;
-    return this.answer(this.positionBefore(inner, upper.key, sequence), this.settleBackwards);
+    return this.answer(inner.seekBefore(upper.key, sequence), this.settleBackwards);
   }
 
   /** Moves to the first key at or after `key`, within the bounds. */
@@ -121,7 +121,7 @@ export class DatabaseIterator {
     if (this.upper !== undefined && compareBytes(key, this.upper.key) >= 0) return this.last();
     const inner = this.begin();
     this.backwards = true;
-    return this.answer(this.positionBefore(inner, key, BEHIND_ALL_VERSIONS), this.settleBackwards);
+    return this.answer(inner.seekBefore(key, BEHIND_ALL_VERSIONS), this.settleBackwards);
   }
 
   /** Moves to the next key; a new iterator moves to the first. */
@@ -238,9 +238,12 @@ export class DatabaseIterator {
     const { inner } = this;
     while (inner.valid) {
       const entry = inner.entry;
-      if (entry.sequence <= this.sequence) {
+      const range = this.coverage.deleterOf(entry);
+      if (range !== undefined) {
+        if (this.isBeyondEnd()) break;
+      } else if (entry.sequence <= this.sequence) {
         const hidden = this.skipping && this.compareToSaved() <= 0;
-        if (!hidden && entry.type === EntryType.VALUE && !this.coverage.deletes(entry)) {
+        if (!hidden && entry.type === EntryType.VALUE) {
           this.skipping = false;
           this.valid_ = !this.isBeyondEnd();
           return undefined;
@@ -252,7 +255,7 @@ export class DatabaseIterator {
           this.skipping = true;
         }
       }
-      const pending = inner.next();
+      const pending = this.charge(range === undefined ? inner.next() : inner.skip(range, true));
       if (pending !== undefined) return pending.then(this.settleForwards);
     }
     this.valid_ = false;
@@ -269,14 +272,15 @@ export class DatabaseIterator {
     const { inner } = this;
     while (inner.valid) {
       const entry = inner.entry;
+      const range = this.coverage.deleterOf(entry);
       if (entry.sequence <= this.sequence) {
         if (this.savedType !== EntryType.DELETION && this.compareToSaved() < 0) break;
         if (this.isInnerBeforeStart()) break;
-        this.savedType = this.coverage.deletes(entry) ? EntryType.DELETION : entry.type;
+        this.savedType = range === undefined ? entry.type : EntryType.DELETION;
         this.saveKey();
         if (this.savedType === EntryType.VALUE) this.saveValue();
       }
-      const pending = inner.previous();
+      const pending = this.charge(range === undefined ? inner.previous() : inner.skip(range, false));
       if (pending !== undefined) return pending.then(this.collectBackwards);
     }
     this.valid_ = this.savedType === EntryType.VALUE;
@@ -287,17 +291,21 @@ export class DatabaseIterator {
   private readonly passKeyBackwards = (): Pending => {
     const { inner } = this;
     while (inner.valid && this.compareToSaved() >= 0) {
-      const pending = inner.previous();
+      const pending = this.charge(inner.previous());
       if (pending !== undefined) return pending.then(this.passKeyBackwards);
     }
     return undefined;
   };
 
-  /** Moves the inner iterator to the last entry before the position (`key`, `sequence`). */
-  private positionBefore(inner: InternalIterator, key: Uint8Array, sequence: number): Pending {
-    const back = (): Pending => (inner.valid ? inner.previous() : inner.last());
-    const pending = inner.seek(key, sequence);
-    return pending === undefined ? back() : pending.then(back);
+  /**
+   * Charges a standalone host for an entry that a move passes, so that the event loop gets its turns during a long
+   * series of deleted keys. In a design, a whole move has one price.
+   */
+  private charge(step: Pending): Pending {
+    const { cpu, options, standalone } = this.context;
+    if (!standalone) return step;
+    cpu.charge(options.cpuCosts.tableEntry);
+    return step === undefined ? cpu.pay() : step.then(() => cpu.pay());
   }
 
   private saveKey(): void {

@@ -389,6 +389,7 @@ export class Database {
     if (!health.failed) await collect(errors, () => state.log.sync());
     // Report the failure if no caller has seen it. After a clean close, callers assume that everything is durable.
     else if (!health.reported) errors.push(health.failedError());
+    if (context.reserve !== undefined && health.healthy) await collect(errors, () => this.room.close());
     await this.releaseAll(errors);
     context.trace({ kind: "database-closed" });
     if (errors.length > 0) throw errors[0];

@@ -1,13 +1,16 @@
 import type { Memtable } from "./memtable.ts";
-import { RangeTombstones } from "./table/range-tombstones.ts";
+import { withoutRedundant } from "./table/range-tombstones.ts";
 import type { DatabaseContext } from "./parts.ts";
 import type { TableProperties } from "./table/table-file.ts";
 
 /** Writes a memtable to a table of level 0. */
 export class FlushJob {
   private readonly context: DatabaseContext;
+  private readonly oldestVisible: number;
 
-  constructor(context: DatabaseContext) {
+  /** @param oldestVisible the sequence number of the oldest snapshot, if there is one */
+  constructor(context: DatabaseContext, oldestVisible = Infinity) {
+    this.oldestVisible = oldestVisible;
     this.context = context;
   }
 
@@ -45,7 +48,8 @@ export class FlushJob {
         const pending = builder.add(iterator.entry);
         if (pending !== undefined) await pending;
       }
-      for (const tombstone of new RangeTombstones(memtable.tombstones).within()) builder.addRangeDeletion(tombstone);
+      for (const tombstone of withoutRedundant(memtable.tombstones, this.oldestVisible))
+        builder.addRangeDeletion(tombstone);
       const table = await builder.finish();
       await named;
       return table;

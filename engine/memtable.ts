@@ -176,15 +176,15 @@ export class Memtable implements BatchTarget {
     return this.rangeDeletions?.tombstones ?? [];
   }
 
-  /** See {@link RangeTombstones.cover}. */
-  cover(data: Uint8Array, start: number, end: number, limit: number): number {
-    return this.rangeDeletions === undefined ? 0 : this.rangeDeletions.cover(data, start, end, limit);
+  /** See {@link RangeTombstones.find}. */
+  findTombstone(data: Uint8Array, start: number, end: number, limit: number): RangeTombstone | undefined {
+    return this.rangeDeletions?.find(data, start, end, limit);
   }
 
   /** Looks `key` up as of `sequence`. The value is a copy. @param hash the key's {@link bloomHash} */
   get(key: Uint8Array, sequence: number, hash = bloomHash(key, 0, key.length)): LookupResult {
     if (this.count_ === 0) return undefined;
-    const cover = this.cover(key, 0, key.length, sequence);
+    const cover = this.findTombstone(key, 0, key.length, sequence)?.sequence ?? 0;
     const nothing = cover > 0 ? null : undefined;
     if (this.filter !== undefined && !mayBeIn(this.filter, hash)) return nothing;
     const node = this.find(key, sequence);

@@ -1,7 +1,7 @@
 import type { Entry } from "./base/internal-key.ts";
 import type { Pending } from "./base/maybe-promise.ts";
 import type { Memtable } from "./memtable.ts";
-import { RangeTombstones } from "./table/range-tombstones.ts";
+import type { RangeTombstone, RangeTombstones } from "./table/range-tombstones.ts";
 import type { Version } from "./version/version.ts";
 
 /** The range deletes that apply to a read of memtables and a version as of one sequence number. */
@@ -11,6 +11,8 @@ export class RangeCoverage {
   private readonly sequence: number;
   private stored: RangeTombstones | undefined;
   private none = false;
+  /** The range delete that was found last. It mostly deletes the next entry too. */
+  private last: RangeTombstone | undefined;
 
   /** @param version the caller holds it */
   constructor(memtables: readonly Memtable[], version: Version, sequence: number) {
@@ -20,7 +22,7 @@ export class RangeCoverage {
     this.sequence = sequence;
   }
 
-  /** Reads the range deletes of the tables, once. Call it before {@link deletes}. */
+  /** Reads the range deletes of the tables, once. Call it before {@link deleterOf}. */
   load(): Pending {
     if (this.stored !== undefined) return undefined;
     const found = this.version.rangeDeletions();
@@ -29,15 +31,19 @@ export class RangeCoverage {
     return undefined;
   }
 
-  /** Whether a later range delete deletes an entry. */
-  deletes(entry: Entry): boolean {
-    if (this.none) return false;
+  /** Finds a later range delete that deletes an entry. */
+  deleterOf(entry: Entry): RangeTombstone | undefined {
+    if (this.none) return undefined;
     const { keyData, keyStart, keyEnd, sequence } = entry;
-    if ((this.stored ?? RangeTombstones.NONE).cover(keyData, keyStart, keyEnd, this.sequence) > sequence) return true;
+    const { last } = this;
+    const isLater = last !== undefined && last.sequence > sequence;
+    if (isLater && entry.compareUserKey(last.to) < 0 && entry.compareUserKey(last.from) >= 0) return last;
     for (const memtable of this.memtables) {
-      if (memtable.cover(keyData, keyStart, keyEnd, this.sequence) > sequence) return true;
+      const found = memtable.findTombstone(keyData, keyStart, keyEnd, this.sequence);
+      if (found !== undefined && found.sequence > sequence) return (this.last = found);
     }
-    return false;
+    const found = this.stored?.find(keyData, keyStart, keyEnd, this.sequence);
+    return found !== undefined && found.sequence > sequence ? (this.last = found) : undefined;
   }
 
   private adopt(stored: RangeTombstones): void {

@@ -57,6 +57,9 @@ export interface FileHandle {
    */
   read(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number>;
 
+  /** Tries to read `length` bytes to the start of `buffer` without a promise. If it returns false, call {@link read}. */
+  tryRead?(buffer: Uint8Array, length: number, position: number): boolean;
+
   /**
    * Writes `length` bytes of `buffer`, starting at `offset`, to `position`. A gap before it reads as zeros.
    *

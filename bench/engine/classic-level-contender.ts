@@ -15,7 +15,6 @@ interface ClassicLevel {
     readonly reverse?: boolean;
     readonly limit?: number;
   }): ClassicIterator;
-  compactRange(from: Uint8Array, to: Uint8Array): Promise<void>;
 }
 
 type Pair = readonly [key: Uint8Array, value: Uint8Array];
@@ -90,10 +89,6 @@ export class ClassicLevelContender implements Contender {
 
   scan(mode: Mode, reverse: boolean, limit: number): Promise<Count> | undefined {
     return mode === "sync call" ? undefined : this.walk(mode, reverse, limit);
-  }
-
-  compact(): Promise<void> {
-    return this.database.compactRange(new Uint8Array(0), new Uint8Array(32).fill(0xff));
   }
 
   private async walk(mode: Mode, reverse: boolean, limit: number): Promise<Count> {

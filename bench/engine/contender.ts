@@ -37,7 +37,4 @@ export interface Contender {
   seek(key: Uint8Array): Promise<Count>;
   /** Iterates over up to `limit` entries and reads the key and value of each. */
   scan(mode: Mode, reverse: boolean, limit: number): Promise<Count> | undefined;
-
-  /** Compacts the whole database. */
-  compact(): Promise<void>;
 }

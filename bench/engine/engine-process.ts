@@ -4,7 +4,7 @@ import { fork, type ChildProcess } from "node:child_process";
 export type EngineRequest =
   | { readonly kind: "warm-up" }
   | { readonly kind: "row"; readonly row: number }
-  | { readonly kind: "footprint" }
+  | { readonly kind: "large" }
   | { readonly kind: "end" };
 
 /** The child process of one engine. It answers one request at a time. */

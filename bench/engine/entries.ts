@@ -1,6 +1,6 @@
 /** The entries of the benchmark, like those of db_bench: keys of 16 digits, and values of which half is random. */
 
-export const KEY_BYTES = 16;
+const KEY_BYTES = 16;
 export const VALUE_BYTES = 100;
 
 /** Returns the key of a number: 16 decimal digits. The array is new each time, because an engine may keep it. */

@@ -87,9 +87,4 @@ export class FaultlineContender implements Contender {
     iterator.close();
     return bytes > 0 ? count : 0;
   }
-
-  async compact(): Promise<void> {
-    await this.database.compactRange();
-    await this.database.settled();
-  }
 }

@@ -2,7 +2,6 @@ import { mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Contender } from "./contender.ts";
 import { ClassicLevelContender } from "./classic-level-contender.ts";
-import { KEY_BYTES, VALUE_BYTES } from "./entries.ts";
 import { FaultlineContender } from "./faultline-contender.ts";
 import { DELETIONS, durableWrites, WORKLOADS, type WorkloadTiming, type Scale, type Workload } from "./workloads.ts";
 
@@ -15,16 +14,6 @@ export const BASELINE = "classic-level";
 
 /** All rows, in the order in which they run. */
 export const ROWS: readonly Workload[] = [...WORKLOADS, ...DELETIONS];
-
-/** The memory and disk space that an engine needs for the loaded database. */
-export interface Footprint {
-  /** The peak resident set size of the process, in bytes. */
-  readonly residentBytes: number;
-  /** The disk space after a full compaction, divided by the size of all live keys and values. */
-  readonly spaceAmplification: number;
-  /** The same without the file that this engine holds back for a full disk. */
-  readonly withoutReserve: number;
-}
 
 /** More durable writes than the measured row has: V8 compiles their code late, because they mostly wait. */
 const WARM_UP: Scale = { keys: 20_000, reads: 20_000, durableWrites: 3_000 };
@@ -52,19 +41,6 @@ export class Runner {
     const outcome = await this.runRow(row, this.scale);
     await quiet();
     return outcome;
-  }
-
-  /** Measures the footprint. Call it after the rows that write and before those that delete. */
-  async footprint(): Promise<Footprint> {
-    const residentBytes = process.resourceUsage().maxRSS * 1_024;
-    await this.contender.compact();
-    await quiet();
-    const live = this.scale.keys * (KEY_BYTES + VALUE_BYTES);
-    return {
-      residentBytes,
-      spaceAmplification: diskUsage(this.directory) / live,
-      withoutReserve: diskUsage(this.directory, "faultline.reserve") / live,
-    };
   }
 
   async durableWrites(count: number): Promise<void> {
@@ -97,7 +73,7 @@ export class Runner {
  * Waits for background work to end, that is, until this process uses hardly any processor time. LevelDB does not report
  * when its compactions are done, and those must not slow down the next engine's row.
  */
-async function quiet(): Promise<void> {
+export async function quiet(): Promise<void> {
   for (let calm = 0; calm < 3;) {
     const before = process.cpuUsage();
     await new Promise((resolve) => setTimeout(resolve, 30));
@@ -107,12 +83,6 @@ async function quiet(): Promise<void> {
 }
 
 /** Returns the disk space that a directory's files occupy, in bytes. */
-function diskUsage(directory: string, except?: string): number {
-  let bytes = 0;
-  for (const entry of readdirSync(directory, { withFileTypes: true })) {
-    if (entry.name === except) continue;
-    const path = join(directory, entry.name);
-    bytes += entry.isDirectory() ? diskUsage(path, except) : statSync(path).blocks * 512;
-  }
-  return bytes;
+export function diskUsage(directory: string): number {
+  return readdirSync(directory).reduce((bytes, name) => bytes + statSync(join(directory, name)).blocks * 512, 0);
 }

@@ -23,6 +23,8 @@ export class Counters {
   flushes = 0;
   flushedBytes = 0;
   compactions = 0;
+  /** Bytes of the entries that compactions have merged, including those of the one that is running. */
+  mergedBytes = 0;
   /** Tables that moved down a level without being rewritten. */
   movedTables = 0;
   /** Bytes that compactions into each level have read and written; nothing for a level without any. */

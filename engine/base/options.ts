@@ -78,7 +78,10 @@ export interface EngineOptions {
   readonly level0SlowdownTrigger: number;
   /** ...and that stop writes until a compaction is done. */
   readonly level0StopTrigger: number;
-  /** How long a write waits when level 0 is past its slow-down trigger, in nanoseconds. */
+  /**
+   * How long a write waits when level 0 is past its slow-down trigger, in nanoseconds. On a standalone host, a large
+   * write repeats this wait until compactions have kept pace with it.
+   */
   readonly slowdownDelay: number;
   /** How long a flush or compaction waits before it tries a full disk again, in nanoseconds. */
   readonly fullDiskDelay: number;

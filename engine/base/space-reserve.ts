@@ -65,8 +65,7 @@ export class SpaceReserve {
     return this.mutex.run(async () => {
       const { wanted } = this;
       try {
-        // A little more than is wanted, so that not every write has to come here.
-        if (this.size < wanted) await this.growTo(wanted + Math.min(Math.ceil(wanted / 8), 8 * CHUNK_BYTES));
+        if (this.size < wanted) await this.growTo(wanted + this.slack);
       } catch (error) {
         if (!isFileSystemError(error, "ENOSPC")) throw error;
         this.onFull(error);
@@ -78,11 +77,16 @@ export class SpaceReserve {
     });
   }
 
+  /** Gives up what is clearly more than is wanted. */
+  trim(): Promise<void> {
+    return this.mutex.run(async () => {
+      if (this.size > this.wanted + 2 * this.slack) await this.shrinkTo(this.wanted);
+    });
+  }
+
   /** Comes as close to what is wanted as the disk allows. */
   async adjust(): Promise<void> {
-    await this.mutex.run(async () => {
-      if (this.size > 2 * this.wanted) await this.shrinkTo(this.wanted);
-    });
+    await this.trim();
     try {
       await this.fill();
     } catch (error) {
@@ -121,6 +125,11 @@ export class SpaceReserve {
 
   private get wanted(): number {
     return this.floor + BASE_BYTES / 2 + this.forTables;
+  }
+
+  /** How much more than is wanted the file grows by, so that not every write has to extend it. */
+  private get slack(): number {
+    return Math.min(Math.ceil(this.wanted / 16), 4 * CHUNK_BYTES);
   }
 
   /** Repeats a call with more and more of the reserve given up. Unlike a failed sync, a refused write can be repeated. */

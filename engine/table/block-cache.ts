@@ -12,10 +12,17 @@ export interface CachedBlock {
 /** The blocks of one table that are cached, by their index: a hit needs no hashing. */
 export type BlockSlots = (CachedBlock | undefined)[];
 
+/** A full cache takes one of this many blocks that gets have missed. A block that is read often soon gets in. */
+const MISSES_PER_ADMISSION = 16;
+/** The size of the buffer of {@link BlockCache.lend}. */
+export const LENT_BYTES = 1 << 16;
+
 /** Keeps blocks in memory up to a number of bytes, and drops the least recently used ones. */
 export class BlockCache {
   private readonly capacity: number;
   private bytes_ = 0;
+  private misses = 0;
+  private lent: Uint8Array | undefined;
   private newest: CachedBlock | undefined;
   private oldest: CachedBlock | undefined;
 
@@ -38,6 +45,16 @@ export class BlockCache {
       this.link(cached);
     }
     return cached.block;
+  }
+
+  /**
+   * Returns a shared buffer for a block that shall not be cached, or undefined for one that shall. Allocating a block
+   * and collecting the one that it replaces costs more than reading it.
+   */
+  lend(length: number): Uint8Array | undefined {
+    const hasRoom = this.bytes_ + length <= this.capacity;
+    if (hasRoom || ++this.misses % MISSES_PER_ADMISSION === 0) return undefined;
+    return (this.lent ??= new Uint8Array(LENT_BYTES));
   }
 
   put(owner: BlockSlots, index: number, block: Block): void {

@@ -1,5 +1,6 @@
 import type { Entry } from "../base/internal-key.ts";
 import type { Pending } from "../base/maybe-promise.ts";
+import type { RangeTombstone } from "./range-tombstones.ts";
 
 /**
  * Walks over entries in the order of their internal keys, in both directions. A move returns undefined when it is done,
@@ -38,6 +39,21 @@ export abstract class InternalIterator {
 
   /** Moves to the previous entry. The iterator must be valid. */
   abstract previous(): Pending;
+
+  /** Moves to the last entry before the position (`key`, `sequence`). */
+  seekBefore(key: Uint8Array, sequence: number): Pending {
+    const back = (): Pending => (this.valid ? this.previous() : this.last());
+    const pending = this.seek(key, sequence);
+    return pending === undefined ? back() : pending.then(back);
+  }
+
+  /**
+   * Leaves the current entry, which `range` deletes, in the direction of the last move. An iterator may also pass other
+   * entries that `range` deletes, but no entry that is newer than `range`.
+   */
+  skip(_range: RangeTombstone, forwards: boolean): Pending {
+    return forwards ? this.next() : this.previous();
+  }
 
   /** Releases what the iterator holds. */
   abstract close(): void;

@@ -1,6 +1,8 @@
 import { InternalIterator } from "./internal-iterator.ts";
 import { compareBytes } from "../base/bytes.ts";
+import { MAX_SEQUENCE } from "../base/internal-key.ts";
 import type { MaybePromise, Pending } from "../base/maybe-promise.ts";
+import type { RangeTombstone } from "./range-tombstones.ts";
 import type { TableFile } from "./table-file.ts";
 
 /** Makes an iterator over one table. */
@@ -52,6 +54,21 @@ export class LevelIterator extends InternalIterator {
 
   override previous(): Pending {
     return this.step((this.current as InternalIterator).previous(), false);
+  }
+
+  /** Passes the tables that are older than the range delete without reading them. A newer table may have live keys. */
+  override skip(range: RangeTombstone, forwards: boolean): Pending {
+    for (let index = this.index; ; index += forwards ? 1 : -1) {
+      const file = this.files[index];
+      if (file === undefined || file.largestSequence > range.sequence) {
+        if (index === this.index) return super.skip(range, forwards);
+        return this.enter(index, forwards ? firstOf : lastOf, forwards);
+      }
+      if (forwards && !file.endsBefore(range.to)) return this.seek(range.to, MAX_SEQUENCE);
+      if (!forwards && compareBytes(file.smallest.userKey, range.from) < 0) {
+        return this.enter(index, (table) => table.seekBefore(range.from, MAX_SEQUENCE), false);
+      }
+    }
   }
 
   override close(): void {

@@ -1,5 +1,6 @@
 import { InternalIterator } from "./internal-iterator.ts";
 import type { Pending } from "../base/maybe-promise.ts";
+import type { RangeTombstone } from "./range-tombstones.ts";
 
 /** Merges several iterators into one. The valid ones are in a heap, with the next entry on top. */
 export class MergingIterator extends InternalIterator {
@@ -33,19 +34,19 @@ export class MergingIterator extends InternalIterator {
   }
 
   override next(): Pending {
-    if (this.direction !== 1) return this.turn(1);
-    const pending = (this.heap[0] as InternalIterator).next();
-    if (pending === undefined) {
-      this.settleTop();
-      return undefined;
-    }
-    this.valid = false;
-    return pending.then(this.settle);
+    return this.direction === 1 ? this.followTop((this.heap[0] as InternalIterator).next()) : this.turn(1);
   }
 
   override previous(): Pending {
-    if (this.direction !== -1) return this.turn(-1);
-    const pending = (this.heap[0] as InternalIterator).previous();
+    return this.direction === -1 ? this.followTop((this.heap[0] as InternalIterator).previous()) : this.turn(-1);
+  }
+
+  override skip(range: RangeTombstone, forwards: boolean): Pending {
+    return this.followTop((this.heap[0] as InternalIterator).skip(range, forwards));
+  }
+
+  /** Restores the heap as soon as a move of the top child has ended. */
+  private followTop(pending: Pending): Pending {
     if (pending === undefined) {
       this.settleTop();
       return undefined;

@@ -22,10 +22,10 @@ export class RangeTombstones {
   private readonly boundaries: readonly Uint8Array[];
   private readonly fragmentCount: number;
   /**
-   * The sequence numbers noted in each node, in descending order. Node n is above the nodes 2n and 2n + 1, and fragment i is
+   * The range deletes noted in each node, the newest first. Node n is above the nodes 2n and 2n + 1, and fragment i is
    * node i + `fragmentCount`.
    */
-  private readonly nodes: (number[] | undefined)[];
+  private readonly nodes: (RangeTombstone[] | undefined)[];
 
   /** @param tombstones in any order; empty ranges are left out */
   constructor(tombstones: readonly RangeTombstone[]) {
@@ -36,12 +36,13 @@ export class RangeTombstones {
       .filter((key, i, keys) => i === 0 || compareBytes(keys[i - 1] as Uint8Array, key) < 0);
     this.fragmentCount = Math.max(0, this.boundaries.length - 1);
     this.nodes = new Array<undefined>(2 * this.fragmentCount).fill(undefined);
-    for (const { from, to, sequence } of this.ranges.toSorted((a, b) => b.sequence - a.sequence)) {
+    for (const range of this.ranges.toSorted((a, b) => b.sequence - a.sequence)) {
+      const { from, to } = range;
       let low = this.fragmentAt(from, 0, from.length) + this.fragmentCount;
       let high = this.fragmentAt(to, 0, to.length) + this.fragmentCount;
       for (; low < high; low >>>= 1, high >>>= 1) {
-        if ((low & 1) === 1) this.note(low++, sequence);
-        if ((high & 1) === 1) this.note(--high, sequence);
+        if ((low & 1) === 1) this.note(low++, range);
+        if ((high & 1) === 1) this.note(--high, range);
       }
     }
   }
@@ -55,6 +56,11 @@ export class RangeTombstones {
    * its sequence number, or 0 when there is none. For a read as of `limit`, older entries of the key are deleted.
    */
   cover(data: Uint8Array, start: number, end: number, limit: number): number {
+    return this.find(data, start, end, limit)?.sequence ?? 0;
+  }
+
+  /** Like {@link cover}, but returns the range delete itself. */
+  find(data: Uint8Array, start: number, end: number, limit: number): RangeTombstone | undefined {
     return this.newest(this.fragmentAt(data, start, end), limit);
   }
 
@@ -80,15 +86,15 @@ export class RangeTombstones {
   needed(oldestVisible: number, mayHide: (from: Uint8Array, to: Uint8Array) => boolean): RangeTombstones {
     const kept = this.ranges.filter(({ sequence }) => sequence > oldestVisible);
     for (let fragment = 0; fragment < this.fragmentCount; fragment++) {
-      const sequence = this.newest(fragment, oldestVisible);
+      const sequence = this.newest(fragment, oldestVisible)?.sequence ?? 0;
       const [from, to] = this.boundaries.slice(fragment, fragment + 2) as [Uint8Array, Uint8Array];
       if (sequence > 0 && mayHide(from, to)) kept.push({ from, to, sequence });
     }
     return new RangeTombstones(kept);
   }
 
-  private note(node: number, sequence: number): void {
-    (this.nodes[node] ??= []).push(sequence);
+  private note(node: number, range: RangeTombstone): void {
+    (this.nodes[node] ??= []).push(range);
   }
 
   /** The fragment that a key is in; -1 or the number of fragments when it is outside of all. */
@@ -105,28 +111,29 @@ export class RangeTombstones {
     return low - 1;
   }
 
-  /** The sequence number of the newest range delete up to `limit` that covers a fragment; 0 when there is none. */
-  private newest(fragment: number, limit: number): number {
-    if (fragment < 0 || fragment >= this.fragmentCount) return 0;
-    let newest = 0;
+  /** The newest range delete up to `limit` that covers a fragment. */
+  private newest(fragment: number, limit: number): RangeTombstone | undefined {
+    if (fragment < 0 || fragment >= this.fragmentCount) return undefined;
+    let newest: RangeTombstone | undefined;
     for (let node = fragment + this.fragmentCount; node > 0; node >>>= 1) {
       const noted = this.nodes[node];
-      if (noted !== undefined) newest = Math.max(newest, highestUpTo(limit, noted));
+      const found = noted && newestUpTo(limit, noted);
+      if (found !== undefined && found.sequence > (newest?.sequence ?? 0)) newest = found;
     }
     return newest;
   }
 }
 
-/** Returns the highest of the numbers up to `limit`, which are in descending order; 0 when there is none. */
-function highestUpTo(limit: number, numbers: readonly number[]): number {
+/** Returns the newest range delete up to `limit` of a list that has the newest first. */
+function newestUpTo(limit: number, ranges: readonly RangeTombstone[]): RangeTombstone | undefined {
   let low = 0;
-  let high = numbers.length;
+  let high = ranges.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((numbers[middle] as number) > limit) low = middle + 1;
+    if ((ranges[middle] as RangeTombstone).sequence > limit) low = middle + 1;
     else high = middle;
   }
-  return numbers[low] ?? 0;
+  return ranges[low];
 }
 
 /** Leaves out empty ranges and sorts the others by their first keys, the newest first for equal ones. */
@@ -155,17 +162,25 @@ function joined(tombstones: readonly RangeTombstone[]): RangeTombstone[] {
 }
 
 /**
- * Arrange all range deletes again if more than this many are not arranged yet, and these are more than a quarter of
- * the others.
+ * Sorts range deletes, and leaves out those within a newer one that every reader sees. A queue makes thousands of them,
+ * and whoever opened their table would block the event loop while arranging them.
  */
-const RECENT_LIMIT = 16;
+export function withoutRedundant(tombstones: readonly RangeTombstone[], oldestVisible: number): RangeTombstone[] {
+  let outer: RangeTombstone | undefined;
+  return inOrder(tombstones).filter((range) => {
+    if (outer !== undefined && outer.sequence > range.sequence && compareBytes(range.to, outer.to) <= 0) return false;
+    if (range.sequence <= oldestVisible) outer = range;
+    return true;
+  });
+}
+
+/** A list merges two groups of equal size, up to a size whose arranging does not block the event loop for long. */
+const MAX_GROUP = 1_024;
 
 /** A growing list of range deletes, as in a memtable. */
 export class RangeTombstoneList {
   private readonly all: RangeTombstone[] = [];
-  private arranged: RangeTombstones = RangeTombstones.NONE;
-  /** The number of range deletes in `arranged`. The rest are searched one by one. */
-  private arrangedCount = 0;
+  private readonly groups: { readonly count: number; readonly arranged: RangeTombstones }[] = [];
 
   get tombstones(): readonly RangeTombstone[] {
     return this.all;
@@ -173,23 +188,18 @@ export class RangeTombstoneList {
 
   add(tombstone: RangeTombstone): void {
     this.all.push(tombstone);
+    let count = 1;
+    for (; count < MAX_GROUP && this.groups.at(-1)?.count === count; count *= 2) this.groups.pop();
+    this.groups.push({ count, arranged: new RangeTombstones(this.all.slice(-count)) });
   }
 
-  /** See {@link RangeTombstones.cover}. */
-  cover(data: Uint8Array, start: number, end: number, limit: number): number {
-    const { all } = this;
-    const recent = all.length - this.arrangedCount;
-    if (recent > RECENT_LIMIT && recent * 4 > this.arrangedCount) {
-      this.arranged = new RangeTombstones(all);
-      this.arrangedCount = all.length;
+  /** See {@link RangeTombstones.find}. */
+  find(data: Uint8Array, start: number, end: number, limit: number): RangeTombstone | undefined {
+    let newest: RangeTombstone | undefined;
+    for (const { arranged } of this.groups) {
+      const found = arranged.find(data, start, end, limit);
+      if (found !== undefined && found.sequence > (newest?.sequence ?? 0)) newest = found;
     }
-    let highest = this.arranged.cover(data, start, end, limit);
-    for (let i = this.arrangedCount; i < all.length; i++) {
-      const { from, to, sequence } = all[i] as RangeTombstone;
-      if (sequence <= highest || sequence > limit) continue;
-      if (compareRanges(from, 0, from.length, data, start, end) > 0) continue;
-      if (compareRanges(to, 0, to.length, data, start, end) > 0) highest = sequence;
-    }
-    return highest;
+    return newest;
   }
 }

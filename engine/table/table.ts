@@ -1,6 +1,6 @@
 import type { FileHandle } from "../../host/file-system.ts";
 import { Block } from "./block.ts";
-import type { BlockCache, BlockSlots } from "./block-cache.ts";
+import { type BlockCache, type BlockSlots, LENT_BYTES } from "./block-cache.ts";
 import { BlockCursor } from "./block-cursor.ts";
 import { bloomHash, bloomMayContain } from "./bloom-filter.ts";
 import { NO_BYTES } from "../base/bytes.ts";
@@ -27,6 +27,8 @@ export class Table {
   /** When the table was last used, as the {@link TableCache} counts. */
   lastUse = 0;
   private readonly context: EngineContext;
+  /** The name of the file, which each block would otherwise format again. */
+  private readonly name: string;
   private readonly handle: FileHandle;
   private readonly cache: BlockCache;
   private readonly slots: BlockSlots = [];
@@ -45,6 +47,7 @@ export class Table {
   constructor(context: EngineContext, file: TableFile, handle: FileHandle, cache: BlockCache) {
     this.context = context;
     this.file = file;
+    this.name = file.name;
     this.handle = handle;
     this.cache = cache;
   }
@@ -107,7 +110,7 @@ export class Table {
     }
     const index = this.index.find(key, sequence);
     if (index === this.index.blockCount) return nothing;
-    const block = this.cachedBlock(index);
+    const block = this.cachedBlock(index) ?? this.tryReadBlock(index);
     if (block !== undefined) return this.search(block, key, sequence, cover);
     return this.readBlock(index).then((read) => this.search(read, key, sequence, cover));
   }
@@ -134,10 +137,27 @@ export class Table {
     } finally {
       this.unpin();
     }
+    this.countMiss(length);
+    return block;
+  }
+
+  /** Reads a block if the host can do that without a promise. The block is only valid until the next such read. */
+  private tryReadBlock(index: number): Block | undefined {
+    const length = this.index.size(index) + BLOCK_TRAILER_BYTES;
+    if (this.handle.tryRead === undefined || length > LENT_BYTES) return undefined;
+    const lent = this.cache.lend(length);
+    const bytes = lent ?? new Uint8Array(length);
+    if (!this.handle.tryRead(bytes, length, this.index.offset(index))) return undefined;
+    const block = this.checkedBlock(bytes, index, 0);
+    if (lent === undefined) this.cache.put(this.slots, index, block);
+    this.countMiss(length);
+    return block;
+  }
+
+  private countMiss(length: number): void {
     this.context.counters.blockCacheMisses++;
     this.context.counters.blockBytesRead += length;
     this.context.cpu.charge(length * this.context.options.cpuCosts.byte);
-    return block;
   }
 
   /** Reads `bytes.length` bytes at `offset`. @throws CorruptionError when the file ends before */
@@ -158,7 +178,7 @@ export class Table {
   checkedBlock(bytes: Uint8Array, index: number, start: number): Block {
     const offset = this.index.offset(index);
     const end = start + this.index.size(index);
-    return new Block(this.content(bytes, start, end, offset), this.file.name, offset);
+    return new Block(this.content(bytes, start, end, offset), this.name, offset);
   }
 
   /** Keeps the file open until {@link unpin}. */
@@ -219,7 +239,7 @@ export class Table {
    * @throws CorruptionError
    */
   private content(bytes: Uint8Array, start: number, end: number, offset: number): Uint8Array {
-    const { name } = this.file;
+    const { name } = this;
     const computed = blockChecksum(bytes, start, end, this.tableNumber, offset);
     if (!this.acceptsChecksum(getFixed32(bytes, end + 1), computed)) {
       throw new CorruptionError(name, offset, "a block's checksum does not match");

@@ -56,7 +56,18 @@ export class CompactionPicker {
   ): Compaction | undefined {
     const files = version.overlapping(level, from, to);
     if (files.length === 0) return undefined;
-    return this.around(version, level, onlyFirst ? files.slice(0, 1) : files, "manual", !onlyFirst);
+    return this.around(version, level, onlyFirst ? files.slice(0, 1) : files, "manual", !onlyFirst || level === 0);
+  }
+
+  /**
+   * Picks a compaction of a single table, for which the reserve has room, as a step towards moving `file` down. On level
+   * 0, no older table may overlap `file`.
+   */
+  pickStep(version: Version, level: number, file: TableFile, reason: CompactionReason): Compaction {
+    const { levelCount, level1Bytes } = this.context.options;
+    const step = this.around(version, level, [file], reason, false);
+    if (level > 0 || levelCount === 2 || totalSize(step.lower) <= level1Bytes) return step;
+    return this.around(version, 1, step.lower.slice(0, 1), "size", false);
   }
 
   /** How full each level is. The last level counts as empty, since nothing can move further down. */
@@ -103,7 +114,7 @@ export class CompactionPicker {
     mayExpand = true,
   ): Compaction {
     const outputLevel = level + 1;
-    let upper = level === 0 ? closure(version, seeds) : seeds;
+    let upper = level === 0 && mayExpand ? closure(version, seeds) : seeds;
     let range = rangeOf(upper);
     let lower = version.overlapping(outputLevel, range.from, range.to);
     if (mayExpand && lower.length > 0 && level > 0) {

@@ -73,6 +73,16 @@ export class NodeFileHandle implements FileHandle {
     return this.transfer("pread", read, buffer, offset, length, position);
   }
 
+  tryRead(buffer: Uint8Array, length: number, position: number): boolean {
+    if (length > this.blockingBytes || this.closed || this.lifetime.ended) return false;
+    try {
+      return position >= 0 && readSync(this.fd, buffer, 0, length, position) === length;
+    } catch {
+      // The caller repeats the call with read(), which reports the error.
+      return false;
+    }
+  }
+
   write(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
     if (!isTransfer(buffer, offset, length, position, this.direct)) return this.refuse("EINVAL", "pwrite");
     // For files opened for appending, only Linux ignores the position. Without a position, every system appends.

@@ -13,6 +13,7 @@ import {
   type AbstractSnapshot,
 } from "abstract-level";
 import {
+  compareBytes,
   type Database,
   DatabaseExistenceError,
   DatabaseLockedError,
@@ -45,6 +46,8 @@ interface EncodedReadOptions {
 
 /** The number of keys that clear() deletes with one write if it cannot delete the whole range at once. */
 const KEYS_PER_DELETION = 1_000;
+/** The number of reads that getMany() begins at once. The event loop can only run between two such groups. */
+const READS_AT_ONCE = 32;
 
 const ALSO_OF_CLASSIC_LEVEL = new Set(["createIfMissing", "errorIfExists", "compression", "blockRestartInterval"]);
 
@@ -55,6 +58,8 @@ const ALSO_OF_CLASSIC_LEVEL = new Set(["createIfMissing", "errorIfExists", "comp
 export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8Array, K, V> {
   private readonly location: string | DatabasePlace;
   private opened: Database | undefined;
+  /** The calls of getMany() that close() must wait for. */
+  private readonly reading = new Set<Promise<unknown>>();
 
   /**
    * @param location a directory of this machine, created if necessary; or the place of a database, for example on a simulated
@@ -136,6 +141,7 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
     const { opened } = this;
     // If closing fails, everything was released nevertheless. abstract-level then expects another call, which must succeed.
     this.opened = undefined;
+    await Promise.allSettled(this.reading);
     await opened?.close();
   }
 
@@ -144,16 +150,17 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
   }
 
   _getMany(keys: readonly Uint8Array[], options: EncodedReadOptions): Promise<(Uint8Array | undefined)[]> {
-    // All reads begin now, so they see the same content.
-    return Promise.all(keys.map((key) => this._get(key, options)));
+    const reading = getMany(this.database, keys, readOptions(options)).finally(() => this.reading.delete(reading));
+    this.reading.add(reading);
+    return reading;
   }
 
   async _has(key: Uint8Array, options: EncodedReadOptions): Promise<boolean> {
     return (await this._get(key, options)) !== undefined;
   }
 
-  _hasMany(keys: readonly Uint8Array[], options: EncodedReadOptions): Promise<boolean[]> {
-    return Promise.all(keys.map((key) => this._has(key, options)));
+  async _hasMany(keys: readonly Uint8Array[], options: EncodedReadOptions): Promise<boolean[]> {
+    return (await this._getMany(keys, options)).map((value) => value !== undefined);
   }
 
   _put(key: Uint8Array, value: Uint8Array, options: WriteOptions): Promise<void> {
@@ -175,9 +182,18 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
 
   async _clear(options: EncodedRange & WriteOptions): Promise<void> {
     const { database } = this;
+    const { gt, gte, lt, lte } = options;
+    const isWhole = options.limit === -1 && options.snapshot === undefined;
+    const from = gte ?? (gt === undefined ? new Uint8Array(0) : successor(gt));
+    const to = lte === undefined ? lt : successor(lte);
+    if (isWhole && to !== undefined) {
+      // With the caller's own bounds, the last range of a queue includes all earlier ones, and a seek skips them at once.
+      if (compareBytes(from, to) < 0) await database.deleteRange(from, to, writeOptions(options));
+      return;
+    }
     const iterator = database.iterator(engineRange(options));
     try {
-      if (options.limit === -1 && options.snapshot === undefined) {
+      if (isWhole) {
         if (!(await iterator.first())) return;
         const first = iterator.key;
         if (await iterator.last()) await database.deleteRange(first, successor(iterator.key), writeOptions(options));
@@ -208,6 +224,24 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
 
 // With this name, the module can stand in for `classic-level`, which `level` loads, in the option `modules` of simulate().
 export { FaultlineLevel as ClassicLevel };
+
+/** Reads keys as of one moment. */
+async function getMany(
+  database: Database,
+  keys: readonly Uint8Array[],
+  given: ReadOptions | undefined,
+): Promise<(Uint8Array | undefined)[]> {
+  const options = given ?? { snapshot: database.snapshot() };
+  const values: (Uint8Array | undefined)[] = [];
+  try {
+    for (let i = 0; i < keys.length; i += READS_AT_ONCE) {
+      values.push(...(await Promise.all(keys.slice(i, i + READS_AT_ONCE).map((key) => database.get(key, options)))));
+    }
+    return values;
+  } finally {
+    if (given === undefined) options.snapshot?.release();
+  }
+}
 
 /** Picks the engine's part of the options. abstract-level passes on its own too, and those of plugins. */
 function writeOptions(options: WriteOptions): WriteOptions | undefined {

@@ -49,6 +49,32 @@ describe("deleteRange", () => {
     await database.close();
   });
 
+  it.each([false, true])(
+    "is skipped without reading its tables, but later writes stay (reverse: %s)",
+    async (reverse) => {
+      const database = await open();
+      for (let i = 1_000; i <= 1_500; i++) await database.put(bytes(`k${i}`), new Uint8Array(30));
+      await database.compactRange();
+      await database.deleteRange(bytes("k1001"), bytes("k1500"));
+      await database.put(bytes("k1250"), bytes("later"));
+      await database.flush();
+      const found = await database.iterator({ reverse }).take(10);
+      expect(found.map(([key]) => text(key)).join()).toBe(reverse ? "k1500,k1250,k1000" : "k1000,k1250,k1500");
+      expect(database.metrics().blockCache.misses).toBeLessThan(6);
+    },
+  );
+
+  it("is left out of a flush if a later one includes it, unless a snapshot lies between them", async () => {
+    const database = await open({});
+    await fill(database, "a");
+    for (const head of ["k20", "k30"]) await database.deleteRange(bytes("k"), bytes(head));
+    const snapshot = database.snapshot();
+    await database.deleteRange(bytes("k"), bytes("k40"));
+    await database.flush();
+    expect(database.version.files()[0]?.rangeDeletions).toBe(2);
+    expect(await database.iterator({ snapshot }).take(99)).toHaveLength(30);
+  });
+
   it("survives power losses, flushes and compactions, and disappears once everything it hid is gone", async () => {
     let database = await open();
     await fill(database, "a");

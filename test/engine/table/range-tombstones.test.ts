@@ -24,12 +24,12 @@ describe("range tombstones", () => {
         for (const [i, each] of tombstones.entries()) {
           growing.add(each);
           const k = bytes("e");
-          expect(growing.cover(k, 0, 1, limit)).toBe(naiveCover(tombstones.slice(0, i + 1), "e", limit));
+          expect(growing.find(k, 0, 1, limit)?.sequence ?? 0).toBe(naiveCover(tombstones.slice(0, i + 1), "e", limit));
         }
         for (let n = 0; n < 14; n++) {
           const k = String.fromCharCode(97 + n);
           expect(fragments.cover(bytes(`.${k}.`), 1, 2, limit)).toBe(naiveCover(tombstones, k, limit));
-          expect(growing.cover(bytes(k), 0, 1, limit)).toBe(naiveCover(tombstones, k, limit));
+          expect(growing.find(bytes(k), 0, 1, limit)?.sequence ?? 0).toBe(naiveCover(tombstones, k, limit));
         }
       }),
     );

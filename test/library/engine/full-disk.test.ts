@@ -101,6 +101,25 @@ describe.each([
   });
 });
 
+it(
+  "keeps a small reserve despite a backlog, and compacts that backlog on a full disk",
+  { tags: ["slow"] },
+  async () => {
+    const disk = new SmallDisk();
+    // Such tables fill whole pages of the disk. Otherwise, splitting the data into many tables would use up the reserve.
+    const small = { writeBufferBytes: 20_000, tableBytes: 11_000, level1Bytes: 40_000 };
+    const database = await disk.open({ ...small, level0CompactionTrigger: 99, level0StopTrigger: 99 });
+    for (let i = 0; i < 300; i++) await database.put(keyOf(i), VALUE);
+    for (let i = 0; i < 50; i++) await database.delete(keyOf(i));
+    await database.flush();
+    expect(await disk.used()).toBeLessThan(1.5 * 300 * VALUE.length);
+    await disk.fillUp();
+    await database.compactRange();
+    await database.verify();
+    expect(await countOf(database)).toBe(250);
+  },
+);
+
 describe("a full disk without a reserve", () => {
   it("can be read, says why it takes no writes, and loses nothing", async () => {
     const disk = new SmallDisk();
