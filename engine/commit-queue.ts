@@ -21,7 +21,7 @@ interface PendingCommit {
 /** The first write of a group, if it is small, does not wait for more than this many bytes of others. */
 const SMALL_GROUP_BYTES = 1 << 17;
 /** The bytes that compactions must merge for each written byte: at the slowdown trigger, and at the stop trigger. */
-const [MIN_PACE, MAX_PACE] = [8, 128];
+const [MIN_PACE, MAX_PACE] = [20, 128];
 
 /**
  * Group commit: while one group of writes goes to the log, later ones queue up and are logged together as the next
@@ -263,7 +263,7 @@ export class CommitQueue {
     const group = this.takeGroup(this.queue[this.head] as PendingCommit);
     const bytes = group.reduce((sum, { batch }) => sum + (batch?.byteLength ?? 0), 0);
     // A compaction advances by whole transfers. Small writes must not wait for one each.
-    const share = bytes * (MIN_PACE + (MAX_PACE - MIN_PACE) * urgency * urgency) - options.transferBytes;
+    const share = bytes * (MIN_PACE + (MAX_PACE - MIN_PACE) * urgency * urgency * urgency) - options.transferBytes;
     const goal = counters.mergedBytes + (options.slowdownDelay > 0 ? share : 0);
     const isBehind = (): boolean => counters.mergedBytes < goal && state.versions.current.level(0).length >= trigger;
     do await host.clock.sleep(options.slowdownDelay);

@@ -9,7 +9,7 @@ import { createFolder, type Folder } from "./crc32c-folder.ts";
 const POLYNOMIAL = 0x82f63b78;
 const SLICES = 16;
 /** Below this length, creating the view of words costs more than it saves. */
-const LONG_RANGE = 1_024;
+const LONG_RANGE = 512;
 /** Below this length, copying the range to the folder costs more than folding saves. */
 const FOLDED_RANGE = 4_096;
 

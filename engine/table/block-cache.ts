@@ -13,7 +13,7 @@ export interface CachedBlock {
 export type BlockSlots = (CachedBlock | undefined)[];
 
 /** A full cache takes one of this many blocks that gets have missed. A block that is read often soon gets in. */
-const MISSES_PER_ADMISSION = 16;
+const MISSES_PER_ADMISSION = 32;
 /** The size of the buffer of {@link BlockCache.lend}. */
 export const LENT_BYTES = 1 << 16;
 

@@ -1,6 +1,6 @@
 import type { Block } from "./block.ts";
 import { BlockCursor } from "./block-cursor.ts";
-import { compareRanges, NO_BYTES, withCapacity, copyRange } from "../base/bytes.ts";
+import { NO_BYTES, withCapacity, copyRange } from "../base/bytes.ts";
 import { ByteReader } from "../base/coding.ts";
 import { Entry } from "../base/internal-key.ts";
 
@@ -64,10 +64,25 @@ export class TableIndex {
   find(key: Uint8Array, sequence: number): number {
     let low = 0;
     let high = this.blockCount;
+    const { keys, keyStarts } = this;
+    // All separators between the bounds begin with the bytes that both bounds share with the key.
+    let sharedBelow = 0;
+    let sharedAbove = 0;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.separatorComesBefore(middle, key, sequence)) low = middle + 1;
-      else high = middle;
+      const start = keyStarts[middle] as number;
+      const length = (keyStarts[middle + 1] as number) - start;
+      const limit = Math.min(length, key.length);
+      let i = Math.min(sharedBelow, sharedAbove);
+      while (i < limit && keys[start + i] === key[i]) i++;
+      const order = i < limit ? (keys[start + i] as number) - (key[i] as number) : length - key.length;
+      if (order < 0 || (order === 0 && (this.sequences[middle] as number) > sequence)) {
+        low = middle + 1;
+        sharedBelow = i;
+      } else {
+        high = middle;
+        sharedAbove = i;
+      }
     }
     return low;
   }
@@ -80,12 +95,5 @@ export class TableIndex {
   /** A block's size without its trailer. */
   size(block: number): number {
     return this.sizes[block] as number;
-  }
-
-  private separatorComesBefore(block: number, key: Uint8Array, sequence: number): boolean {
-    const start = this.keyStarts[block] as number;
-    const end = this.keyStarts[block + 1] as number;
-    const order = compareRanges(this.keys, start, end, key, 0, key.length);
-    return order !== 0 ? order < 0 : (this.sequences[block] as number) > sequence;
   }
 }

@@ -1,6 +1,6 @@
 import type { Block } from "./block.ts";
 import { BlockCursor } from "./block-cursor.ts";
-import { NO_BYTES } from "../base/bytes.ts";
+import { NO_BYTES, withCapacity } from "../base/bytes.ts";
 import { InternalIterator } from "./internal-iterator.ts";
 import { Entry } from "../base/internal-key.ts";
 import type { MaybePromise, Pending } from "../base/maybe-promise.ts";
@@ -103,6 +103,7 @@ export class TableIterator extends InternalIterator {
 export class SequentialTableIterator extends TableIterator {
   private readonly readAhead: number;
   private span: Uint8Array | undefined;
+  private buffer: Uint8Array = NO_BYTES;
   private spanFirst = 0;
   private spanLast = -1;
 
@@ -129,8 +130,11 @@ export class SequentialTableIterator extends TableIterator {
     const begin = index.offset(first);
     let last = first;
     while (last + 1 < index.blockCount && this.endOf(last + 1) - begin <= this.readAhead) last++;
-    // Blocks are views of this buffer, so every span needs a new one.
-    const span = new Uint8Array(this.endOf(last) - begin);
+    // An entry is only valid until the next move, so each span can overwrite the one before.
+    const length = this.endOf(last) - begin;
+    this.span = undefined;
+    this.buffer = withCapacity(this.buffer, 0, length);
+    const span = this.buffer.subarray(0, length);
     await this.table.readExactly(span, begin);
     this.span = span;
     this.spanFirst = first;

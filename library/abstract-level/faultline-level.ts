@@ -46,8 +46,8 @@ interface EncodedReadOptions {
 
 /** The number of keys that clear() deletes with one write if it cannot delete the whole range at once. */
 const KEYS_PER_DELETION = 1_000;
-/** The number of reads that getMany() begins at once. The event loop can only run between two such groups. */
-const READS_AT_ONCE = 32;
+/** getMany() reads one of this many keys with get(). That is slower than lookup(), but gives the event loop its turns. */
+const LOOKUPS_PER_GET = 32;
 
 const ALSO_OF_CLASSIC_LEVEL = new Set(["createIfMissing", "errorIfExists", "compression", "blockRestartInterval"]);
 
@@ -234,8 +234,9 @@ async function getMany(
   const options = given ?? { snapshot: database.snapshot() };
   const values: (Uint8Array | undefined)[] = [];
   try {
-    for (let i = 0; i < keys.length; i += READS_AT_ONCE) {
-      values.push(...(await Promise.all(keys.slice(i, i + READS_AT_ONCE).map((key) => database.get(key, options)))));
+    for (const key of keys) {
+      const found = values.length % LOOKUPS_PER_GET === 0 ? database.get(key, options) : database.lookup(key, options);
+      values.push(found instanceof Promise ? await found : found);
     }
     return values;
   } finally {
