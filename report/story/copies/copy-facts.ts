@@ -3,8 +3,9 @@ import type { Message } from "../../../host/text/message.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../copies/copy-record.ts";
 import { termAt } from "../../picture/log-history.ts";
+import { nameMessageOf } from "../../timeline/message-name.ts";
 import { listOf, storyMessage } from "../clues.ts";
-import { is } from "../events.ts";
+import { is, type StoryRecord } from "../events.ts";
 import type { ToldRun } from "../told-run.ts";
 import { resumesOldEpoch, type Exchange, type FollowedCopies } from "./follow-copies.ts";
 
@@ -93,10 +94,36 @@ export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
       ...listLogEnds(followed, "copies-logs-at-truncation", loss.host, loss.record),
       ...compareEpochs(followed, loss),
     ];
-  return [
-    ...facts,
-    ...(takeover ? listLogEnds(followed, "copies-logs-at-takeover", takeover.host, takeover.index) : []),
-  ];
+  if (takeover === undefined) return facts;
+  const ends = listLogEnds(followed, "copies-logs-at-takeover", takeover.host, takeover.index);
+  return [...facts, ...ends, ...explainTakeover(run, followed, takeover)];
+}
+
+/**
+ * Tells apart the three ways in which a new leader comes to lack a write: too few nodes had it, the leader heard from
+ * none of them, or it heard from one and kept another log.
+ */
+function explainTakeover(run: ToldRun, { record, promise }: FollowedCopies, takeover: StoryRecord): Message[] {
+  const { host, index, time } = takeover;
+  if (index < promise.reply.index) return [];
+  const lacking = record.nodes.filter((node) =>
+    ["none", "unsynced"].includes(copyAt(record, node, promise.reply.event).copy),
+  );
+  if (2 * lacking.length > record.nodes.length)
+    return [storyMessage("copies-no-majority", { host: promise.node, lacking: lacking.join(", ") })];
+  if (record.changes.some((each) => each.host === host && each.event < takeover.event && hasCopy(each))) return [];
+  const packets = run.trace.records.slice(0, index).filter(({ data }) => data.packet === "data");
+  const fromHolders = new Set(
+    packets
+      .filter((each) => is(each, "message-sent") && hasCopy(copyAt(record, each.host, each.event)))
+      .map(({ data }) => data.number),
+  );
+  const last = packets
+    .filter((each) => is(each, "message-delivered"))
+    .findLast((each) => each.host === host && fromHolders.has(each.data.number));
+  if (last === undefined) return [storyMessage("copies-holders-unheard", { host })];
+  const params = { host, from: last.data.from, age: time - last.time };
+  return [storyMessage("copies-holder-heard", params, { name: nameMessageOf(last.data) })];
 }
 
 /** Says so if the entry that took the place of a truncated copy is from an earlier epoch. */
