@@ -42,7 +42,14 @@ const LOST_IN_FAILOVER = [
   "deposed-writer",
 ];
 const LOST_AFTER_ANSWER = [...LOST_IN_FAILOVER, "never-stored", "undone-copied"];
-const READ_TOO_EARLY = ["read-without", "read-unapplied", "lagged", "not-there", "acknowledged-early"];
+const READ_TOO_EARLY = [
+  "read-without",
+  "read-unapplied",
+  "read-after-restart",
+  "lagged",
+  "not-there",
+  "acknowledged-early",
+];
 const OLD_FILES = [
   "cached",
   "not-looked",

@@ -44,16 +44,27 @@ export function stateCause({
     why = storyMessage(id, params, { holders });
   } else {
     const hasDatabase = stores.some(({ host, writes }) => host === own.host && writes.some(({ length }) => length > 0));
-    const wasLatest = had(own.host, own.event, ({ current }) => current === record.value);
-    const isReplaced = own.copy === "replaced" || (hasCopy(own) && wasLatest && own.current === read.value);
-    const withCopy = hasDatabase && !wasLatest && own.storedAs === undefined ? "unapplied" : "despite-copy";
-    const without = had(own.host, own.event, hasCopy) ? "after-loss" : "without";
-    const state = isReplaced ? "replaced" : hasCopy(own) ? withCopy : without;
+    const earlier = record.changes.filter((each) => each.host === own.host && each.event < own.event);
+    const state = classifyReader(own, earlier, { written: record.value, returned: read.value, hasDatabase });
     why = storyMessage(`why-read-${state}`, { ...params, old: own.current ?? NOTHING }, { holders });
   }
   return witness !== undefined && witness.completed < write.completed
     ? storyMessage("why-shown-early", { ...params, host: promise.node }, { why })
     : why;
+}
+
+/** Says what had become of the copy of the node that answered the read, given the earlier changes on that node. */
+function classifyReader(
+  own: CopyChange,
+  earlier: readonly CopyChange[],
+  { written, returned, hasDatabase }: { written: unknown; returned: unknown; hasDatabase: boolean },
+) {
+  if (own.copy === "replaced") return "replaced";
+  if (!hasCopy(own)) return earlier.some(hasCopy) ? "after-loss" : "without";
+  const isOnlyInLog = hasDatabase && own.storedAs === undefined;
+  if (earlier.every(({ current }) => current !== written)) return isOnlyInLog ? "unapplied" : "despite-copy";
+  if (isOnlyInLog && earlier.some(({ isDown, storedAs }) => isDown && storedAs !== undefined)) return "after-restart";
+  return own.current === returned ? "replaced" : "despite-copy";
 }
 
 function listHolders(record: CopyRecord, event: number): Message {

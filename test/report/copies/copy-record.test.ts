@@ -9,11 +9,12 @@ import { printStory } from "../../../library/terminal/print-story.ts";
 import { textTerminal } from "../../../library/terminal/terminal.ts";
 import type { CopyRecord } from "../../../report/copies/copy-record.ts";
 import { render } from "../../../report/messages/render.ts";
-import { stateCause } from "../../../report/story/copies/copy-facts.ts";
+import { listFacts, stateCause } from "../../../report/story/copies/copy-facts.ts";
 import { resumesOldEpoch, type FollowedCopies } from "../../../report/story/copies/follow-copies.ts";
 import type { StoryRecord } from "../../../report/story/events.ts";
 import { lifelinesAt } from "../../../report/story/copies/lifelines.ts";
 import type { Story } from "../../../report/story/story.ts";
+import type { ToldRun } from "../../../report/story/told-run.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
 import { ownTopologies } from "../../../scenarios/own-topologies.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
@@ -142,4 +143,27 @@ test.each([
     answer: { node: "b", arrival: { event: 6 } },
   };
   expect(render(stateCause(followed as FollowedCopies))).toContain(cause);
+});
+
+test.each([
+  ["a", 4, "a did not wait for a majority: b, c had not synced it."],
+  ["a b", 1, "c took over without having heard from any node that had a copy."],
+  ["a b", 4, "b had a copy, and its"],
+])("if %s get a copy in event 2, and b writes to the next leader in event %i: %s", (holders, event, fact) => {
+  const packet = { packet: "data", number: 1, from: "b", to: "c" };
+  const records = [
+    { host: "b", event, time: event, data: { ...packet, kind: "message-sent" } },
+    { host: "c", event: 5, time: 5, data: { ...packet, kind: "message-delivered" } },
+  ];
+  const changes = holders.split(" ").map((host) => ({ host, event: 2, copy: "synced" }));
+  const followed: unknown = {
+    record: { key: "x", value: "1", nodes: ["a", "b", "c"], changes },
+    promise: { node: "a", reply: { event: 3, index: 0 } },
+    takeover: { host: "c", event: 6, time: 6, index: 2 },
+    answer: { node: "c" },
+    takeovers: [],
+    stores: [],
+  };
+  const run: unknown = { trace: { records } };
+  expect(render(listFacts(run as ToldRun, followed as FollowedCopies).at(-1))).toContain(fact);
 });
