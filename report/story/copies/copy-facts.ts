@@ -7,7 +7,7 @@ import { nameMessageOf } from "../../timeline/message-name.ts";
 import { listOf, storyMessage } from "../clues.ts";
 import { is, type StoryRecord } from "../events.ts";
 import type { ToldRun } from "../told-run.ts";
-import { resumesOldEpoch, type Exchange, type FollowedCopies } from "./follow-copies.ts";
+import { resumesEpoch, type Exchange, type FollowedCopies } from "./follow-copies.ts";
 
 /** Returns the parameters with which sentences name the write. */
 export function nameWrite({ key, value }: CopyRecord): Message["params"] {
@@ -92,7 +92,7 @@ export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
     facts.push(storyMessage("copies-then", {}, { holders: listHolders(record, promise.reply.event) }));
   for (const exchange of witness === undefined ? [promise, answer] : [answer]) {
     const { node: host, arrival, reply } = exchange;
-    const latest = takeovers.findLast((each) => each.index < reply.index && !resumesOldEpoch(each, takeovers));
+    const latest = takeovers.findLast((each) => each.index < reply.index && !resumesEpoch(each, takeovers));
     if (latest === undefined || latest.host === host || !copyAt(record, host, arrival.event).leads) continue;
     const id = exchange === answer ? "copies-former-answers" : "copies-former-acknowledges";
     facts.push(storyMessage(id, { host, successor: latest.host, age: reply.time - latest.time }));
@@ -114,9 +114,13 @@ export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
  * Tells apart the three ways in which a new leader comes to lack a write: too few nodes had it, the leader heard from
  * none of them, or it heard from one and kept another log.
  */
-function explainTakeover(run: ToldRun, { record, promise }: FollowedCopies, takeover: StoryRecord): Message[] {
+function explainTakeover(
+  run: ToldRun,
+  { record, promise, takeovers }: FollowedCopies,
+  takeover: StoryRecord,
+): Message[] {
   const { host, index, time } = takeover;
-  if (index < promise.reply.index) return [];
+  if (index < promise.reply.index || resumesEpoch(takeover, takeovers)) return [];
   const lacking = record.nodes.filter((node) =>
     ["none", "unsynced"].includes(copyAt(record, node, promise.reply.event).copy),
   );

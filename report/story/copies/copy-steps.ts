@@ -9,7 +9,7 @@ import { clueAt, eventAt, lostMessage, storyMessage, Weight, type Clue } from ".
 import { is, type StoryRecord } from "../events.ts";
 import { recordsIn, type ToldRun } from "../told-run.ts";
 import { nameWrite } from "./copy-facts.ts";
-import type { FollowedCopies } from "./follow-copies.ts";
+import { resumesEpoch, type FollowedCopies } from "./follow-copies.ts";
 
 /** A node's decision counts as recorded just before its next step for this many nanoseconds. */
 const JUST_BEFORE = 100_000_000;
@@ -24,6 +24,10 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
     weight,
     observed: at,
   });
+  const describeTakeover = (at: StoryRecord): Message =>
+    resumesEpoch(at, takeovers)
+      ? storyMessage("copies-resumes", { host: at.host, epoch: Number(at.data.epoch) })
+      : eventAt(at);
   // What follows the first takeover without a copy only spreads the loss.
   const last = Math.max(takeover?.event ?? answer.reply.event, promise.reply.event);
   const changes = changeClues(run, followed, last);
@@ -47,7 +51,7 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
   const weigh = (each: StoryRecord): number => (isLater(each) ? Weight.ESSENTIAL : Weight.HELPFUL);
   const turns = [...cuts.filter(isLater).slice(0, 2), ...(takeover ? [takeover] : [])];
   return [
-    ...(takeover ? [stated(takeover, storyMessage("without", params, { event: eventAt(takeover) }))] : []),
+    ...(takeover ? [stated(takeover, storyMessage("without", params, { event: describeTakeover(takeover) }))] : []),
     ...(changesBetween(promise.reply, promise.end)
       ? [stated(promise.reply, storyMessage("copies-replies", { host: promise.node, client: promise.end.host }))]
       : []),
@@ -57,7 +61,7 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
     ...changes,
     ...untold.map((each) => stated(each, withMessageBefore(run, each, eventAt(each)), weigh(each))),
     ...decisionClues(run, followed, turns),
-    ...others.map((each) => stated(each, eventAt(each), each === former ? Weight.ESSENTIAL : weigh(each))),
+    ...others.map((each) => stated(each, describeTakeover(each), each === former ? Weight.ESSENTIAL : weigh(each))),
     ...(record.changes.some((each) => each.host === lacking && each.event <= last && hasCopy(each))
       ? []
       : lostMessage(run, promise.arrival, lacking, (takeover ?? answer.arrival).time)),

@@ -90,13 +90,21 @@ export async function followCopies(run: ToldRun, missed: MissedWrite): Promise<F
   return { read, write, witness, record, stores, group, promise, answer, takeovers, takeover };
 }
 
-/** Whether a restarted node only leads its own epoch again after a later one has begun. It then replaces no leader. */
-export function resumesOldEpoch({ host, index, data }: StoryRecord, takeovers: readonly StoryRecord[]): boolean {
-  const earlier = takeovers.filter((each) => each.index < index);
+/** Whether a node only leads its own epoch again, as after a restart. */
+export function resumesEpoch({ host, index, data }: StoryRecord, takeovers: readonly StoryRecord[]): boolean {
+  const { epoch } = data;
   return (
-    earlier.some((each) => each.host === host && each.data.epoch === data.epoch) &&
-    earlier.some((each) => Number(each.data.epoch) > Number(data.epoch))
+    epoch !== undefined &&
+    takeovers.some((each) => each.index < index && each.host === host && each.data.epoch === epoch)
   );
+}
+
+/** Whether a node resumes its epoch after a later one has begun. It then replaces no leader. */
+export function resumesOldEpoch(takeover: StoryRecord, takeovers: readonly StoryRecord[]): boolean {
+  const isOvertaken = takeovers.some(
+    ({ index, data }) => index < takeover.index && Number(data.epoch) > Number(takeover.data.epoch),
+  );
+  return isOvertaken && resumesEpoch(takeover, takeovers);
 }
 
 /** Returns the value that an operation gives a register; undefined for other operations. */

@@ -10,7 +10,7 @@ import { textTerminal } from "../../../library/terminal/terminal.ts";
 import type { CopyRecord } from "../../../report/copies/copy-record.ts";
 import { render } from "../../../report/messages/render.ts";
 import { listFacts, stateCause } from "../../../report/story/copies/copy-facts.ts";
-import { resumesOldEpoch, type FollowedCopies } from "../../../report/story/copies/follow-copies.ts";
+import { resumesEpoch, resumesOldEpoch, type FollowedCopies } from "../../../report/story/copies/follow-copies.ts";
 import type { StoryRecord } from "../../../report/story/events.ts";
 import { lifelinesAt } from "../../../report/story/copies/lifelines.ts";
 import type { Story } from "../../../report/story/story.ts";
@@ -124,6 +124,7 @@ test("a restarted leader resumes an old epoch only if a later one has begun", ()
   const takeovers = [1, 1, 2, 1, 2].map(
     (epoch, index) => ({ host: `node-${epoch}`, index, data: { epoch } }) as StoryRecord,
   );
+  expect(takeovers.map((each) => resumesEpoch(each, takeovers))).toEqual([false, true, false, true, true]);
   expect(takeovers.map((each) => resumesOldEpoch(each, takeovers))).toEqual([false, false, false, true, false]);
 });
 
@@ -146,7 +147,7 @@ test.each([
 });
 
 test.each([
-  ["a", 4, "a did not wait for a majority: b, c had not synced it."],
+  ["a", 4, "a acknowledged it while b, c had no synced copy."],
   ["a b", 1, "c took over without having heard from any node that had a copy."],
   ["a b", 4, "b had a copy, and its"],
 ])("if %s get a copy in event 2, and b writes to the next leader in event %i: %s", (holders, event, fact) => {
@@ -159,7 +160,7 @@ test.each([
   const followed: unknown = {
     record: { key: "x", value: "1", nodes: ["a", "b", "c"], changes },
     promise: { node: "a", reply: { event: 3, index: 0 } },
-    takeover: { host: "c", event: 6, time: 6, index: 2 },
+    takeover: { host: "c", event: 6, time: 6, index: 2, data: {} },
     answer: { node: "c" },
     takeovers: [],
     stores: [],
