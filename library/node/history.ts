@@ -22,7 +22,7 @@ export class CheckError extends Error {
   override readonly name = "CheckError";
   /** What is wrong, in a word that stays the same in similar runs. */
   readonly kind: string;
-  /** When each of the operations that show it ended, or began if it never did. */
+  /** For each operation that shows the violation, the time of its end, or of its start if it never ended. */
   readonly times: readonly Duration[];
 
   constructor(message: string, kind: string, times: readonly Duration[] = []) {
@@ -82,7 +82,7 @@ export class History {
     return this.entries;
   }
 
-  /** @throws Error if something has been recorded in vain */
+  /** @throws Error if there are entries that neither a model nor the test has judged */
   requireJudged(): void {
     if (this.entries.length <= this.judged) return;
     const which = this.judged === 0 ? "the recorded operations" : "the operations that went on after sim.check()";
@@ -117,7 +117,7 @@ export class History {
       const type = failed?.(error) === true ? "fail" : "info";
       const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
       add({ type, error: describeError(cause) });
-      // A fault has not ended for an operation that may have run into a connection which it has damaged.
+      // An error does not count against recovery if it may come from a connection that an earlier fault has damaged.
       if (damaged.every((end) => end.isOpen && !end.outgoing.isStalled)) this.periods.set(start, period);
       return { type, error };
     } finally {
@@ -161,7 +161,7 @@ export class History {
     throw new CheckError([`the history breaks the model ${name}`, ...sentences].join("\n  "), first.kind, times);
   }
 
-  /** Models accept any number of errors, and so a store that a fault has destroyed. */
+  /** Fails if all reads after the faults have failed. Models accept errors, so a destroyed store would pass them. */
   private requireRecovery(model: HistoryModel, operations: readonly Operation[]): void {
     const { period } = this.faults;
     const reads = operations.filter((each) => this.periods.get(each.start) === period && isEvidence(model, each));

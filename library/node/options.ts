@@ -35,7 +35,7 @@ export interface SimulateSettings extends Required<
   readonly runningTest: RunningTest | undefined;
 }
 
-/** The first is the default. */
+/** The values that each option allows. The first value is the default. */
 const CHOICES = {
   onCrash: ["fail", "restart", "ignore"],
   network: ["region", "rack", "cross-region"],
@@ -49,7 +49,7 @@ const DISK = "/data";
 const HOST_NAME = /^(?!localhost$)[a-z]([a-z\d.-]*[a-z\d])?$/;
 /** Each machine needs an address in one /24 network. */
 const MAX_NODES = 250;
-/** Nanoseconds must stay exact. */
+/** The longest time that a test may give. In nanoseconds, it must still be a safe integer. */
 export const MAX_MILLISECONDS = 2 ** 31 - 1;
 
 /** @throws TypeError that says what a value must be, unless it is */

@@ -48,7 +48,7 @@ type Summary = Pick<Run, "fingerprint" | "observations" | "history" | "crashes">
 export interface Variant {
   /** The ids of the faults that are left out. */
   readonly omitted: ReadonlySet<string>;
-  /** Another than 0 gives other delays and other random numbers to programs. What the test draws from `sim` stays. */
+  /** A salt other than 0 changes the delays and the programs' random numbers, but not what `sim` draws. */
   readonly salt: number;
 }
 

@@ -65,14 +65,14 @@ export async function simulate(options: SimulateOptions, test: (sim: Sim) => unk
 async function runSeeds(settings: SimulateSettings, test: TestFunction): Promise<SimulationReport> {
   const { first, count } = settings.seeds;
   const report = { fingerprints: [] as string[], faults: 0, crashes: 0 };
-  // A single seed may well have no luck with its writes, so this is a failure only if it is so in all.
+  // In one seed, faults may make every write fail. The test fails for that only if it happens in all seeds.
   let fruitless: HistoryEntry | undefined;
-  // What a watched run has accepted need not be judged in each seed again.
+  // The leftover work that a watched run has found harmless. Later seeds need no second run for the same work.
   const harmless = new Set<string>();
   for (let seed = first; seed < first + count; seed++) {
     const run = await runSeed(settings, test, seed, AS_DRAWN, { goesOn: true });
-    // State that outlives a run shows most in the first, where a library that the test has imported is used for the
-    // first time.
+    // Failing seeds and the first seed run twice, to check that they repeat. State that outlives a run shows best in
+    // the first seed, where the libraries that the test has imported are used for the first time.
     const mustRepeat = run.failure === undefined ? seed === first : run.failure.kind !== "refusal";
     const isSuspect = run.suspects.some((suspect) => !harmless.has(suspect));
     const watching = { isWatched: isSuspect, goesOn: isSuspect };
@@ -102,7 +102,7 @@ async function explain(settings: SimulateSettings, test: TestFunction, found: Ru
   const { seed, failure } = found;
   const watch = async (run: Run): Promise<Run> => {
     const watched = await runSeed(settings, test, seed, run.variant, { isWatched: true });
-    // What has escaped the simulation need not do so again.
+    // A failure that came from outside the simulation may not repeat. Then keep the original run.
     return watched.failure?.kind === run.failure?.kind ? watched : run;
   };
   // A run that has tried to reach the real world is not repeated, and one with unfinished work was watched already.

@@ -117,7 +117,7 @@ export class SimulatedNode {
       if (this.process === process) world.journal.note(name, `is killed right after: ${call}`);
       complete();
     });
-    // Within the latency, no client that connects after the signal can find the port still open.
+    // Unless a message is under way, the kill takes less than the latency, so no later client finds the port open.
     const { latency } = networkProfiles[world.settings.network];
     world.simulation.at(Math.min(isUnderWay ? Infinity : latency - 1, MAX_KILL_DELAY), () => {
       stop();

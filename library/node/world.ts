@@ -46,7 +46,7 @@ export class World {
   /** Undefined until the test has returned without a failure. */
   lateWork: LateWork | undefined;
   readonly moments = new Moments();
-  /** Whether the run records what only the story of a failure needs, such as messages. That must not change it. */
+  /** Whether the run records details for explaining a failure, such as messages. Recording must not change the run. */
   readonly isWatched: boolean;
   /** The user's nodes in their order, and then the machine of the test. */
   readonly nodes = new Map<string, SimulatedNode>();
@@ -97,7 +97,7 @@ export class World {
 
   /** Reports code that runs outside the simulation. That also explains a run in which the test seemed to hang. */
   escaped(error: Error): void {
-    // Real time would decide whether the run is still going on.
+    // Ignore an escape after the test has returned. Whether it is noticed then would depend on real time.
     if (this.lateWork !== undefined) return;
     if (!this.isOver || this.failure?.kind === "stuck") this.failure = { kind: "refusal", node: "", error };
     this.isOver = true;

@@ -9,7 +9,7 @@ import { recordsIn, type ToldRun } from "./told-run.ts";
 /** Decisions that only wait, or report what an earlier one has settled. */
 const PASSIVE = /^(proposal applied|read-index reached|file obsolete)$| (held|open|unknown)$/;
 
-/** A step is followed back for this many nanoseconds: then a timer lies between. */
+/** Causes are followed back for this many nanoseconds. An older cause is taken to be linked only by a timer. */
 const MAX_REACTION = 100_000_000;
 
 /** A user's event may have a key that is no string. */
@@ -36,7 +36,8 @@ export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding
       (name) => name in params && data[name] === params[name],
     ),
   );
-  // A cache may have been filled long ago, and a restore names no key. But what a write led to belongs to that write.
+  // A user's event of any age, even without a key, may matter, such as the filling of a cache or a restore. Leave out
+  // the events about a key that a client's write has caused, since they only describe that write.
   const isOfWrite = (record: StoryRecord): boolean =>
     keysIn(record).length > 0 &&
     causesOf(run, record).some((each) => is(each, "client-invoked") && !isRead(each.data.op));

@@ -27,7 +27,7 @@ export interface FieldChange {
 /** Invariants read more than `fields`, but nothing deeper than this. */
 const MAX_DEPTH = 6;
 
-/** What is known of a field. Once it has had members, only their changes count. */
+/** The last known state of a field. Once it has held an object, only changes of its members are recorded. */
 interface Field {
   readonly path: string;
   /** The value as it was last found, which may be an object. */

@@ -31,7 +31,7 @@ function followRead(run: ToldRun, finding: Finding): Trail | undefined {
   const served = traceOfRead(read, trace.records, trace.causalPast(answer.event)) ?? answer;
   const telling = tellingOf(run, finding, served);
   if (telling === undefined) return undefined;
-  // A failed read says more on the node, where it names the file, and a wrong one at the client, where it has the value.
+  // Mark a failed read at the node, whose record names the file, and a wrong read at the client, which has the value.
   const record = read.outcome === "ok" ? answer : served;
   const trail = trailOf({ ...telling, claim: telling.claim, record }, true);
   return {

@@ -78,7 +78,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     const message = loopOf(run, each);
     return message === undefined ? [] : { ...each, message };
   });
-  // One of each kind. What a node asks of its peers when nobody leads follows from that, and comes last.
+  // Keep one loop of each kind. Requests that are refused for lack of a leader are only a symptom, so they come last.
   const kindOf = ({ record }: Repetition): string => `${record.data.kind} ${record.data.aboutType ?? ""}`;
   const isEffect = ({ message }: { readonly message: Message }): number =>
     Number(Object.values(message.params).some((value) => value === "not-leader" || value === "not-primary"));
@@ -86,7 +86,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     .filter((each, at) => all.findIndex((other) => kindOf(other) === kindOf(each)) === at)
     .sort((a, b) => isEffect(a) - isEffect(b))
     .slice(0, 2);
-  // A node that has started anew since has left a failure behind.
+  // A failure or a full disk no longer counts if its node has restarted since.
   const isOvercome = ({ host, index, data }: StoryRecord): boolean =>
     /failed$|full$/.test(data.kind) &&
     past.some((later) => later.index > index && later.host === host && later.data.kind === "host-started");
@@ -117,7 +117,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     ...clueAt(lock, Weight.IMPORTANT),
     ...turns.map((record) => ({ record, weight: Weight.IMPORTANT })),
   ];
-  // A failure that lasts says most, but the trace does not prove that it is the cause of the stall and not an effect.
+  // Report a lasting failure only as `seen`: the trace does not prove that it is the stall's cause and not its effect.
   const loop = loops.find(
     ({ record: { time, data }, message }) =>
       time > (from + finding.time) / 2 &&
@@ -183,7 +183,7 @@ function loopOf(run: ToldRun, repetition: Repetition): Message | undefined {
   );
   const name = nameMessageOf(record.data);
   const params = { host, to, count, firstRecord, eventRecord: record.index };
-  // An answer that was not recognized as one is still an answer.
+  // Say that the node asks in vain only if the peer sent it nothing, since an answer may not have been recognized.
   const hasHeard = ({ host: own, index, data }: StoryRecord): boolean =>
     own === host &&
     index > firstRecord &&

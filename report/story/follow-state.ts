@@ -42,7 +42,7 @@ export async function followState(run: ToldRun, finding: Finding): Promise<Trail
   const steps = stateSteps(subject, fields);
   const events = eventClues(run, subject);
   const stateClues = steps.flatMap((step, age): Clue[] => {
-    // "Becomes leader of term 2" says the same better.
+    // Skip an earlier change of state whose step also traced an event: "becomes leader of term 2" is easier to read.
     if (step.time !== time && !step.isRestart && events.some((clue) => clue.record.event === step.event)) return [];
     const weight =
       step.time === time ? Weight.ESSENTIAL : step.isPointed && age < 4 ? Weight.IMPORTANT : Weight.BACKGROUND;

@@ -10,8 +10,8 @@ export const TOGETHER = 50_000_000;
 const MAX_STORES = 4;
 
 /**
- * Follows the value of a write through the keys of a design's own, such as the entries of a log: what each of them held
- * before, and what replaced the value. The client's key has its lineage.
+ * Follows the value of a write through a design's internal keys, such as the entries of a log: what each of them held
+ * before, and what replaced the value. The keys that clients use are left to lineage.ts.
  */
 export function storeClues(run: ToldRun, write: RecordedOperation | undefined, at: StoryRecord | undefined): Clue[] {
   const value: unknown = write?.op === "cas" && Array.isArray(write.input) ? write.input[1] : write?.input;
@@ -30,7 +30,8 @@ export function storeClues(run: ToldRun, write: RecordedOperation | undefined, a
     return deletion?.data.value === NOTHING && former?.data.caller !== record.data.caller;
   };
   const changes = holding.flatMap((record) => {
-    // If a node has put several deleted keys of another into a service, the first shows what should have stopped it.
+    // A node may reuse several keys in a row that another node had stored in a service and that were deleted since.
+    // Show the history of the first such key, because that is where the node should have been stopped.
     const puts = stores.filter(
       ({ host, index, data }) => host === record.host && index <= record.index && data.caller === record.data.caller,
     );

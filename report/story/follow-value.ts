@@ -24,7 +24,10 @@ interface Sight {
 /** A change that a read should have included, and the operation that proves it. */
 interface Lack extends Sight {
   readonly change: RecordedOperation;
-  /** Another read that had shown the change, or this one for another key; undefined if its acknowledgement is the proof. */
+  /**
+   * The read that showed the change: an earlier one, or this same read at another key. Undefined if the acknowledgement
+   * of the change is the proof.
+   */
   readonly witness?: Sight;
 }
 
@@ -67,7 +70,7 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
     return alike.flatMap((each) => missingIn(each, alike)).sort((a, b) => distance(a) - distance(b));
   });
   if (others !== undefined) return followLack(run, others);
-  // Positions can prove that a read lacks a change with which it overlaps in time.
+  // A session's log positions can prove that a read had to include a change, even if the two overlap in time.
   const [overtaken] = sights.flatMap((sight) => {
     const change = proof.find((each) => sight.lineage.changes.includes(each) && !includes(sight.version, each));
     return change === undefined || change === sight.read || sight.read.op === "txn" ? [] : { ...sight, change };
@@ -133,7 +136,7 @@ async function explainOldRead(run: ToldRun, [read]: readonly RecordedOperation[]
   };
 }
 
-/** Tells a missed write by its copies. If they are not all known, it says so, and claims of no node that it lacks one. */
+/** Explains a missed write by which nodes had a copy. If some copies are unknown, it says so and names no cause. */
 async function countCopies(run: ToldRun, missed: MissedWrite): Promise<Trail | undefined> {
   const followed = await followCopies(run, missed);
   if (followed === undefined) return undefined;
@@ -230,7 +233,7 @@ function missingIn(sight: Sight, others: readonly Sight[]): Lack[] {
     if (change.outcome === "ok" && change.completed <= read.invoked) return { ...sight, change };
     const witness = earlier.findLast((other) => includes(other.version, change));
     if (witness === undefined) return [];
-    // Of a register, the other read has shown only the last write, so a story about an earlier one cannot be followed.
+    // A read of a register shows only the last write. If this read lacks that write too, follow it instead.
     const shown = lineage.place.space === "register" ? witness.version.operation : undefined;
     const isLacking =
       shown !== undefined && shown !== read && !includes(version, shown) && !isOverwritten(shown, sight);
@@ -238,10 +241,10 @@ function missingIn(sight: Sight, others: readonly Sight[]): Lack[] {
   });
 }
 
-/** A write replaces a register whatever it held, so it does no harm if an earlier one is lost. */
+/** Whether a read of a register may lack a change, because the write that it returned may have overwritten it. */
 function isOverwritten(change: RecordedOperation, { lineage, version }: Sight): boolean {
   const own = lineage.versionBy(change);
-  // Without a common log, versions do not form one line, but each replica still shows which one wins.
+  // If a replica has replaced the returned version with this change, the change is the newer of the two.
   if (lineage.holdings.some((each) => each.before === version && each.version === own)) return false;
   if (lineage.place.space !== "register" || (own !== undefined && ancestorsOf(own).includes(version))) return false;
   return version.operation !== undefined && version.operation.completed >= change.invoked;

@@ -158,7 +158,8 @@ export class Lineage {
     };
     const fresh = this.changeBehind(record, held, value, false);
     if (fresh !== undefined) return create(held, fresh);
-    // A replica that has missed some changes of a register, or a rewind, which is synced.
+    // No new operation explains the value. Either an operation was applied twice, or this is a known version: the
+    // replica has skipped some writes of a register, or has rewound its data. The stores of a rewind are synced.
     const existing = equal.at(-1);
     const repeated = this.changeBehind(record, held, value, true);
     const isRepeated = repeated !== undefined && includes(held, repeated) && record.data.synced !== true;
@@ -173,7 +174,7 @@ export class Lineage {
     return create(held, repeated);
   }
 
-  /** @param again whether to look among the operations that have produced a version already */
+  /** Finds the operation behind a store. @param again whether to search those that have produced a version already */
   private changeBehind(
     { time }: StoryRecord,
     before: Version,
@@ -187,7 +188,8 @@ export class Lineage {
         (this.versionBy(change) !== undefined) === again,
     );
     const isOpen = ({ returned }: RecordedOperation): boolean => time <= (returned?.time ?? Infinity);
-    // Labels and elements are unique. Amounts and deletions are not, and one that failed long ago explains nothing.
+    // Written values and elements are unique, so they identify even an operation that failed long ago. Amounts and
+    // deletions repeat, so a failed operation explains them only while it is still open.
     const isUnique = value !== NOTHING && this.place.space !== "counter" && this.place.space !== "account";
     return (
       fitting.find((change) => isOpen(change) && change.outcome !== "fail") ??

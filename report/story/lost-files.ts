@@ -45,7 +45,7 @@ export function lostFileClues(
       const losses = listLosses(record, others, MAX_LOSSES);
       return { record, weight: Weight.ESSENTIAL, message: storyMessage("losses", { host: crash.host }, { losses }) };
     });
-  // The order decides which steps a full story leaves out.
+  // A story with too many steps drops the last clues, so the losses after the write come first.
   const afterWrite = clues.filter(({ record }) => write !== undefined && record.time >= write.invoked);
   return [...new Set([...afterWrite, ...clues.reverse()])].slice(0, MAX_DISKS);
 }

@@ -165,7 +165,7 @@ function explainLocalLoss(miss: StoredMiss): Trail | undefined {
   };
 }
 
-/** Where the node should have stored the change, it stored a value that no operation explains. So it may not have missed it. */
+/** Explains that a node stored an unexplained value in place of the change, which it may thus have received. */
 function explainOtherValue({ run, lineage, change, first, host, at, params }: StoredMiss): Trail | undefined {
   const replica = { host, group: replicaOf(first).group };
   const next = lineage.holdings.find((each) => isOn(each, replica) && each.record.index > first.index);

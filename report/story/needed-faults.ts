@@ -9,7 +9,10 @@ import { harmShownBy, withEvidence } from "./topic.ts";
 
 type Struck = FaultReport & { readonly strike: StrikeReport };
 
-/** More faults would leave no steps for what they led to. Those that may not matter get less room. */
+/**
+ * How many faults a story shows, so that steps remain for their effects. After an incomplete search ("untried"), some
+ * of the faults may not matter, so fewer are shown.
+ */
 const MAX_SHOWN = { tried: 5, untried: 3 };
 
 /** Removes all faults, and then each one once, and keeps those without which the finding does not come again. */
@@ -17,7 +20,8 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
   const end = Math.max(finding.time, ...clues.map(({ record }) => record.time));
   const struck = run.faults.filter((fault): fault is Struck => (fault.strike?.from ?? Infinity) <= end);
   const calm = struck.length === 0 ? "same" : await run.recursWith([], finding);
-  // If such findings come anyway, a fault that was over before the first step has only shifted which operation fails.
+  // If similar findings occur without faults, a fault that ended before the story's first step is no suspect: it has
+  // only changed which operation fails.
   const times = clues.filter(({ weight }) => weight >= Weight.IMPORTANT).map(({ record }) => record.time);
   const suspects = struck.filter(({ strike }) => calm !== "alike" || strike.to >= Math.min(...times));
   const nearestFirst = suspects.toReversed().sort((a, b) => distance(a, clues, end) - distance(b, clues, end));
@@ -38,7 +42,7 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
     alikeWithout: calm === "alike",
     ...(calm === "same" && struck.length > 0 && { needless: true as const }),
   };
-  // A reader would blame the wrong fault for a message that was lost to a partition which is no step.
+  // Hide a message that was lost to a partition which the story omits, or a reader would blame another fault.
   const isOfOmittedFault = ({ record: { time, data } }: Clue): boolean =>
     data.cause === "rule" && isPartitioned(struck, time) && !isPartitioned(shown, time);
   const strikes = needed.map(({ strike }) => strike);
@@ -63,7 +67,7 @@ function distance({ strike: { hosts, from, to }, fate }: Struck, clues: readonly
 function faultClue(run: ToldRun, struck: Struck): Clue[] {
   const [{ fault }, { hosts, from, to }] = [struck.planned, struck.strike];
   const own = recordsIn(run, from, to).filter(({ host }) => hosts.includes(host));
-  // "Loses power" says more than the fault of that name, and a crash may wait for the next write.
+  // Show a crash by the record in which the machine goes down. It says more, and may be later than the fault's start.
   const downs = definitionOf(fault.kind).crash === true ? own.filter(isDown) : [];
   const first = downs.filter(({ time }) => time === downs[0]?.time);
   const down = hosts.every((host) => first.some((each) => each.host === host)) ? first.at(-1) : undefined;
@@ -73,10 +77,11 @@ function faultClue(run: ToldRun, struck: Struck): Clue[] {
   const detail =
     "shape" in fault ? fault.shape : "action" in fault ? fault.action : "message" in fault && fault.message;
   let event = eventAt(record, hosts);
-  // A single host has no link to itself, so that shape would not describe what is cut.
+  // Leave out the shape "between" if the partition names only one host, which has no link to itself.
   if (detail && (detail !== "between" || hosts.length > 1))
     event = storyMessage("fault-with", { place: params.place, detail }, { event });
-  // Another fault may keep a machine down for longer or bring it back sooner, and a step of a clock is never undone.
+  // State the duration only if the effect ends with the fault. Another fault may keep a machine down for longer or
+  // bring it back sooner, and a step of a clock is never undone.
   const startOf = (host: string) =>
     own.find((each) => each.host === host && each.index > record.index && is(each, "host-started"));
   const endsThen = down ? hosts.every((host) => startOf(host)?.time === to) : fault.kind !== "clock-step";

@@ -5,7 +5,7 @@ import type { StoredKind } from "../../topologies/stored-values.ts";
 
 /** Translates operations into what they mean for single keys, with values as "key-stored" events show them. */
 
-/** A key. Each kind of value has its own names. */
+/** A key with its namespace: a register and a counter of the same name are different keys. */
 export interface QualifiedKey {
   readonly space: StoredKind;
   readonly key: string;
@@ -46,7 +46,7 @@ export function observationsOf({ op, key = "", value, input, outcome }: Recorded
     case "scan":
       return ((value ?? []) as Steps).map(([name, found]) => at("register", name, found));
     case "txn": {
-      // What a transaction reads after its own append was never stored like that.
+      // Count a read only if it is the transaction's first step on its key. A later one may see an uncommitted append.
       const steps = value as Steps;
       return steps.flatMap(([step, name, found], index) =>
         step === "r" && steps.findIndex(([, other]) => other === name) === index ? at("list", name, found) : [],

@@ -31,7 +31,7 @@ export async function positionBehindData(run: ToldRun, replica: Replica, at: Sto
     (change) => change.host === replica.host && change.path === path && change.after !== undefined,
   );
   const resumed = positions.find(({ event }) => event > down.event);
-  // The store belongs to an entry behind the position that the replica had reached before it.
+  // The store belongs to an entry after `reached`, so a replica that resumes at or before `reached` applies it again.
   const reached = positions.findLast(({ event }) => event < kept.event)?.after;
   if (resumed === undefined || reached === undefined || Number(resumed.after) > Number(reached)) return undefined;
   const value = shownValue(kept.data, kept.data.value);

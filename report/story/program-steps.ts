@@ -81,8 +81,8 @@ function fileClues(run: ToldRun, lost: readonly StoryRecord[]): Clue[] {
 }
 
 /**
- * Returns what nodes sent during a write before any sync, if they later lost bytes or went down without a sync. This
- * goes by time, because a message that arrives while a program waits for its disk is the recorded cause of nothing.
+ * Returns what nodes sent during a write before any sync, if they later lost bytes or went down without a sync. Records
+ * are matched by time, because the trace links no effect to a message that arrives while a program waits for its disk.
  */
 function unsyncedAnswerClues(
   run: ToldRun,

@@ -64,7 +64,7 @@ export function changeClues(commands: readonly StoryRecord[], stores: readonly (
   });
   const own = commands.filter(({ data }) => data.change !== undefined && changes.includes(data.change));
   const steps = own.filter(({ data }) => CHANGE_STEPS.has(data.kind));
-  // A repeated release shows only in the last one.
+  // Add the last release too, because the first of each kind would not show that a release was repeated.
   const last = steps.findLast(({ data }) => data.kind === "shard-release");
   return [...new Set([...firstOfEachKind(steps), ...(last === undefined ? [] : [last])])].map((record) => ({
     record,

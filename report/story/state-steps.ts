@@ -39,13 +39,13 @@ interface Change extends FieldChange {
   readonly isRestart: boolean;
 }
 
-/** Numbers up to this one are everywhere, so that to find one in a field says nothing. */
+/** Numbers up to this one occur in many fields, so they do not show which field a finding has compared. */
 const SMALL = 3;
 
 /** A step names at most this many fields. */
 const MAX_FIELDS = 3;
 
-/** A user's invariant has no sentence, and may report nothing at all. Then the states that it has seen stand in for one. */
+/** Returns a finding's message. A user's invariant has no sentence of its own, so the nodes' states are added. */
 export function withStates(
   run: ToldRun,
   { message: finding, time }: Finding,
@@ -196,7 +196,7 @@ function relevanceOf({ path, before, after, event, isRestart }: Change, { params
     reported.some(([, each]) => each === value && (typeof value !== "number" || value > SMALL));
   const isNamed = reported.some(([each, value]) => each === name || value === name);
   const hasValue = isTelling(after) || ((isLast || isRestart) && isTelling(before));
-  // The value that a field gets at the start has no story.
+  // Ignore a small number with which a field was only initialised.
   if (before === undefined && !isLast && typeof after === "number" && after <= SMALL) return 0;
   if (isNamed || hasValue) return Number(isNamed) + Number(isNamed && hasValue) + 2;
   return (name === "role" && before !== undefined && before !== "none") ||

@@ -5,7 +5,7 @@ import type { FindingKind } from "../../runs/scenario.ts";
 import type { CopyRecord } from "../copies/copy-record.ts";
 import { formatTime } from "../format.ts";
 
-/** A reader follows this many steps. */
+/** The most steps that a story shows. A longer story is hard to follow. */
 export const MAX_STEPS = 12;
 /** Lifelines need one line to name their nodes instead of one for each machine, which leaves room for more steps. */
 export const MAX_LIFELINE_STEPS = 15;
@@ -46,7 +46,7 @@ export interface Remedy {
   /** A remedy is offered only if the same plan keeps that mode's promises, and no longer has the harm. */
   readonly holds: true;
   readonly cures: true;
-  /** Says so, and names a mode that would hold only because it promises less. */
+  /** States the outcome of the trial. It may also name a mode that holds only because it promises less. */
   readonly result: Message;
 }
 
@@ -65,7 +65,7 @@ export interface Story {
   readonly finding: FindingKind | undefined;
   /** The harm to data that it shows. One that the mode allows comes without a finding. */
   readonly harm: JudgedHarm | undefined;
-  /** Whether it shows how a safe run protected its data. With none of these three, it illustrates its scenario. */
+  /** Whether it shows how a safe run protected its data. Without this, `finding` or `harm`, it shows its scenario. */
   readonly safe: boolean;
   /** The evaluated document's claim that it concerns. */
   readonly claim: string | undefined;

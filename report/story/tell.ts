@@ -25,7 +25,7 @@ import { followProtection } from "./protection/follow-protection.ts";
 import { decisiveStep, MAX_LIFELINE_STEPS, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 
-/** What was followed leaves the other steps to faults, roles and decisions. */
+/** The most steps that come from the finding's own trail. The rest are kept for faults, roles and decisions. */
 const MAX_FOLLOWED = 7;
 
 const STALLS: ReadonlySet<FindingKind> = new Set([
@@ -36,7 +36,7 @@ const STALLS: ReadonlySet<FindingKind> = new Set([
   "answer-overdue",
 ]);
 
-/** Nodes that did not converge are followed by their values, if reads have shown them. */
+/** Whether a finding is told as a stall. If a read has shown that nodes did not converge, its value is followed. */
 function isStall({ kind, operation }: Finding): boolean {
   return STALLS.has(kind) && (kind !== "no-convergence" || operation === undefined);
 }
@@ -52,7 +52,7 @@ const OF_STATE: ReadonlySet<FindingKind> = new Set([
 
 const TOO_OLD: ReadonlySet<FindingKind> = new Set(["nonlinearizable", "session-broken", "stale-read"]);
 
-/** The causes that a more exact title exists for than that of the finding. */
+/** The causes that have their own title, which is more exact than the title of the finding. */
 const TITLED = [
   "twice",
   "refused-but-stored",
@@ -109,9 +109,10 @@ export async function tellFinding(
   if (event > known && !isCounted)
     fields = [...fields, ...(await run.fieldsUntil(event, "roles")).filter((each) => each.event > known)];
   const roles = isCounted ? [] : roleClues(run, fields, [...(faults.complete ? struck : []), ...own, ...stores]);
-  // If there are too many steps, the last of these go, and two primaries at once must not be among them.
+  // A story with too many steps drops the last clues, so those that show two primaries at once come early.
   const steps = [...own, ...roles.filter(({ message }) => message?.id === "story-role-shared"), ...stores, ...roles];
-  // The marked step of a stall is only where the wait ended, and an allowed harm with a cause has no wrong decision.
+  // Look for no wrong decision behind a stall, whose marked step is only the end of the wait, or behind an allowed harm
+  // whose cause is known.
   const behind =
     isStall(finding) || (!isBroken && trail.why !== undefined)
       ? []
@@ -144,7 +145,7 @@ export async function tellFinding(
   };
 }
 
-/** A copy may change in a step that leaves no record. Its clue then has the next record, which is about something else. */
+/** Whether a clue's record is from its own step. If a copy changes untraced, its clue has an unrelated record. */
 function isTraced({ record, observed = record }: Clue): boolean {
   return observed.event === record.event;
 }
@@ -212,7 +213,7 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
 
 type Body = Omit<Story, "title">;
 
-/** Checks the sentences of a trail against the run. One that fails is left out, and takes the cause with it. */
+/** Builds a story from the sentences that the run proves. If the sentence of a step fails, no cause is named. */
 function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body {
   const { nodes, disks, clients } = sources.machines;
   const all = [...clients, ...nodes, ...disks];
@@ -234,7 +235,7 @@ function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body 
     const named = machinesIn(found.message, all);
     const hosts = [...new Set(named.includes(host) || named.length === 0 ? [host, ...named] : named)];
     const { time, event } = clue.observed ?? record;
-    // A copy is lost by what the same step of the simulator records, so it is told after those records.
+    // The records of a simulator's step show why a copy was lost in it, so the loss is placed after them.
     const last =
       clue.observed && clue.host !== undefined
         ? recordsIn(sources, time, time).findLast((each) => each.event === event)

@@ -29,7 +29,7 @@ export interface ToldRun {
   ): Promise<{ readonly changes: readonly CopyChange[]; readonly insides: Insides; readonly hasGap: boolean }>;
   /** Runs the plan with only these faults. Returns undefined if the events for such runs are used up. */
   recursWith(faults: readonly FaultReport[], finding: Finding): Promise<"same" | "alike" | "no" | undefined>;
-  /** Whether another plan has a finding of the same kind. It draws on the same events as {@link recursWith}. */
+  /** Whether another plan has a finding of the same kind. It shares its budget of events with {@link recursWith}. */
   hasAlike(plan: Plan, finding: Finding): Promise<boolean | undefined>;
 }
 
@@ -54,7 +54,7 @@ export function lastRecord(run: ToldRun, time: number, hosts: readonly string[])
 
 /** A message is followed back through at most this many steps of the node, such as a wait for the processor or the disk. */
 const MAX_HOPS = 6;
-/** After this many nanoseconds, a timer lies in between, and the message is no longer the reason. */
+/** A message that arrived more than this many nanoseconds before a step is not taken for its cause. */
 const MAX_REACTION = 20_000_000;
 
 /** Finds the arrival of the message to which a node was reacting in a kernel event; undefined if it acted by itself. */

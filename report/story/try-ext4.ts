@@ -26,7 +26,7 @@ export async function tryExt4(
   const disks = { ...plan.disks, fileSystem: "ext4" } as const;
   let [runs, recurs] = [0, false];
   while (runs < MAX_RUNS && !recurs) {
-    // Chance changes only just before the power loss, so that it still strikes the same work.
+    // Further runs draw other random numbers only from just before the power loss, so it interrupts the same work.
     const chance = runs === 0 ? {} : { branch: { at: shown[0].time - 1, salt: runs } };
     const found = await run.hasAlike({ ...plan, disks, ...chance }, finding);
     if (found === undefined) break;

@@ -50,7 +50,7 @@ export async function tryRemedy(
     }
     const remedy = { ...repair, holds: true, cures: true, result: trial.result } as const;
     if (changed !== undefined) return { ...remedy, plan: changed, result: storyMessage("remedy-read-primary-cures") };
-    // Without that promise, a replica that is allowed to lag may have been in time by luck.
+    // Unless the mode promises linearizable reads, its replica may have been up to date only by luck.
     if (harm === "stale-reads" && !promisesNewest(topology, read)) continue;
     if (weaker === undefined) return remedy;
     return { ...remedy, result: storyMessage("remedy-both", {}, { cure: remedy.result, weaker }) };

@@ -39,7 +39,7 @@ export function operationClue(run: ToldRun, operation: RecordedOperation, weight
   const end = endOf(run, operation);
   const call = traceOfCall(operation, recordsIn(run, invoked, invoked));
   if (end !== undefined && end.time > until) return clueAt(call, weight);
-  // Only the call has the value.
+  // For an unknown outcome, show the call, because the record of the error does not have the written value.
   if (outcome === "info" && call !== undefined && error !== undefined)
     return clueAt(call, weight, storyMessage("unsure", { code: error }, { event: eventAt(call) }));
   return clueAt(end, weight);

@@ -10,7 +10,7 @@ import { isHandshake, withoutAbout } from "../timeline/message-name.ts";
  */
 type ActType = "input" | "effect" | "event" | "state";
 
-/** One thing that a machine did or met. It is plain data, because another build may have recorded it. */
+/** One thing that a machine did or that happened to it. It is plain data, because another build may record it. */
 export interface Act {
   readonly type: ActType;
   readonly host: string;
@@ -39,7 +39,7 @@ const INPUT =
   /^((message|connection|host|fault|disk|device|clock|stale|damage|request|transfer)-[\w-]+|write-(lost|misdirected|back-lost)|sync-lied|bit-rotted|lock-lost)$/;
 /** The inputs to which a node's code reacts. Others, such as a short write, only happen on the way. */
 const TRIGGER = /^(message-delivered|host-started|connection-[\w-]+)$/;
-/** What the network does with a message shows in its arrival, and a connection shows in its messages. */
+/** Events that are not compared, because the arrivals of messages already show their effects. */
 const UNTELLING = /^(message-(held|dropped)|connection-(opened|closed))$/;
 
 /** Lists the acts of a run in their order. @param causeOf returns the kernel event that scheduled one */
@@ -90,7 +90,7 @@ export function actsOf(
 
 function typeOf({ incarnation, data: { kind } }: TraceRecord): ActType {
   if (incarnation > 0) return /^client-(invoked|answered|refused)$/.test(kind) ? "effect" : "event";
-  // What a node tells its recorder, such as a decision, belongs to no incarnation either.
+  // Incarnation 0 marks the simulator's records, but also what a node reports to its recorder, such as a decision.
   return EFFECT.test(kind) ? "effect" : INPUT.test(kind) ? "input" : "event";
 }
 
@@ -101,7 +101,7 @@ function whileRunning(changes: readonly StateAct[]): StateAct[] {
   return changes.filter((change) => !stops.has(placeOf(change)));
 }
 
-/** A design in plain JavaScript can trace any value. */
+/** Turns the values that are no primitives into text. A design in plain JavaScript can trace any value. */
 function plain(data: TraceEvent): TraceEvent {
   const isPlain = (value: unknown): boolean => ["string", "number", "boolean", "undefined"].includes(typeof value);
   if (Object.values(data).every(isPlain)) return data;

@@ -5,7 +5,7 @@ import { findClockFields } from "./clock-fields.ts";
 /** The acts of one run, each with its counterpart in the other. */
 export interface AlignedRun {
   readonly acts: readonly Act[];
-  /** What each act is, with its clock readings and sizes; undefined if the other run has no word for it. */
+  /** The label of each act, with clock readings and sizes; undefined if the other run never has its event or field. */
   readonly exact: readonly (string | undefined)[];
   /** Whether an act is compared as a decision. Settings, clocks and what only one run can trace are not. */
   readonly counts: readonly boolean[];
@@ -46,7 +46,7 @@ export function align(one: readonly Act[], other: readonly Act[]): [AlignedRun, 
 
 /** Durations and clock readings in nanoseconds, random names, and the size of a packet. */
 const INCIDENTAL = /(?<=Ns=)[\d.-]+|\d{7,}(\.\d+)?|(?<=\|bytes=)\d+(?=\|.*packet=)/g;
-/** The simulator numbers packets and ports in the order of time. */
+/** These fields are not compared: packets and ports are numbered in order of time, so any delay changes them. */
 const COUNTED: ReadonlySet<string> = new Set(["number", "local", "peer"]);
 
 /** Removes the numbers from a text, and leaves its wording. */
@@ -54,7 +54,7 @@ export function wordingOf(text: string): string {
   return text.replaceAll(/\d+/g, "#");
 }
 
-/** All decisions have one kind, and a build may trace only some of them. */
+/** Names an event. Decisions share one kind and a build may trace only some, so the decision's name is added. */
 export function eventOf({ kind, decision }: TraceEvent): string {
   return decision === undefined ? kind : `${kind} ${String(decision)}`;
 }
@@ -77,7 +77,10 @@ function changingFields(acts: readonly Act[]): string[] {
   return acts.flatMap(({ type, data }) => (type === "state" && data["before"] !== undefined ? data.kind : []));
 }
 
-/** Describes an act in the words that the other run knows too, so that a new event, field or wording changes nothing. */
+/**
+ * Returns the label by which an act is compared. It uses only the events, fields and texts that the other run has too
+ * (`known`), so that added tracing or new wording does not count as a difference.
+ */
 function labelOf({ type, data }: Act, known: ReadonlySet<string>): string | undefined {
   const { kind } = data;
   const isData = type === "effect" && /^(client|key)-/.test(kind);

@@ -71,7 +71,7 @@ export function compareRuns(
 ): TwinComparison {
   const runs = align(one, twin);
   const parting = findParting(runs);
-  // A finding may name the subject of a step, and not the operator who takes it.
+  // Include all machines that act at the time of the violation: a finding may name a node although the operator acted.
   const active = one.flatMap(({ host, time }) => (time === violation?.time ? host : []));
   const past = violation && pastOf(one, [...violation.hosts, ...active], violation.time);
   const isInPast = (place: ActPosition): boolean => timeOf(runs, place) <= (past?.get(actAt(runs, place).host) ?? -1);
@@ -84,7 +84,7 @@ export function compareRuns(
     (found) => found.side === 0 && habits.has(habitOf(one, actAt(runs, found))),
     ({ basis }) => basis !== "none",
   ];
-  // Another duration is often harmless, so it is chosen only if it meets the wishes better than any other difference.
+  // A duration that differs is often harmless. It comes last, so it wins only if it meets `wishes` best.
   const value = story.length === 0 && violation !== undefined ? otherValueAt(runs, parting) : undefined;
   const candidates = value === undefined ? all : [...all, value];
   const best = wishes.reduce((left, wish) => (left.some(wish) ? left.filter(wish) : left), candidates);
@@ -110,7 +110,7 @@ export function compareRuns(
           isEarliest: false,
           isInPast: until <= (past?.get(operation.host) ?? -1),
         };
-  // Two modes that share few steps part as they start, which tells nothing.
+  // Runs that are compared by one operation differ from their start, so the point where they part is not shown.
   const isEarlier = operation === undefined && parting !== undefined && actAt(runs, parting).time < until;
   const repeated = found?.side === 0 ? actAt(runs, found) : undefined;
   const decision = contrastOfDecision(one, twin, story);
@@ -210,7 +210,7 @@ function contrastOfDecision(
   for (const at of leadingTo(one, records)) {
     const act = one[at] as Act;
     if (!isDecision(act.data)) continue;
-    // Two designs may use one name for decisions that have no reason in common.
+    // Two designs may use one name for unrelated decisions, so a counterpart must share one of the fields for reasons.
     const reasons = Object.keys(act.data).filter((name) => name !== "outcome" && !SUBJECT.includes(name));
     const isAlike = ({ host, data }: Act): boolean =>
       host === act.host &&
@@ -225,7 +225,7 @@ function contrastOfDecision(
         eventField(own, "name") === eventField(other, "name") && eventField(own, "to") !== eventField(other, "to");
       return eventField(each.data, "outcome") === eventField(act.data, "outcome") && !isToAnother;
     };
-    // Requests of several nodes may only have arrived in another order.
+    // Skip a decision if the twin ever has the same result: the requests may only have arrived in another order.
     if (theirs.some(hasSameResult)) continue;
     const time = sameMoment(one, twin, act.time);
     const counterpart = theirs.toSorted((a, b) => Math.abs(a.time - time) - Math.abs(b.time - time))[0] as Act;

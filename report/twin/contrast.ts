@@ -9,11 +9,11 @@ export interface Conduct {
   /** The moment of the step. */
   readonly time: number;
   readonly record: number;
-  /** What led to the step, if the other run has only something like it. */
+  /** The act that led to the step in this run. Undefined if there is none, or if both runs share it. */
   readonly after: Line | undefined;
   /** Empty if it does nothing in this step that it does not also do in the other run. */
   readonly lines: readonly Line[];
-  /** Without lines: the next thing that it does at all. */
+  /** If `lines` is empty, the next thing that the machine does. */
   readonly next: Line | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface Contrast {
   readonly isInStep: boolean;
 }
 
-/** The events of one side that a reader takes in at a glance. */
+/** The most events that are shown for each of the two runs. */
 const MAX_EVENTS = 4;
 /** A step is followed back to its message through at most this many acts. */
 const MAX_HOPS = 8;
@@ -43,7 +43,7 @@ export function contrastAt(runs: Runs, place: ActPosition, isInStep: boolean): C
   const { host } = act;
   const parent = sided[0].acts[act.parent];
   const nearest = anchorOf(...sided, act.parent);
-  // While the runs are in step, a like act at another time is another act.
+  // While the runs are identical, a similar act at another time cannot be the parent's counterpart.
   const anchor = isInStep && sided[1].acts[nearest]?.time !== parent?.time ? -1 : nearest;
   const theirParent = sided[1].acts[anchor];
   const isShared = parent === undefined || (anchor !== -1 && sided[0].match[act.parent] === anchor);
@@ -107,10 +107,10 @@ export function contrastAt(runs: Runs, place: ActPosition, isInStep: boolean): C
 }
 
 /**
- * Pairs what a machine does alike at one place of both runs. Counted from the start of a run, these acts may have no
- * counterparts, or some at another place.
+ * Pairs the equal acts of a machine at one place of both runs. The alignment of whole runs counts repetitions from the
+ * start, so it may have left these acts unpaired, or paired them with acts elsewhere.
  *
- * @param isShared whether the same act led to the place in both runs; if not, no other counterpart says anything about it
+ * @param isShared whether the same act led to the place in both runs; if not, the alignment's pairs are discarded
  */
 function matchedAt(runs: Runs, isAt: readonly [Test, Test], isShared: boolean): Runs {
   const [mine = [], theirs = []] = ([0, 1] as const).map((side) =>
@@ -154,7 +154,7 @@ function anchorOf(own: AlignedRun, other: AlignedRun, at: number): number {
   return (same.length > 0 ? same : alike).sort((a, b) => distance(a) - distance(b))[0]?.[0] ?? -1;
 }
 
-/** Whether an act has no counterpart, or one in other words. */
+/** Whether an act has no counterpart, or one with another outcome or reason. */
 function differs(own: AlignedRun, other: AlignedRun, at: number): boolean {
   const [act, counterpart] = [own.acts[at] as Act, other.acts[own.match[at] ?? -1]];
   if (act.type === "state")

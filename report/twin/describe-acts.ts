@@ -34,7 +34,7 @@ export function lineOf(act: Act, alike?: Act): Line {
   const isLeftOut = ([name, value]: [string, TraceValue]): boolean => {
     if (value === undefined || shown.has(name) || PLACES.has(name) || message.id === AS_TRACED) return false;
     if (alike !== undefined) return alike.data[name] !== value;
-    // The sentence of a decision has all its values, in a part of its own.
+    // The sentence of a decision already shows all its values in a nested message, so none are added.
     return type === "event" && eventField(data, "decision") === undefined && !sentence.includes(`${name}=`);
   };
   const values = Object.entries(data).filter(isLeftOut);

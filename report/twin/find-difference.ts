@@ -37,7 +37,7 @@ export function findParting(runs: Runs): ActPosition | undefined {
     if (mine?.time === theirs?.time && mine?.host === theirs?.host && runs[0].exact[left] === runs[1].exact[right])
       continue;
     if (mine === undefined || theirs === undefined) return mine ? { side: 0, at: left } : { side: 1, at: right };
-    // At one time, the act that has no counterpart is the one that was added.
+    // If both acts have the same time, choose the one without a counterpart. Otherwise, choose the earlier one.
     const isTheirs =
       mine.time === theirs.time ? runs[0].match[left] !== -1 && runs[1].match[right] === -1 : theirs.time < mine.time;
     return isTheirs ? { side: 1, at: right } : { side: 0, at: left };
@@ -116,7 +116,7 @@ export function sortOf(act: Act): string {
   return sort;
 }
 
-/** The page compares runs on its main thread, and asks for each sort many times. */
+/** Caches `sortOf`, because the page compares runs on its main thread and asks for each sort many times. */
 const sorts = new WeakMap<Act, string>();
 
 function sortAnew({ type, data }: Act): string {

@@ -49,7 +49,7 @@ export async function memoryAt(
 }
 
 const MAX_OBJECTS = 20_000;
-/** These lead into the simulator, and from there to other nodes. */
+/** Fields with these names are not followed. They lead into the simulator, and from there to other nodes. */
 const OUTSIDE = /^(host|kernel|fs|net|network|clock|simulation|incarnation)$/;
 
 /** Reads only stored fields: a getter is code of the design, and might change something. */
@@ -81,7 +81,7 @@ function membersOf(object: object): (readonly [string, unknown])[] {
   return fields.flatMap(([name, field]) => ("value" in field ? [[name, field.value] as const] : []));
 }
 
-/** A reader needs only the nearest few. */
+/** The most differences that are shown. */
 const MAX_DIFFERENCES = 4;
 
 /** A digest says that something differs, but not what: it is a long hexadecimal text, or a word of 32 random bits. */
@@ -111,7 +111,7 @@ export function memoryDifferences(one: Memory, other: Memory, first: string | un
     ({ host }) => host === first,
   ];
   const isSize = ({ path }: MemoryDifference): number => Number(SIZE.test(path));
-  // What a list holds says more than a counter, such as how much of a buffer is used.
+  // The sizes of lists and maps come first, because an extra member says more than a counter that differs.
   return wishes
     .reduce((left, wish) => (left.some(wish) ? left.filter(wish) : left), all)
     .toSorted((a, b) => isSize(b) - isSize(a))

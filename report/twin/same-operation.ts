@@ -9,7 +9,7 @@ import { sortOf } from "./find-difference.ts";
 
 /** Two designs that share few steps still get the same operations, so one of those can be followed through both. */
 
-/** The acts of one side that a reader takes in at a glance. */
+/** The most acts that are shown for each of the two runs. */
 const MAX_ACTS = 4;
 
 /**
@@ -34,7 +34,7 @@ export function contrastOfOperation(
       act.data.key === eventField(end.data, "key"),
   );
   const answers = one.filter((act) => isAnswer(act) && (records.includes(act.record) || act === refusal));
-  // The verifier only finds out that a change is gone, with which such a story begins.
+  // If the verifier's read ends the story, it has only found a change missing. Follow that change, the first answer.
   const answer = answers.at(answers.at(-1)?.host === VERIFIER ? 0 : -1);
   if (answer === undefined || answer.host === VERIFIER) return undefined;
   const isAlike = (act: Act): boolean =>
@@ -73,7 +73,7 @@ export function stepNotReached(
 ): Line | undefined {
   const textOf = (act: Act): string => textOfLine({ ...lineOf(act), values: "" }, "en");
   const missing = one.find((act) => {
-    // What the answering node does is the difference itself.
+    // Skip the answering node, because the contrast already shows what it does differently.
     if (act.type !== "event" || act.host === host || act.record > own.record || !records.includes(act.record))
       return false;
     const isAlike = (each: Act): boolean => each.host === act.host && sortOf(each) === sortOf(act);
@@ -101,7 +101,7 @@ export function contrastOfChange(
 ): Contrast | undefined {
   const told = one.filter(({ type, record }) => type !== "state" && records.includes(record));
   const last = told.findLast(isAnswer);
-  // If the story ends with an answer, that answer says more.
+  // This applies only if the story's last answer acknowledges a write. Otherwise, contrastOfOperation says more.
   if (last === undefined || !isEvent(last.data, "client-answered") || last.data.op !== "write") return undefined;
   const stores = ({ data }: Act): boolean =>
     /^key-(stored|replayed)$/.test(data.kind) && ["key", "value"].every((name) => data[name] === last.data[name]);

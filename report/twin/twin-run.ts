@@ -66,7 +66,7 @@ function troublesOf(
   nodes: readonly string[],
 ): Trouble[] {
   if (failure !== undefined) {
-    // The run goes on after a client has crashed.
+    // Use the time of the failure, not that of the run's end, because a run goes on after a client has crashed.
     const { place, message: text } = failure;
     return [
       { name: "failed", time: place.time, hosts: [place.host, ...nodes], message: { id: AS_TRACED, params: { text } } },

@@ -8,7 +8,7 @@ import type { Run } from "../run-seed.ts";
 import { errorText, failureText, shortened } from "./error-text.ts";
 import { plainLine } from "./plain-text.ts";
 
-/** The lines before the failure that are shown. The faults share as many, but each has a few lines after it. */
+/** How many lines are shown before the failure. As many are divided among the faults, at least FEW_LINES each. */
 const LAST_LINES = 30;
 const FEW_LINES = 3;
 
@@ -116,7 +116,7 @@ function shortLine(text: string): string {
   return plain.length <= MAX_TEXT ? plain : `${plain.slice(0, MAX_TEXT - 1)}…`;
 }
 
-/** Tells where two runs of one seed part. */
+/** Describes the first difference between two runs of one seed. */
 export function describeDifference(one: Run, other: Run): string {
   const failures = [one, other].map(({ failure }, at) =>
     failure === undefined ? [] : `The ${at === 0 ? "first" : "second"} run fails: ${failureText(failure)}`,

@@ -1,4 +1,4 @@
-/** An error that a socket emits has no line of the program in its stack. The line that made the socket is of use. */
+/** The stack of a socket's error names no line of the program, so report the line that created the socket. */
 import { EventEmitter } from "node:events";
 import { hiddenField, type Patches } from "../patches/patches.ts";
 import type { NodeProcess } from "../process/node-process.ts";
@@ -25,7 +25,7 @@ function enhancerOf(error: unknown): (() => unknown) | undefined {
   return typeof enhance === "function" ? (enhance as () => unknown) : undefined;
 }
 
-/** For such an error, returns the line that has emitted it and, unless a connection has, the line that has made it. */
+/** For an unhandled "error" event, returns where it was emitted and, except for connections, where the error arose. */
 export function emissionOf(error: unknown): (string | undefined)[] | undefined {
   const enhance = enhancerOf(error);
   if (enhance === undefined) return undefined;
@@ -34,7 +34,7 @@ export function emissionOf(error: unknown): (string | undefined)[] | undefined {
   return [...placeOfFrame(frame), isConnection ? undefined : errorPlace(error as Error)];
 }
 
-/** For such an error, returns a sentence that says whose event it was. */
+/** For an "error" event without a listener, returns a sentence that names the emitter and where it was created. */
 export function describeEmitter(node: NodeProcess, error: unknown): string | undefined {
   const enhance = enhancerOf(error);
   if (enhance === undefined) return undefined;

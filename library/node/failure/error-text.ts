@@ -48,7 +48,7 @@ export function errorText({ kind, node, error }: Failure): string {
   if (!(error instanceof Error)) return `${node} threw ${inspect(error)}`;
   if (kind !== "test" && kind !== "crash") return error.message;
   const name = /^(Assertion|Check|)Error$/.test(error.name) ? "" : `${error.name}: `;
-  // "fetch failed" says nothing without it.
+  // A message such as "fetch failed" says nothing without its cause.
   const cause = error.cause instanceof Error ? ` (${error.cause.message})` : "";
   const sentence = `${kind === "crash" ? `${node} crashed: ` : ""}${name}${error.message.trimEnd()}${cause}`;
   // The test runner has mapped the test's own lines already.

@@ -12,7 +12,7 @@ export function writePage(path: string, nodes: readonly string[], { seed, failur
   const events = (records.at(-1)?.event ?? 0) + 1;
   const { until } = evidenceOf(failure);
   const host = nodes.find((name) => name === failure?.node) ?? TEST;
-  // What the failing machine saw last.
+  // The page marks the failing machine's last record up to the time of the failure.
   const record = records.findLast((each) => each.time <= until && each.host === host)?.index ?? 0;
   writeOutput(
     path,

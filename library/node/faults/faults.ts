@@ -29,7 +29,7 @@ interface Fault {
   readonly text: string;
   /** The machine at which a timeline shows it. */
   readonly host: string;
-  /** What a line says when it ends; without it, nothing is said. */
+  /** The journal's line for the end of the fault. If this is undefined, the end gets no line. */
   readonly ending?: string;
 }
 
@@ -86,7 +86,7 @@ export class Faults {
   aim(aim: Aim, kind: FaultKind | undefined, strike: (moment: string, text: string) => void): () => boolean {
     return this.world.moments.wait(aim, (text) => {
       const act = (): void => strike(`right after ${aim.node} ${DEEDS[aim.moment]} ${text}`.trimEnd(), text);
-      // A process that ended before it had looked at a message would be no different from one that never got it.
+      // Let the process handle the message first. Otherwise, the fault would be the same as one before its arrival.
       if (isFatal(kind) && aim.moment === "receive") this.world.node(aim.node).process?.job(act);
       else act();
     });
@@ -249,7 +249,7 @@ export class Faults {
     if (draw === undefined) this.counts.set(text, count);
     const id = draw === undefined ? `${text} #${count}` : `${text}, draw ${draw}`;
     if (!applies || isOver || lateWork !== undefined || this.omitted.has(id)) return NOTHING;
-    // Faults keep their order.
+    // A delayed SIGKILL takes effect now, so that this later fault does not overtake it.
     if (kind !== "kill") for (const node of this.world.nodes.values()) node.completeKill();
     const trace = (edge: string): void => simulation.kernel.traceWorld(host, { kind: edge, fault: kind, detail: text });
     const told = moment === undefined ? text : `${text}, ${moment}`;

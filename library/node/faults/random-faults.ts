@@ -17,12 +17,12 @@ export const KINDS: readonly FaultKind[] = [
 ];
 
 /**
- * In milliseconds: within a retry, longer than most timeouts, longer than an election. A fault lasts up to one of
- * these.
+ * Each fault draws one of these limits for its duration, in milliseconds. The first ends within a retry, the second
+ * outlasts most timeouts, and the third outlasts an election.
  */
 const MAX_LENGTHS = [300, 3_000, 10_000];
 
-/** What the end of a process can harm is on its disk, so half of those faults aim at files. */
+/** A kill or a power loss does lasting harm only on the disk, so half of the aimed ones follow a file call. */
 const FATAL_AIMS: readonly Moment[] = ["file", "file", "send", "receive"];
 const OTHER_AIMS: readonly Moment[] = ["send", "receive"];
 
@@ -39,10 +39,10 @@ const USUAL_GAP = 5_000;
 const MAX_COUNT = 10_000;
 
 /**
- * Draws faults and schedules them. All chance is used before the first strikes, so leaving one out does not change the
- * others.
+ * Draws faults and schedules them. All random numbers are drawn before the first fault strikes, so leaving out one
+ * fault does not change the others.
  *
- * @returns the nodes that they may strike
+ * @returns the nodes that the faults may strike
  */
 export function scheduleRandomFaults(
   world: World,
@@ -87,7 +87,7 @@ export function scheduleRandomFaults(
 
 function drawAim(random: RandomStream, kind: FaultKind, node: string): Aim {
   const moment = random.pick(isFatal(kind) ? FATAL_AIMS : OTHER_AIMS);
-  // A fault after a sync can leave nothing that one just before it could not.
+  // Skip syncs: a fault just before a sync can leave every state of the disk that a fault after it can.
   const matches = moment === "file" ? (call: string) => !call.startsWith("sync ") : undefined;
   return { node, moment, count: random.between(1, random.pick(MAX_MOMENTS)), matches };
 }
@@ -97,7 +97,7 @@ function drawFault(faults: Faults, random: RandomStream, kind: FaultKind, nodes:
   const [first = "", ...others] = nodes;
   switch (kind) {
     case "powerLoss": {
-      // Replicas hide what one disk has lost, so sometimes the whole site goes dark.
+      // Replicas hide what one disk has lost, so sometimes all nodes lose power together.
       const victims = random.chance(1, 3) ? nodes : [first];
       return () => victims.map((name) => faults.powerLoss(name));
     }

@@ -26,7 +26,7 @@ export async function shrinkFaults(
   let run = failing;
   let left = tries;
 
-  /** Tries each range of this length once. @returns whether it has got through all */
+  /** Reruns without each range of `length` faults in turn. @returns false if the tries ran out first */
   const leaveOut = async (length: number, salt: number): Promise<boolean> => {
     for (let start = 0; start < run.faults.length; left--) {
       if (left === 0) return false;

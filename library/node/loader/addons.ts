@@ -41,7 +41,7 @@ export class MissingAddons {
   /** Call this if a module throws while it is loaded. @param before how many addons had been asked for when it began */
   blame(error: unknown, file: string, before: number): void {
     const latest = this.asked.slice(before).at(-1);
-    // Packages put the error in their own words. The program's own code may fail for any reason.
+    // A package may replace the addon's error with its own. An error of the program itself may have any other cause.
     if (latest !== undefined && PACKAGE.test(file) && !this.refusals.has(error))
       this.refusals.set(error, latest.refusal);
   }

@@ -9,7 +9,7 @@ import { Edits, forEachChild, type Syntax } from "./syntax.ts";
 /** The function that throws if the process has ended. */
 export const REQUIRE_ALIVE = "$fl_alive";
 
-/** A function may be turned into text and be evaluated elsewhere. */
+/** The guard tests `typeof`, because a program may turn a function into text and evaluate it in another scope. */
 const GUARD = `typeof ${REQUIRE_ALIVE} === "function" && ${REQUIRE_ALIVE}();`;
 
 const MAY_CATCH = /(?<![\w$.])catch\s*[({]/;

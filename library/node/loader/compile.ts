@@ -22,14 +22,14 @@ import { wasmModule, WASM_MODULE } from "./wasm.ts";
 /** Node's own `fetch`. The built-in copy has one pool of connections and one timer, so each process loads it anew. */
 export const UNDICI = "node:internal/deps/undici/undici";
 
-/** The outer names of every file. */
+/** The "outer names": variables that the loader puts in scope around the code of every file. */
 const GLOBALS = ["global", "globalThis", REQUIRE_ALIVE];
 const COMMON_JS = ["exports", "require", "module", "__filename", "__dirname"];
 
 /** Takes the values of the outer names, and returns the function that runs the file. */
 type Wrapper = (...outer: unknown[]) => (...args: unknown[]) => unknown;
 
-/** Its further outer name is `import()`. */
+/** After GLOBALS, its wrapper takes one more argument: the function that replaces `import()`. */
 interface CommonJs {
   readonly format: "commonjs";
   readonly wrapper: Wrapper;
@@ -94,7 +94,7 @@ function fromTypeScript(file: string, written: string): Compiled {
   }
   if (file.endsWith(".cts") || module === "commonjs" || module.startsWith("node")) {
     const code = esModule(file, source, COMMON_JS);
-    // tsc would reject these two in CommonJS, so the file is meant for another tool.
+    // tsc rejects top-level await and `import.meta` in CommonJS, so a file that uses them stays an ES module.
     if (!code.shape.isAsync && !code.shape.usesMeta) return asCommonJs(code, module !== "commonjs");
   }
   return { ...esModule(file, source, ["require", "__filename", "__dirname"]), importsTypes };

@@ -20,7 +20,7 @@ interface Member extends Declared {
   /** The property that has its functions. For a private member, it exists only until they are decorated. */
   readonly key: string | symbol;
   functions: { value?: unknown; get?: unknown; set?: unknown };
-  /** What changes the first value of a field or an accessor, and what runs after it is set. */
+  /** `initializers` transform the initial value of a field or accessor. `added` come from `addInitializer`. */
   readonly initializers: AnyFunction[];
   readonly added: AnyFunction[];
 }

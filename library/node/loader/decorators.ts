@@ -53,7 +53,7 @@ class Lowering {
     const opening = variable === undefined ? exported : `${isDefault ? "" : exported}let ${variable} = `;
     const start = Math.min((isExported ? parent : node).start, decorators[0]?.start ?? Infinity);
     const headEnd = id?.end ?? this.source.indexOf("class", decorators.at(-1)?.end ?? node.start) + "class".length;
-    // `new` would take the call for its own, unless that is in parentheses.
+    // The parentheses keep `new class {}` from becoming `new decorateClass(…)`.
     const [open, close] = node.type === "ClassExpression" ? ["(", ")"] : ["", ";"];
     const call = `${opening}${open}${HELPERS}.decorateClass(${JSON.stringify(name)}, `;
     this.listDecorators(node, start, headEnd, call, `, (${STATE}${id ? `, ${name}` : ""}) => class `);

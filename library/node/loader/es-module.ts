@@ -51,7 +51,7 @@ interface Walk {
   entered: number;
 }
 
-/** The getters of names that `export *` takes from CommonJS which may turn out not to have them. */
+/** Getters for names that `export *` takes from a CommonJS module whose exports are unknown until it has run. */
 const uncertain = new WeakSet<Getter>();
 
 /** Orders the modules that wait. Only the order within one process matters. */

@@ -16,7 +16,7 @@ import { UnsupportedFileError } from "./toolkit.ts";
 export const HELPER = "$fl";
 const DEFAULT = "$fl_default";
 
-/** V8's own message would name that variable. */
+/** Reads the default export. If it is read too early, V8's own error would name our variable instead of "default". */
 const READ_DEFAULT = `{ try { return ${DEFAULT}; } catch { throw new ReferenceError("Cannot access 'default' before initialization"); } }`;
 
 /** The syntax tree does not say which keyword follows the specifier. */
@@ -171,7 +171,7 @@ class Rewriter {
     if (isValue) edits.replace(declaration.end, end, "}.default;");
   }
 
-  /** It must stay a declaration, which has its value before the module runs. */
+  /** Names an anonymous default function. It must stay a declaration, so that it is hoisted. */
   private nameFunction({ start }: Syntax): void {
     const [beforeParameters = ""] = /^(\/\*[^]*?\*\/|\/\/.*|[^(])*/.exec(this.source.slice(start)) ?? [];
     this.edits.insert(start + beforeParameters.length, ` ${DEFAULT}`);

@@ -3,10 +3,10 @@ import { Importable, type Getter } from "./importable.ts";
 /** The names that can be imported from a module, apart from "default". Undefined allows any, as TypeScript does. */
 export type ForeignExports = ReadonlySet<string> | undefined;
 
-/** Since Node 23, this name gives the whole of CommonJS too. */
+/** Since Node 23, importing this name from a CommonJS module gives its `module.exports`. */
 export const WHOLE = "module.exports";
 
-/** CommonJS, JSON or a module of Node, as an `import` sees it: the default export is the whole. */
+/** CommonJS, JSON or a module of Node, as an `import` sees it: the default export is `module.exports`. */
 export class ForeignModule extends Importable {
   private readonly load: () => unknown;
   private readonly findExports: () => ForeignExports;

@@ -18,7 +18,7 @@ export function nodeModuleFor(node: NodeProcess, id: string): unknown {
   const real: unknown = outside((): unknown => requireReal(id));
   outside(() => rememberModule(id));
   if (id === "node:module") return moduleClassFor(node, real as object);
-  // Such as the class of events. Their prototypes are shared in any case.
+  // A module that is a class, such as node:events, is not copied. A copy would still share its prototype.
   if (typeof real !== "object" || real === null) return real;
   const copy = copyOf(real as Record<string, unknown>);
   // The listeners of node:cluster must not be the real process's.
@@ -81,7 +81,7 @@ function moduleClassFor(node: NodeProcess, real: object): unknown {
       node.loader.requireFor(String(from).startsWith("file:") ? fileURLToPath(from) : String(from)),
     register: () => void ignoreHooks(),
     ...("registerHooks" in real && { registerHooks: ignoreHooks }),
-    // It would write to the real disk.
+    // The real function would write its cache to the real disk.
     enableCompileCache: () => ({ status: 0 }),
     syncBuiltinESMExports: () => node.loader.updateImportsOfNode(),
   });

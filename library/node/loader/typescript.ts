@@ -29,7 +29,7 @@ export function compileTypeScript(file: string, written: string): JavaScript {
   const { code, map } = (needsTypes ? project?.emit(file) : undefined) ?? compileAlone(file, written);
   if (map !== undefined) rememberSourceMap(file, map);
   return {
-    // This marks a file whose imports were only types. It may still be CommonJS.
+    // The compiler adds `export {}` to a file that imports only types. Remove it, since the file may be CommonJS.
     source: code.replace(/^export \{\};$/m, ""),
     module: config?.options.module?.toLowerCase(),
     importsTypes: hasMetadata,
@@ -40,7 +40,7 @@ function compileAlone(file: string, written: string): { readonly code: string; r
   const { parse, transform } = toolkit();
   const { path, options, listedFile = file } = tsconfigOf(file) ?? {};
   let lowered = written;
-  // rolldown lowers only the experimental kind.
+  // rolldown compiles only experimental decorators, so standard decorators are rewritten first.
   if (options?.experimentalDecorators !== true && MAY_BE_DECORATED.test(written)) {
     const { program, errors } = parse(file, written);
     if (errors.length === 0) lowered = lowerDecorators(written, program);

@@ -42,7 +42,7 @@ export function isOwnAddress(node: NodeProcess, address: string): boolean {
   return isLoopback(address) || isWildcard(address) || address === addressOf(node.world, node.name);
 }
 
-/** Whether no host anywhere can have a name (RFC 6761, 6.4). Looking it up fails as usual, and not the test. */
+/** Whether a name is invalid everywhere (RFC 6761, 6.4). Its lookup gets the usual error and does not fail the test. */
 export function isInvalidName(host: string): boolean {
   return isIP(host) === 0 && /\.invalid\.?$|[^\w.:[\]-]/i.test(host);
 }
@@ -67,7 +67,7 @@ export function patchAddresses(patches: Patches): void {
       return 0;
     },
   );
-  // This one has kept the native function.
+  // `dns.promises.lookup` keeps its own reference to the native function, so the patch above does not reach it.
   patches.replace(
     dns.promises,
     "lookup",

@@ -29,7 +29,7 @@ export class DuplexHandle extends StreamHandle {
   }
 
   send(bytes: Buffer, done: (status: Status) => void): undefined {
-    // The stream may keep the bytes for longer than the writer leaves them alone.
+    // Copy the bytes, because the writer may reuse its buffer while the stream still holds it.
     this.#stream.write(Buffer.from(bytes), (error) =>
       this.later(() => done(error ? statusOf(codeOf(error) ?? "EPIPE") : 0)),
     );

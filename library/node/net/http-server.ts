@@ -62,7 +62,7 @@ export function patchHttpServers(patches: Patches): void {
   });
 }
 
-/** A parser that is in use would keep its process in memory, and one in the pool what a program has done to it. */
+/** Frees a run's parsers, which would keep its processes in memory, or carry a program's changes into later runs. */
 function freeAfterRun({ world }: NodeProcess, parser: Parser): void {
   const known = parsersOf.get(world);
   if (known !== undefined) return void known.add(parser);
@@ -115,7 +115,7 @@ class ConnectionWatch {
     this.check = check;
     this.started = this.now;
     const replace = (name: string, value: unknown) => Object.defineProperty(list, name, { value, configurable: true });
-    // They come ordered by real time and by their addresses in memory, and would be closed in that order.
+    // Sort the connections by arrival. Node orders them by real time and memory address, which vary between runs.
     const serialOf = (parser: Parser): number => this.serials.get(parser) ?? 0;
     for (const name of ["all", "idle", "active"] as const) {
       const unordered = list[name].bind(list);

@@ -100,7 +100,7 @@ function connect(this: NodeSocket, node: NodeProcess, args: unknown[], real: Rea
   return real.apply(this, args);
 }
 
-/** Node refreshes this timer with each read and write, which is much faster with a simulated one. */
+/** Replaces a socket's idle timer. Node refreshes it at each read and write, which is faster if it is simulated. */
 function setIdleTimeout(this: NodeSocket, node: NodeProcess, args: unknown[], real: RealFunction): unknown {
   requireOwn(node, this);
   real.apply(this, args);

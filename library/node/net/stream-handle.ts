@@ -45,7 +45,7 @@ export abstract class StreamHandle {
   /** Node sets these. */
   reading = false;
   onread: ((memory: ArrayBufferLike | undefined) => Uint8Array | undefined) | undefined;
-  // Private to the language, so that printing a socket does not print the whole simulation.
+  // These fields use `#`, so that printing a socket does not print the whole simulation.
   readonly #node: NodeProcess;
   #context = new AsyncResource("Simulated");
   #userBuffer: Uint8Array | undefined;

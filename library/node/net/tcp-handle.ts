@@ -16,10 +16,7 @@ import {
 import { KeepAlive } from "./keep-alive.ts";
 import { StreamHandle, type HandleRequest, type SocketAddress, type Status } from "./stream-handle.ts";
 
-/**
- * A simulated connection cannot be closed in one direction. No piece of a write is empty, so this says that no more
- * follow.
- */
+/** A simulated connection cannot be half-closed, so an empty message stands for TCP's FIN. Data is never empty. */
 const FIN = Buffer.alloc(0);
 
 /** The size of the buffer into which Node reads. Writes enter the send buffer in pieces of this size too. */
@@ -43,7 +40,7 @@ interface Write {
   readonly done: (status: Status) => void;
 }
 
-/** What the two ends of a connection know of each other. */
+/** The handle of each end of a connection. A handle looks up its peer's addresses and byte counts here. */
 const handles = new WeakMap<SimulatedConnection, TcpHandle>();
 
 /** A TCP socket of a simulated machine. */
@@ -57,7 +54,7 @@ export class TcpHandle extends StreamHandle {
   #keepAlive: KeepAlive | undefined;
   #keepAliveDelay: number | undefined;
 
-  /** The first waits for room in the send buffer. */
+  /** The queue of unfinished writes. The first one waits for room in the send buffer. */
   readonly #writes: Write[] = [];
   #bytesSent = 0;
   #hasSentFin = false;
@@ -115,7 +112,7 @@ export class TcpHandle extends StreamHandle {
     };
     this.#cancelConnect = () => complete(statusOf("ECANCELED"));
     this.#weigh();
-    // Nobody listens on port 0, so the other machine refuses.
+    // A port that is bound to loopback must refuse other machines, so they connect to port 0, where nobody listens.
     const isHidden = name !== node.name && node.world.node(name).process?.ports.get(port) === false;
     node.after(
       node.host.net.connect({ host: name, port: isHidden ? 0 : port }),
@@ -218,7 +215,7 @@ export class TcpHandle extends StreamHandle {
     const finish = (): void => {
       const connection = this.#connection;
       if (connection?.isOpen === true && this.node.world.traffic.mayWrite(this.node)) {
-        // After the peer's FIN, both directions are over. A peer that has closed its socket waits for nothing.
+        // If the peer has sent its FIN, close the connection. Otherwise send ours, unless the peer's socket is closed.
         if (this.#hasEnded) connection.close();
         else if (!connection.incoming.finished) connection.send(FIN).catch(() => undefined);
       }
@@ -412,7 +409,7 @@ export class TcpHandle extends StreamHandle {
   }
 
   #lost(reason = "EPIPE"): Status {
-    // Linux reports a reset that follows the peer's FIN in this way.
+    // Linux reports a reset that follows the peer's FIN as EPIPE, so look for a FIN among all that has arrived.
     if (this.#connection !== undefined) this.#takeArrived(this.#connection, Infinity);
     const hasFin =
       this.#hasEnded || this.#unread.includes(statusOf("EOF")) || this.#connection?.incoming.finished === true;

@@ -10,7 +10,7 @@ import { encodeRecord, sslError, takeRecord, type Alert, type Hello } from "./tl
 interface TlsOwner {
   readonly isServer: boolean;
   readonly context: NativeContext;
-  /** Called just before the socket learns that the handshake is done. @param insists on a valid certificate */
+  /** Called just before the handshake is reported as done. @param insists whether a valid certificate is required */
   secured(insists: boolean): void;
   /** Closes what carries the connection. */
   close(closed: () => void): void;
@@ -190,7 +190,7 @@ export class TlsHandle extends StreamHandle {
     this.#requiresCertificate = requests && rejectsUnauthorized;
   }
 
-  /** A program that insists on a valid certificate could not go on otherwise. Any other is told whether its `ca` signed it. */
+  /** Accepts any certificate if an error would end the connection. Otherwise, reports whether `ca` has signed it. */
   verifyError(): Error | null {
     if (this.#requiresCertificate || isTrusted(this.chainOf("peer"), this.#context)) return null;
     return Object.assign(new Error("certificates are not checked in a simulation"), { code: "CERT_NOT_CHECKED" });
@@ -276,7 +276,7 @@ export class TlsHandle extends StreamHandle {
     this.#owner.secured(this.#requiresCertificate);
     this.#regulate();
     this.#passOnSoon();
-    // A program that rejects the connection in its listener has sent nothing over it.
+    // Send the waiting writes only after the listener has run, because it may still reject the connection.
     try {
       this.onhandshakedone?.();
     } finally {

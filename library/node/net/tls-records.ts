@@ -1,6 +1,6 @@
 /** The messages of the simulated handshake: the header of a TLS record, by which servers recognize one, and JSON. */
 
-/** The names that OpenSSL has for them. */
+/** The alerts of TLS, by OpenSSL's names. */
 export type Alert =
   | "tlsv1 alert protocol version"
   | "tlsv1 alert no application protocol"
@@ -8,13 +8,13 @@ export type Alert =
 
 export interface Hello {
   readonly servername?: string | undefined;
-  /** Those that a client offers, and the one that the server has chosen. */
+  /** The application protocols (ALPN) that a client offers, and the one that the server has chosen. */
   readonly protocols?: readonly string[];
   readonly protocol?: string | undefined;
-  /** The same for the versions of TLS. */
+  /** The versions of TLS that a client offers, and the one that the server has chosen. */
   readonly versions?: readonly string[];
   readonly version?: string | undefined;
-  /** The sender's own and those of its issuers, in DER and Base64. */
+  /** The sender's certificate chain, each certificate as DER in Base64. */
   readonly certificates?: readonly string[];
   readonly requestsCertificate?: boolean;
   readonly requiresCertificate?: true | undefined;

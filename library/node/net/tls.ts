@@ -67,7 +67,7 @@ function wrapHandle(this: NodeTlsSocket, node: NodeProcess, [plain]: [NodeSocket
     context: secureContext.context as NativeContext,
     secured: (insists) => {
       const connecting = hiddenField(this, /^connect-options$/) as tls.ConnectionOptions | undefined;
-      // The name of a node is hardly the one in its certificate, so only a check that the program has written is made.
+      // A node's name rarely matches its certificate, so skip Node's check of the name. A program's own check runs.
       if (insists && connecting?.checkServerIdentity === tls.checkServerIdentity) {
         connecting.checkServerIdentity = () => undefined;
       }

@@ -14,10 +14,10 @@ import type { Patches } from "./patches.ts";
 
 const requireReal = createRequire(import.meta.url);
 
-/** Programs get their own of these, and the real ones change as the test runner goes on. */
+/** These modules are not restored: each program gets its own version, and the test runner changes the real ones. */
 const NOT_SHARED = new Set(["node:process", "node:console", "node:module"]);
 
-/** Classes and namespaces. Reading any other getter may print a warning. */
+/** Only properties that name a class or a namespace are followed. Reading other getters may print a warning. */
 const SHARED_NAME = /^([A-Z]+[a-z]|URL$|JSON$|promises$|types$|posix$|win32$|STATUS_CODES$|METHODS$)/;
 
 /** While a simulation goes on: the objects that are remembered, and the functions that restore them. */
@@ -72,7 +72,7 @@ function remember(root: object): void {
   if (found.length > 0) restores.push(snapshotOf(found));
 }
 
-/** Node keeps these in variables of its own, where no snapshot sees them. */
+/** Returns functions that restore Node's settings. They live in private variables, which no snapshot sees. */
 function settingsNow(): (() => void)[] {
   const setting = <T>(get: () => T, set: (value: T) => unknown): (() => void) => {
     const before = get();
@@ -126,7 +126,7 @@ function isPrototype(object: object): boolean {
 
 type Property = Partial<Record<"value" | "get" | "set", unknown>>;
 
-/** Defining a property again would cost the engine its optimisations. */
+/** Unchanged properties are not restored, because defining a property again discards V8's optimised code. */
 function isSame(one: Property, other: Property | undefined): boolean {
   return other !== undefined && Object.is(one.value, other.value) && one.get === other.get && one.set === other.set;
 }

@@ -21,14 +21,14 @@ export function patchChance(patches: Patches): void {
   for (const owner of [crypto, crypto.webcrypto]) patches.replace(owner, "randomUUID", (node) => uuid(node, 4));
   patches.replaceIfPresent(crypto, "randomUUIDv7", (node) => uuid(node, 7));
 
-  // What these hold would otherwise depend on earlier runs.
+  // Fill uninitialised buffers with zeros. Their content would otherwise depend on earlier runs.
   for (const name of ["allocUnsafe", "allocUnsafeSlow"]) {
     patches.replace(Buffer, name, (_, [size]: [number], real) =>
-      // The system gives pages of zeros without touching them.
+      // For large buffers, alloc() is cheaper than fill(), because the system supplies pages of zeros.
       size > Buffer.poolSize ? Buffer.alloc(size) : (real(size) as Buffer).fill(0),
     );
   }
-  // Never collecting anything is one of the behaviours that the language allows.
+  // Garbage collection does not repeat, so finalizers never run and weak references stay set, as the language allows.
   patches.replace(FinalizationRegistry.prototype, "register", () => undefined);
   patches.replace(globalThis, "WeakRef", function (this: object, node, [target]: unknown[], real) {
     node.kept.push(target);

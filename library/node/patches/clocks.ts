@@ -5,7 +5,7 @@ import type { NodeProcess } from "../process/node-process.ts";
 import type { World } from "../world.ts";
 import type { Patches, RealFunction } from "./patches.ts";
 
-// Fake timers put a class of their own there.
+// Keep the real class, because fake timers replace `Intl.DateTimeFormat`.
 const { DateTimeFormat } = Intl;
 
 /** What `Date.now()` returns. */
@@ -51,7 +51,7 @@ export function patchClocks(patches: Patches): void {
 
 const worldsWithEntries = new WeakSet<World>();
 
-/** Node keeps marks and measures for the whole process. A run ends with those that it has found. */
+/** Node keeps marks and measures for the whole real process, so restore the earlier ones after the run. */
 function restoreEntriesAfter(world: World): void {
   if (worldsWithEntries.has(world)) return;
   worldsWithEntries.add(world);

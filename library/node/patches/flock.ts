@@ -20,7 +20,7 @@ const PARAMETERS = ["-n", "-x", "3"];
  */
 const holders = new WeakMap<NodeProcess, Map<number, OpenFile>>();
 
-/** Comes after the refusals, which get all other programs. */
+/** Install this after the patch that refuses `spawn`: every command except `flock` falls through to it. */
 export function patchFlock(patches: Patches): void {
   patches.replace(childProcess, "spawn", (node, args: Spawn, refuse) => {
     const [command, parameters, options] = args;

@@ -102,7 +102,7 @@ function patchProcess(patches: Patches): void {
   for (const name of ["cpuUsage", "threadCpuUsage", "resourceUsage"]) {
     patches.replaceIfPresent(process, name, (_, args: unknown[], real) => withFixedFigures(real(...args)));
   }
-  // Node's own modules see the real process.
+  // By default, parseArgs() would read the arguments of the real process.
   patches.replace(util, "parseArgs", ({ process: { argv } }, [config]: [util.ParseArgsConfig?], real) =>
     real({ ...config, args: config?.args ?? argv.slice(2) }),
   );
@@ -118,11 +118,11 @@ function patchProcess(patches: Patches): void {
   });
   patches.replace(process, "umask", (node, [mask]: unknown[], real) => {
     const before = node.umask;
-    // Node parses the mask, and the real process gets its own back at once.
+    // Setting and at once restoring the real umask makes Node check the mask and return it as a number.
     if (mask !== undefined) node.umask = real(real(mask)) as number;
     return before;
   });
-  // V8 cannot clone a proxy.
+  // The simulated `process.env` is a proxy, which V8 cannot clone.
   patches.replace(globalThis, "structuredClone", ({ process: { env } }, args: unknown[], real) =>
     args[0] === env ? { ...env } : real(...args),
   );
@@ -161,7 +161,7 @@ function patchEvents(patches: Patches): void {
   patches.replace(process, "emitWarning", (node, args: unknown[]) =>
     (isCalledByNode(Reflect.get(process, "emitWarning")) ? warnForNode : warn)(node, args),
   );
-  // Node tells this to the real process.
+  // Node emits "rejectionHandled" on the real process, so pass that event to the simulated one.
   patches.replace(process, "emit", function (this: unknown, node, args: unknown[], real) {
     return real.apply(args[0] === "rejectionHandled" ? node.process : this, args);
   });

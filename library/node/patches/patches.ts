@@ -16,7 +16,7 @@ export function nodeBinding(name: string): Record<string, unknown> {
   return withoutDeprecation(() => real.binding(name));
 }
 
-/** Node would otherwise warn of a call that the user has not made, or even throw. */
+/** Makes a call with deprecation warnings off. Node would otherwise warn, or throw, for a call that is ours. */
 export function withoutDeprecation<T>(call: () => T): T {
   if (process.noDeprecation === true) return call();
   process.noDeprecation = true;

@@ -24,7 +24,7 @@ interface RealImmediate extends NodeJS.Immediate {
   readonly _argv: unknown[] | undefined;
 }
 
-/** A timer that is refreshed comes here again. */
+/** The simulated timer of each real one. A refreshed timer is adopted again, and its old substitute must stop. */
 const substitutes = new WeakMap<RealTimeout, Timeout>();
 
 /** Call this at the end of the job that has started the timer. It may have been cleared by then. */

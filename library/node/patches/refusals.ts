@@ -58,8 +58,8 @@ export function patchRefusals(patches: Patches): void {
   const inOpenSsl = "whose random numbers come from OpenSSL and would not repeat: use fixed keys or crypto.subtle";
   refuse("crypto.", crypto, /^(generate(Key|Prime)|createECDH|createDiffieHellman|getDiffieHellman)/, inOpenSsl);
 
-  // The same once more at a lower level, for libraries that the test's file has loaded, and that have kept the
-  // originals.
+  // Refuse these calls at a lower level too, because a library that the test's file has loaded may have kept the
+  // original functions.
   const resolver = nodeBinding("cares_wrap");
   refuse("ChildProcess.", childProcess.ChildProcess.prototype, /^spawn$/, noProcesses);
   refuse("child_process.", nodeBinding("spawn_sync"), /^spawn$/, noProcesses);

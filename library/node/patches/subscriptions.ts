@@ -12,7 +12,7 @@ export function patchSubscriptions(patches: Patches): void {
     world.cleanUps.push(() => hook.disable());
     return hook;
   });
-  // Node keeps contexts through the same object, and stopping those hooks would abort the process. So make a copy.
+  // Programs get a copy of `promiseHooks`. Node uses the original itself, and stopping its hooks would abort it.
   const { promiseHooks } = v8;
   patches.perProcess(v8, "promiseHooks", ({ world }) => {
     const stopping = (name: string) => (hook: unknown) => {

@@ -76,7 +76,7 @@ interface WebAssemblyApi {
   readonly Instance: new (module: object, imports: unknown) => object;
 }
 
-/** By the hash of their bytes. Each process that uses `fetch` compiles its parser. */
+/** Compiled modules by the hash of their bytes. Each process that uses `fetch` would compile its HTTP parser again. */
 const modules = new Map<string, object>();
 
 function patchWebAssembly(patches: Patches): void {

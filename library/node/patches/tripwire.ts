@@ -29,7 +29,7 @@ const REPLACED: readonly (readonly [type: RegExp, name: string])[] = [
   [/^ELDHISTOGRAM/, "monitorEventLoopDelay()"],
 ];
 
-/** The same for those that have no simulated form. */
+/** The names that users know for the resources which have no simulated form. */
 const NOT_SIMULATED: typeof REPLACED = [
   [/^WORKER$/, "worker thread"],
   [/^MESSAGEPORT/, "MessagePort"],
@@ -71,7 +71,10 @@ export function setTripwire(patches: Patches): void {
   patches.onUndo(() => hook.disable());
 }
 
-/** A hook must not throw, so the call goes on. But it opens no socket, and files.ts keeps it from changing a file. */
+/**
+ * Fails the run for a real resource. An async hook must not throw, so the program's call goes on. The resource's
+ * STARTERS are refused instead, and files.ts keeps the call from changing a file.
+ */
 function stop(node: NodeProcess, type: string, resource: object): void {
   const known = [...REPLACED, ...NOT_SIMULATED].find(([types]) => types.test(type));
   const deed = `used a real ${known?.[1] ?? `resource of the type ${type}`}`;

@@ -22,7 +22,7 @@ let realAgent = http.globalAgent;
 /** Returns the process whose code is running; undefined for the simulator and for the real world. */
 export function currentProcess(): NodeProcess | undefined {
   if (entered !== undefined || !isYielding) return entered;
-  // Code that has waited for something real goes on at a moment of the real world. It must not reach that world.
+  // A program that awaited something real resumes outside any job. Report that, and keep its calls simulated.
   const stray = (executionAsyncResource() as Owned)[OWNER];
   if (stray !== undefined) outside(() => stray.wokeByItself());
   return stray;

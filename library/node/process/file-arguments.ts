@@ -16,7 +16,7 @@ import { outside } from "./current.ts";
 import type { NodeProcess } from "./node-process.ts";
 import { warnOnce } from "./warnings.ts";
 
-/** Nothing can lie below a device, and no process has this many open files. */
+/** A path and a descriptor that cannot exist: a device has no children, and no process has this many open files. */
 const NOWHERE = "/dev/null/nowhere";
 const CLOSED = 2 ** 30 - 1;
 
@@ -80,7 +80,7 @@ function checkOptionsOfWatch(options: unknown): void {
   throw nodeError("ERR_INVALID_ARG_TYPE", `The "options" argument is invalid. Received ${inspect(options)}`, TypeError);
 }
 
-/** Databases make these calls by the thousand. */
+/** Whether a read or write is plainly valid. It then skips Node's check, since databases make thousands of them. */
 function isPlainTransfer(
   name: string,
   style: Style,
@@ -95,7 +95,7 @@ function isCount(value: unknown): value is number {
   return typeof value === "number" && value >= 0 && (value | 0) === value;
 }
 
-/** Replaces whatever Node would accept as a file. What it refuses stays. */
+/** Replaces a valid path or descriptor by one that cannot exist. An invalid value stays, so that Node rejects it. */
 function harmless(name: string, value: unknown): unknown {
   if (isCount(value) || value instanceof SimulatedFileHandle) return TAKES_DESCRIPTOR.test(name) ? CLOSED : value;
   if (ONLY_DESCRIPTOR.test(name)) return value;

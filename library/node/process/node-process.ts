@@ -189,7 +189,7 @@ export class NodeProcess {
       emitter.emit("uncaughtExceptionMonitor", error, event);
       if (this.captureException !== null) this.captureException(error);
       else if (!emitter.emit("uncaughtException", error, event)) {
-        // The test's machine must go on, because the error may be a library's while the test's own are yet to come.
+        // Do not crash the test's machine: this error may be a library's, and the test's own errors may still follow.
         if (this.node.isTest && this.world.lateWork !== undefined) return this.world.lateWork.threw(reason);
         const refusal = this.loader.addons.explain(error);
         if (refusal !== undefined) this.world.fail({ kind: "refusal", node: this.name, error: refusal });

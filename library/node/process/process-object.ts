@@ -34,7 +34,7 @@ export function processObjectFor(node: NodeProcess): NodeJS.Process {
       if (node.node.process === node) process.nextTick(...args);
     },
     mainModule: undefined,
-    // The test runner's channel to its parent.
+    // Hide the test runner's IPC channel, which the program would otherwise inherit.
     send: undefined,
     channel: undefined,
     connected: undefined,
@@ -84,7 +84,7 @@ function environmentOf(initial: Readonly<Variables>): Variables {
       defineProperty(variables, name, descriptor) {
         const { configurable, writable, enumerable } = descriptor;
         const isPlain = configurable === true && writable === true && enumerable === true && "value" in descriptor;
-        // Node refuses any other descriptor, and has the words for it.
+        // Node refuses any other descriptor. Passing it to the real `process.env` throws Node's own error.
         return isPlain ? set(variables, name, descriptor.value) : Reflect.defineProperty(realEnv, name, descriptor);
       },
     },

@@ -12,7 +12,7 @@ import { outside } from "./current.ts";
 import { checkFileArguments } from "./file-arguments.ts";
 import type { NodeProcess } from "./node-process.ts";
 
-/** After so many pages, a write has a moment. If each page had one, they would crowd out the calls after the write. */
+/** Faults can aim at a write after these numbers of pages. If every page counted, few would reach the later calls. */
 const MOMENT_PAGES = [1, 8, 64, 512];
 
 /** The disk of a node: the simulator's own, reached through the `node:fs` of crash tests. */

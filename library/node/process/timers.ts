@@ -3,7 +3,7 @@ import { MICROSECOND, MILLISECOND, type Duration, type MonotonicTime } from "../
 import { DeadlineHeap, type Scheduled } from "./deadline-heap.ts";
 import type { NodeProcess } from "./node-process.ts";
 
-/** Time must pass, or a loop of immediates that waits for a timer would never end. */
+/** The delay of an immediate. Without one, a loop of immediates that waits for a timer would never end. */
 export const IMMEDIATE: Duration = MICROSECOND;
 
 export const MAX_DELAY = 2 ** 31 - 1;
@@ -22,7 +22,7 @@ export class Timeout {
   _onTimeout: (() => void) | null;
   _repeat: number | null;
   _destroyed = false;
-  // Private to the language, so that a program can print a timer.
+  // These fields use `#`, so that printing a timer does not print the whole simulation.
   readonly #node: NodeProcess;
   readonly #id: number;
   readonly #fire: () => void;
@@ -130,8 +130,8 @@ interface Pending extends Scheduled {
 }
 
 /**
- * The timers of a process. They share one timer of the host, which delays each of its own a little at random: that must
- * not reorder timers which Node keeps in order.
+ * The timers of a process. The host adds a small random delay to each host timer, which could reorder timers that Node
+ * keeps in order. So all timers of a process share one host timer.
  */
 export class TimerQueue {
   nextId = 1;
@@ -169,8 +169,8 @@ export class TimerQueue {
   }
 
   /**
-   * Called after each job. A timer that a library sets and clears at once, perhaps in the first run only, thus leaves
-   * no trace.
+   * Sets the host timer for the earliest deadline. This is done only after each job, so a timer that a library sets and
+   * clears at once, perhaps in the first run only, does not change the fingerprint.
    */
   arm(): void {
     const { first } = this.heap;

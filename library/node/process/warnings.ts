@@ -47,7 +47,7 @@ function show({ world, name }: NodeProcess, { message }: Error): void {
 function warningOf([warning, second, third]: readonly unknown[]): Error {
   const isOptions = typeof second === "object" && second !== null && !Array.isArray(second);
   const given: WarningOptions = isOptions ? second : { type: second, code: third };
-  // A function in place of either only shortens the stack.
+  // A function in place of the type or the code is Node's argument `ctor`, which only shortens the stack.
   const [type, code] = [given.type, given.code].map((each) => (typeof each === "function" ? undefined : each));
   for (const [name, value] of Object.entries({
     type,

@@ -19,10 +19,10 @@ import { isGivenUp } from "./promise-graph.ts";
 /** For how many seconds the run goes on while the test's own work is pending, or an answer to its machine. */
 const MAX_SECONDS = 10;
 
-/** The same if only open connections and libraries are left. After 5 s, Node's HTTP server would close idle ones. */
+/** The limit if only open connections and libraries are left. After 5 s, Node's HTTP server closes idle connections. */
 const IDLE_SECONDS = 3;
 
-/** Then the test's remaining timers fire early. That takes several rounds, because a timer may start the next. */
+/** After MAX_SECONDS, the test's timers fire early. That takes several rounds, because a timer may start the next. */
 const EARLY = { rounds: 10, length: 100 * MILLISECOND } as const;
 
 /** A watched run follows the test's loops further, in shorter rounds. */
@@ -32,7 +32,7 @@ const LOOPS = { rounds: 200, length: 5 * MILLISECOND } as const;
 const MAX_EVENTS_PER_ROUND = 3_000;
 
 export class LateWork {
-  /** In words that are the same whenever the same calls have led to it. */
+  /** A key for each piece of late work. The same calls give the same key, so keys can be compared between seeds. */
   readonly suspects = new Set<string>();
   private readonly test: NodeProcess;
   private readonly world: World;
@@ -64,7 +64,7 @@ export class LateWork {
     this.requireFinished("wait");
     if (!world.isWatched) return;
     await this.fireEarly(() => this.awaited(({ timeout }) => (timeout?._idleTimeout ?? 0) >= 1), LOOPS);
-    // An interval has shown what it does. What follows a chain of timers is still unknown.
+    // An interval has run its callback by now. A one-shot timer that is still pending may lead to code that never ran.
     this.failFor(this.awaited(({ timeout }) => timeout?._repeat === null));
     for (const exit of this.awaited(({ kind, step }) => kind === "guard" && step?.waits.length !== 0)) {
       if (!world.isOver && !(await this.forbids(exit))) this.failFor([exit]);
@@ -76,8 +76,8 @@ export class LateWork {
     const { ownWork, afterJob } = this.world;
     const work = ownWork.timers.get(timeout);
     const firing = work && { what: work.what, place: ownWork.starterOf(work) };
-    // By unref(), a test says that a timer need not fire. Those of libraries may keep connections alive, and those below
-    // a millisecond belong to the simulation.
+    // Skip a timer that the test has unref'd. Unref'd timers of libraries still fire, since they may keep connections
+    // alive. So do timers below a millisecond, which belong to the simulation.
     const isOfLibrary = firing !== undefined && firing.place === undefined;
     if (!timeout.hasRef() && !isOfLibrary && timeout._idleTimeout >= 1) return false;
     this.firing = firing;
@@ -123,7 +123,7 @@ export class LateWork {
   did(deed: string, stack = new CallStack()): void {
     const { ownWork } = this.world;
     const step = this.isNew(`${deed} ${this.firing?.place} ${stack.frames.join()}`) && ownWork.graph?.step(stack);
-    // A loop that has lost a race may go on. A timer's callback that strikes by itself was not meant to lose one.
+    // Excuse code that continues from a promise and has lost a race. A direct call from a timer is never excused.
     if (!step || (step.cause?.promise !== undefined && isGivenUp(step))) return;
     const place = stack.places.find((each) => ownWork.isOwn(each)) ?? stack.places[0];
     outside(() => this.fail([`${this.actor()} ${deed} afterwards${place ? `, at ${shownPath(place)}` : ""}`]));
@@ -168,7 +168,7 @@ export class LateWork {
     return place === undefined ? "its code" : `${what}, started at ${shownPath(place)},`;
   }
 
-  /** Judging takes long, so a loop is judged in its first turn only. */
+  /** Adds a suspect, and returns whether it is new. Judging is slow, so a loop is judged in its first turn only. */
   private isNew(suspect: string): boolean {
     return this.suspects.size < this.suspects.add(suspect).size;
   }

@@ -38,7 +38,7 @@ type Start = Pick<Work, "what" | "stack" | "isOfSim">;
 /** A client library sends a request at once, or collects requests for a turn of the event loop. */
 const SEND_DELAY = MILLISECOND;
 
-/** A wait that recurs within this many is that of a loop. */
+/** A wait belongs to a loop if its stack frame also occurs in one of this many steps that led to it. */
 const LOOP_LENGTH = 8;
 
 export const MAX_LINES = 8;
@@ -194,7 +194,7 @@ export function isOfPackage(place: string): boolean {
   return place.includes("/node_modules/");
 }
 
-/** A loop that takes a library's messages as they come is always waiting. */
+/** Whether a wait is part of a loop. A loop over a library's messages always waits, so it is not unfinished work. */
 function isInLoop({ stack, cause }: AsyncStep): boolean {
   const frame = stack.frames.find((each) => placeOfFrame(each).length > 0) ?? "";
   for (let left = LOOP_LENGTH, before = cause; left > 0 && before !== undefined; left--, before = before.cause) {

@@ -113,7 +113,7 @@ export function* dependentsOf(first: AsyncStep): Generator<AsyncStep> {
   }
 }
 
-/** Whether a step belongs to a promise that has been decided without it. */
+/** Whether a promise that depends on a step has settled without it, as when the step has lost a race. */
 export function isGivenUp(step: AsyncStep): boolean {
   const { cause } = step;
   for (const { promise, stack, settler } of dependentsOf(step)) {
@@ -137,7 +137,7 @@ function callsAround(step: AsyncStep): AsyncStep[] {
   return calls;
 }
 
-/** There is no other way to ask that leaves the promise as it is. */
+/** Reads the state with `inspect`, because attaching a handler would mark a rejection as handled. */
 export function isPending(promise: Promise<unknown>): boolean {
   return /^[^{]*\{\s*<pending>/.test(inspect(promise, { depth: 0, customInspect: false, colors: false }));
 }

@@ -74,7 +74,7 @@ export const EVENT_PROOFS: Proofs = {
   "story-why-threw-at": (t) => crash(t),
 };
 
-/** Several hosts stand for equal events at the same time. */
+/** Proves a sentence about one event. If it names several hosts, each must have such an event at the same time. */
 function event(t: Evidence): StoryRecord {
   const record = t.named("eventRecord");
   const hosts = t.text("host").split(", ");

@@ -32,8 +32,8 @@ export interface Sources extends Pick<ToldRun, "trace" | "operations" | "machine
 export class Unproven extends Error {}
 
 /**
- * The means of a proof. It has the parameters of one sentence and the run, but nothing that was concluded on the way to the
- * sentence. Spans are given by indexes of records, and include both ends.
+ * What a proof works with: the parameters of one sentence, and the run. It gets none of the conclusions that led to the
+ * sentence, so it checks them independently. Spans are given by indexes of records, and include both ends.
  */
 export class Evidence {
   readonly sources: Sources;

@@ -25,7 +25,7 @@ export function firstStore(t: Evidence): StoryRecord {
   return t.named("storeRecord", storeOf(t, t.text("value")));
 }
 
-/** Requires that a host got the change by a record: it stored it, or took over other data since somebody did. */
+/** Requires that, by record `until`, a host had stored the change or had its data replaced after the first store. */
 export function applied(t: Evidence, host: string, until: number): StoryRecord {
   const { index } = firstStore(t);
   const stores = t.all(storeOf(t, t.text("value"), { host }), index, until);

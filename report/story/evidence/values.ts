@@ -230,7 +230,7 @@ function resumes(t: Evidence): void {
   t.that(Number(opened.data.sequence) >= Number(kept.data.sequence) && t.number("entry") <= t.number("reached"));
 }
 
-/** Returns the stores of the key that have the effect of a change. Amounts are not unique, so these may be too many. */
+/** Returns the stores that have the effect of a change. Stores of other changes by the same amount are included. */
 function storesBy(t: Evidence, change: RecordedOperation): StoryRecord[] {
   const effect = t.some(effectsOf(change).findLast(({ key }) => key === t.text("key")));
   const before = new Map<string, string>();

@@ -9,7 +9,7 @@ import { recordsIn } from "../told-run.ts";
 import { holdingClue, operationClue, valueOfVersion } from "../value-clues.ts";
 import { isOutage, MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
 
-/** Finds a request that reached a node whose answer would have been wrong, and that the node did not give. */
+/** Finds a request to which a node could have given a wrong answer, but did not. */
 
 /** Judging a request looks back through the trace, and a load sends many thousands for the same few keys. */
 const MAX_REQUESTS = 500;
@@ -129,7 +129,7 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Reque
         ? storyMessage("held-back-failed", { code: read.error ?? "" })
         : storyMessage("held-back-elsewhere", { node: read.node ?? "", got: valueOfVersion(lineage, answer) });
   return {
-    // That a follower sends a client on to the leader says least about a design.
+    // Rank a deposed leader highest, then a node that waited to catch up. A mere refusal says least about a design.
     danger: leads && isReplaced ? 2 : waited !== undefined ? 1 : 0,
     isDueToOutage: outage !== undefined,
     behindFor: time - since,

@@ -15,7 +15,7 @@ export function keptTable(run: SafeRun): Protection | undefined {
   for (const used of records) {
     const { host, index, data } = used;
     if (data.kind !== "tables-released" && data.kind !== "get-served") continue;
-    // A node names the tables that it has held. A replica of a shared disk has named them when it loaded their version.
+    // "tables-released" lists its tables. For "get-served", the "manifest-read" of the same version lists them.
     const listing =
       data.kind === "tables-released"
         ? used
@@ -57,6 +57,6 @@ function readBehind({ operations, trace }: SafeRun, used: StoryRecord): Recorded
       readOnly && outcome === "ok" && node === used.host && invoked <= used.time && used.time <= completed,
   );
   if (used.data.kind === "get-served") return open.find((read) => traceOfRead(read, trace.records) === used);
-  // The engine does not know whose read it was, so that is certain only if there was no other.
+  // The engine's record does not name the read, so it can be attributed only if exactly one read was under way.
   return open.length === 1 ? open[0] : undefined;
 }

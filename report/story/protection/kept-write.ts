@@ -201,7 +201,7 @@ function protection(
 
 /** Returns the last change of each key that was acknowledged by a time, the latest first: that one is most at risk. */
 function changesUntil({ operations }: SafeRun, time: number): RecordedOperation[] {
-  // That a deleted key is missing afterwards would prove nothing.
+  // Deletions are left out of the result: a key that is missing later would not prove that its deletion survived.
   const done = operations.filter((each) => !each.readOnly && each.outcome === "ok" && each.completed <= time);
   const last = new Map(done.sort((a, b) => a.completed - b.completed).map((each) => [each.key ?? each.index, each]));
   return [...last.values()].filter(({ op }) => op !== "delete").sort((a, b) => b.completed - a.completed);

@@ -15,7 +15,7 @@ const MISLED: ReadonlySet<string> = new Set<TraceKind>([
   "table-missing",
 ]);
 
-/** A replica of a shared disk stores nothing: what matters is when it last looked, and at what. */
+/** Explains a miss on a shared disk. The replica stores nothing, so what matters is which files it read, and when. */
 export function fromFiles(
   { run, host, first, at, since }: StoredMiss,
   obstacles: Clue[],
