@@ -128,8 +128,8 @@ function judgeEvidence(counts: Counts, { whole, isCase = false }: Terms): Expect
 }
 
 /**
- * A saved case shows that one failure is gone, and refusing its few operations may be the fix. But operations that were
- * never sent show nothing.
+ * Whether a gap also leaves a saved case undecided. A fixed design may rightly refuse all of the case's few operations,
+ * so that no promise is judged. But operations that were skipped say nothing about the fix.
  */
 function isGapOfCase(gap: Gap): boolean {
   return gap.kind === "nothing-succeeded" ? gap.skipped > 0 : gap.kind !== "nothing-judged";

@@ -37,11 +37,11 @@ export const caseSchema = v.strictObject({
 
 /** Checks a case that comes from a file. @throws PlanShapeError with the path of the invalid field */
 export function parseCase(input: unknown): Case {
-  // A plan has a schema too: only an object with a plan inside is a case from another build.
+  // Check the version only if the object contains a plan, because a bare plan also has a field `schema`.
   if (typeof input === "object" && input !== null && "plan" in input) checkVersion("case", input, CASE_SCHEMA);
   const result = v.safeParse(caseSchema, input);
   if (!result.success) {
-    // A mistyped name also makes the right one missing, which says less.
+    // A misspelt field is reported both as unknown and as missing. Prefer the first, which shows the misspelling.
     const issue = result.issues.find(({ expected }) => expected === "never") ?? result.issues[0];
     throw new PlanShapeError(`not a case: ${describeIssue(issue)}`, mismatchOf(issue));
   }

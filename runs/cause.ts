@@ -4,8 +4,8 @@ import type { RunReport } from "./run.ts";
 import type { Finding } from "./scenario.ts";
 
 /**
- * Finds out from when on a failure could hardly be avoided. The run is repeated up to a moment, and from there chance decides
- * differently. If most of these other futures fail too, the cause lies before that moment.
+ * Finds the moment at which a failure became likely. The run is repeated up to a moment, and then continued with other
+ * random numbers. If most of these continuations ("futures") fail too, the cause lies before that moment.
  */
 
 /** A moment of the failing run, and how many of its other futures fail in the same way. */
@@ -16,7 +16,7 @@ export interface TriedMoment {
 }
 
 export interface Cause {
-  /** The moments tried first and those of the turn, in order of time. */
+  /** The moments of the first, coarse pass and the two moments of `turn`, in order of time. */
   readonly curve: readonly TriedMoment[];
   /** The last moment before the failure became likely, and the first one after; undefined if no moment made a difference. */
   readonly turn: readonly [before: TriedMoment, after: TriedMoment] | undefined;
@@ -49,11 +49,11 @@ const MAX_STRIKES = 4;
 /** How often the time in which the failure became likely is looked at more closely, and at how many moments. */
 const REFINEMENTS = 2;
 const CLOSER_MOMENTS = 6;
-/** A smaller rise of the share from one moment to the next explains little. */
+/** The least rise in the share of failing futures, between neighbouring moments, that is reported as the cause. */
 const CLEAR_RISE = 0.35;
 /**
- * The rise in standard deviations that chance alone hardly reaches at any of the moments: in one search of twenty at most, if all of them
- * have the same share.
+ * The least rise in standard deviations. If failure is equally likely at all moments, chance produces such a rise in at
+ * most one search of twenty.
  */
 const CERTAIN_RISE = 2.8;
 

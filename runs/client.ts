@@ -45,7 +45,7 @@ export async function runClient(
   surroundings: ClientSurroundings,
 ): Promise<void> {
   while (plan.steps[0]?.at === undefined && !surroundings.ready()) await host.clock.sleep(READY_POLL);
-  // Few plans need this, and it takes time for every answer.
+  // Track the values that the client has seen only if a step needs them, because that costs time for every answer.
   const known = plan.steps.some(({ operation }) => expectsKnown(operation)) ? new KnownValues() : undefined;
   const observed = known?.observing(client) ?? client;
   let calmSteps = 0;

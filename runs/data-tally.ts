@@ -20,7 +20,7 @@ export interface CountedData extends Omit<DataOutcome, "harms"> {
 export interface DataRuns {
   readonly runs: number;
   readonly smallestSeed: number;
-  /** That of the smallest seed's run. */
+  /** The fingerprint of the run with the smallest seed. */
   readonly fingerprint: string;
 }
 
@@ -33,9 +33,9 @@ export interface StateCount extends DataRuns {
 /** The runs with one harm. A run may have several. */
 export interface HarmCount extends DataRuns, JudgedHarm {}
 
-/** What happened to the data in many runs. `runs` and the seed are those with this state and this harm. */
+/** What happened to the data in many runs. `runs` and `smallestSeed` cover only runs with this `state` and `harm`. */
 export interface DataSummary extends StateCount {
-  /** The worst harm that has the state; missing if there is none, or if the broken promise is not about data. */
+  /** The worst harm that explains `state`; missing if there is none, or if the broken promise is not about data. */
   readonly harm?: Harm;
   /** The worst first. */
   readonly states: readonly StateCount[];
@@ -71,7 +71,7 @@ export class DataTally {
   get summary(): DataSummary | undefined {
     const states = [...this.states.values()].sort((a, b) => rankOf(a) - rankOf(b));
     const harms = [...this.harms.values()].sort(worstFirst);
-    // A run that missed its fault takes nothing from those that were safe. One that is undecided may hide a harm.
+    // Runs that tested nothing do not outweigh safe runs. An undecided run does, because it may hide a harm.
     const worst = states.find(({ reason }) => reason === undefined || reason === "undecided") ?? states[0];
     if (worst === undefined) return undefined;
     const { allowed: _, beyondModel: _beyondModel, all: _all, ...harm } = mainHarm({ state: worst.state, harms }) ?? {};

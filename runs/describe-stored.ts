@@ -34,7 +34,7 @@ export function storedDescriber(plan: Plan): DescribeStored {
     const text = decodeUtf8(value.subarray(0, SEARCHED_BYTES));
     const found = [...labels].find((label) => text.includes(`${label}|`));
     const wrapped = found ?? valueInRecord(value);
-    // The verifier writes values of its own.
+    // The verifier's values are not among the plan's labels, so accept any value that looks like a label.
     return {
       ...place,
       value: wrapped ?? (plain !== undefined && /^[\w~-]+$/.test(plain) ? plain : `(${value.length} B)`),

@@ -39,8 +39,8 @@ export class EffectWatch implements StepInvariant {
       }
       const nodes = cluster.inspect();
       const isShown = !this.awaited.delete(awaited) || awaited.shows(nodes);
-      // A node that has failed meanwhile may have been the only one to know of the effect. One that has a role shows its state,
-      // whether it serves or not.
+      // A missing effect counts only if no node has stopped or restarted, since that node may have been the only one to
+      // know of it. Every node must also report its state, which it does once it is ready or has a role.
       const isCertain =
         incarnationsOf(cluster) === before && [...nodes.values()].every(({ ready, role }) => ready || role !== "none");
       if (!isShown && isCertain) this.broken ??= { kind: "invariant-success-too-early", action: name, host: subject };

@@ -1,6 +1,6 @@
 /**
- * The one rule that turns "nothing was tested" into undecided. `agreement.ts` applies it to the sum of many runs, from
- * which all reporters, merged shards, resumed runs and the page take their result; {@link conclusionOf} to a single run.
+ * Decides when runs without a violation are undecided because they tested nothing. `agreement.ts` applies the rule to
+ * the totals of many runs, on which every report is based. {@link conclusionOf} applies it to a single run.
  */
 
 import { activationsOf } from "./faults/fault-report.ts";
@@ -50,7 +50,7 @@ export function isGap(problem: { readonly kind: string }): problem is Gap {
 export function gapsOf({ faults, tested }: Pick<Counts, "faults" | "tested">): Gap[] {
   if (tested === undefined) return faultGaps(faults, []);
   const operations = operationGaps(tested);
-  // A sweep that held nothing has not tested what it is for, whatever its operators did.
+  // In a sweep over message types, only held messages count as faults. Operator actions alone test nothing there.
   const isOwn = (fault: { readonly class: string }): boolean =>
     tested.messages === undefined || fault.class === "held-messages";
   const unstruck = faultGaps(faults.filter(isOwn), tested.missedFaults.filter(isOwn));

@@ -11,7 +11,7 @@ import { buildWorld, type World } from "./world.ts";
 
 /** The true time within which a cluster must become ready. */
 const START_LIMIT: Duration = 60 * SECOND;
-/** A batch costs time in a browser even if the run stops at its first event, and most stretches are short. */
+/** Events per batch. It is small because most stretches are short, and a browser pays for the whole batch anyway. */
 const BATCH = 64;
 
 export interface GrowingRunOptions extends Pick<RunPlanOptions, "onStep"> {
@@ -29,7 +29,7 @@ export class RunStoppedError extends Error {
  * run as that of its latest plan from the start. It is not judged.
  */
 export class GrowingRun {
-  /** Every event up to this time has happened, and no later one. It counts like the times of faults. */
+  /** Every event up to this time has happened, and no later one. The time is relative to {@link faultsFrom}. */
   reached: Duration = -1;
   private plan: Plan;
   private describe: DescribeStored;

@@ -12,7 +12,7 @@ const networkName = v.picklist(["rack", "region", "cross-region"]);
 const latency = v.pipe(natural, v.maxValue(10 * SECOND));
 const rate = v.pipe(natural, v.minValue(1));
 
-/** The name of a profile, or numbers of one's own. The type decides, so that an error names the field that is wrong. */
+/** Accepts a profile's name or custom numbers. Unlike a union, choosing by type lets an error name the wrong field. */
 function nameOrNumbers(profile: v.GenericSchema, numbers: v.GenericSchema): v.GenericSchema {
   return v.lazy((input) => (typeof input === "object" && input !== null ? numbers : profile));
 }

@@ -6,7 +6,7 @@ import type { Cluster } from "./cluster.ts";
 
 /** For how long a cluster must be idle. */
 const WINDOW: Duration = SECOND;
-/** Clocks run at different speeds, and a window may begin and end with a heartbeat. */
+/** Allows more packets than the idle rate, because clocks drift and a window may begin and end with a heartbeat. */
 const MARGIN = 1.5;
 
 /** What has been counted up to a moment. */

@@ -31,15 +31,15 @@ export interface WatchedDisks {
 export interface WatchedNodes {
   /** Their hosts. What clients and operators do changes no node's state. */
   readonly hosts: Iterable<string>;
-  /** Only rights that end at a time need them. */
+  /** The nodes' clocks. Only invariants about rights that expire, such as leases, need them. */
   readonly clocks?: ClockReadings;
-  /** Without them, statements are not judged. */
+  /** The nodes' disks. Without them, the statements of nodes are not checked. */
   readonly disks?: WatchedDisks;
   /** See `Topology.tracesChanges`. Default false. */
   readonly tracesChanges?: boolean | undefined;
   /**
-   * Whether each node has its own copy of the data. Then it concerns no other node what an engine does with its files,
-   * which is most of what nodes trace. Default false.
+   * Whether each node has its own copy of the data. If so, the storage engine's events, which are most of the trace,
+   * cannot affect other nodes and trigger no check. Default false.
    */
   readonly replicated?: boolean;
 }

@@ -34,7 +34,7 @@ export function clientsOf(plan: Plan): string[] {
   ];
 }
 
-/** The process under which a load's prepared values are recorded. Those of its clients follow it, in turns. */
+/** The process number of a load's prepared values. Higher numbers go to the load's client machines in rotation. */
 export const PREPARATION_PROCESS = LOAD_CLIENTS.length + WORKLOAD_KINDS.length;
 
 /**

@@ -40,7 +40,7 @@ function hasFieldsOf(event: TraceEvent, wanted: TraceEvent): boolean {
 
 /** Which marks the runs of a suite must reach. */
 export interface MarkNeeds {
-  /** With fewer seeds in any mode, a mark that was never reached means nothing. */
+  /** A mark that no run reached is reported only if every mode ran at least this many seeds. */
   readonly withinSeeds: number;
   /** Marks that no run of the suite can reach, with the reason. One that is reached nevertheless does not belong here. */
   readonly exempt: Readonly<Record<string, string>>;

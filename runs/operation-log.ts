@@ -58,8 +58,8 @@ export class OperationLog {
   private readonly records: Writable<RecordedOperation>[] = [];
   private readonly now: () => number;
   /**
-   * The text that each register was last called with. A label that was cut from a value keeps the whole value in memory, so a read
-   * that finds this text gets this copy.
+   * The last string that was sent to each register. A read that returns an equal label records this copy, because its
+   * own label is a slice that would keep the whole padded value in memory.
    */
   private readonly latest = new Map<string, string>();
   private entries = 0;

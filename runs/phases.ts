@@ -54,7 +54,7 @@ export class Phases {
     return this.healed;
   }
 
-  /** Lets a machine's code wait for a time that counts like those of faults. */
+  /** Lets a machine's code wait until the time `at`, counted from the moment at which the cluster was ready. */
   until(at: Duration, machine: Machine): Promise<void> {
     const { kernel } = this.participants.simulation;
     return new Promise((resolve) => {

@@ -249,7 +249,7 @@ export interface Mismatch {
 /** Checks a plan that comes from a file. @throws PlanShapeError */
 export function parsePlan(input: unknown): Plan {
   const problems = planProblems(input);
-  // A mistyped name also makes the right one missing, which says less.
+  // A misspelt field is reported both as unknown and as missing. Prefer the first, which shows the misspelling.
   const problem = problems.find(({ mismatch }) => mismatch?.expected === "never") ?? problems[0];
   if (problem !== undefined) throw problem;
   return input as Plan;
@@ -272,7 +272,7 @@ function errorOf(issue: v.BaseIssue<unknown>): PlanShapeError {
   return new PlanShapeError(describeIssue(issue), mismatchOf(issue));
 }
 
-/** Yields what no single field shows. */
+/** Yields the problems that the schema cannot find, such as fields that contradict each other. */
 function* inconsistencies({ cluster, clients, disks, limit, load }: Plan): Generator<Translatable> {
   yield* engineProblems(cluster.engine);
   for (const place of ["local", "shared"] as const) {
@@ -282,7 +282,7 @@ function* inconsistencies({ cluster, clients, disks, limit, load }: Plan): Gener
   const names = new Set(clients.map((each) => each.name));
   if (names.size < clients.length) yield msg`clients: two have the same name`;
   for (const [machine, sharing] of clientsByMachine({ clients })) {
-    // They share a connection, which has a single one.
+    // Clients on one machine share a connection, and a connection has only one timeout.
     const timeouts = new Set(sharing.map(([, each]) => each.patience));
     if (timeouts.size > 1) yield msg`clients: those on machine '${machine}' differ in their patience`;
   }

@@ -119,11 +119,11 @@ export interface Plan extends ClusterMachines {
   readonly unbounded?: boolean;
   /** How the run ends after the clients' steps. Without it, the run ends at once. */
   readonly healing?: HealingPlan;
-  /** Decides chance inside the run in place of `seed`, so that the runs of several seeds can begin alike. Default `seed`. */
+  /** Replaces `seed` for the random draws inside the run, so that runs of several seeds can begin alike. */
   readonly chanceSeed?: number;
   /** Changes everything that chance decides inside the run; shrinking tries several salts. Default 0. */
   readonly salt?: number;
-  /** Lets priorities decide what is late, instead of chance alone. Default false. */
+  /** Lets the scheduler delay processors, disks and links by priority, instead of only at random. Default false. */
   readonly priorities?: boolean;
   /** Sends copies of each request that the design calls idempotent, at most `within` after its answer. Default none. */
   readonly resentRequests?: { readonly copies: number; readonly within: Duration };

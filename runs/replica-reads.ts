@@ -9,7 +9,7 @@ import { toClientOperation, type PlannedOperation } from "./plan.ts";
 
 /** What the reads from all nodes have shown. */
 export interface ReplicaReads {
-  /** Whether the answers prove anything. They do not if the design's client always asks one node, or if one never answers. */
+  /** Whether nodes were really compared: false if the client always asks one node, or if a node never answers. */
   readonly compared: boolean;
   /** Two recorded reads of the same key, by their index, that still differed when the time was up. */
   readonly differing?: readonly [number, number];
@@ -34,9 +34,9 @@ interface Seen {
 }
 
 /**
- * Reads each key from the primary and from every replica until the answers agree, or the time is up. The reads go through
- * the design's client, because only that knows which nodes hold a key. They are not recorded, as old values are no loss
- * yet. Only a difference that remains is read once more for the history.
+ * Reads each key from the primary and from every replica until the answers agree, or the time is up. The reads go
+ * through the design's client, because only it knows which nodes hold a key. They stay out of the history, where a
+ * lagging node's answer would look like a loss. Only a difference that remains is read once more and recorded.
  */
 export async function compareByReads<Read extends { readonly operation: PlannedOperation }>(
   { clock }: Host,
@@ -67,7 +67,8 @@ export async function compareByReads<Read extends { readonly operation: PlannedO
       }),
     );
     compared ||= open.some(({ answers }) => new Set(ofCore(answers).map(({ node }) => node)).size > 1);
-    // A node that has not answered may be the one that differs. One outside the core may answer a final read.
+    // Read a key again if an answer is missing, because that node may be the one that differs. Nodes outside the healed
+    // core must agree too, because they may answer the verifier's final reads.
     open = open.filter(({ read, answers }) => {
       const isWhole =
         answers.length === targets.length || running().every((name) => answers.some(({ node }) => node === name));

@@ -9,7 +9,7 @@ import { PlanError } from "./cluster.ts";
 import { PROXY } from "./machine-names.ts";
 import type { Plan } from "./plan.ts";
 
-/** The longest delay is halved up to this many times, so that copies meet both the next step and much later ones. */
+/** The longest delay is halved up to this many times, so that some copies arrive at once and others much later. */
 const HALVINGS = 12;
 
 /**

@@ -8,7 +8,7 @@ import type { Scenario } from "./scenario.ts";
 import { missingOperations } from "./supported-operations.ts";
 import { total } from "./tested.ts";
 
-/** A mistake may hide in a branch that few seeds take. These limits keep the search for it below a tenth of a second. */
+/** How many seeds and client steps to examine: enough to meet rare kinds of plans, within a tenth of a second. */
 const MAX_SEEDS = 100;
 const MAX_STEPS = 10_000;
 
@@ -26,13 +26,13 @@ export function* firstPlans(scenario: Scenario, topology: string): Generator<Pla
   }
 }
 
-/** Whether a scenario asks nothing of a design that it lacks altogether: an operation for each workload, or an operator's step. */
+/** Whether a design supports some of a scenario's operations, and some of its faults if the scenario has any. */
 export function canRun(scenario: Scenario, design: Topology): boolean {
   const isPossible = ({ fault }: Plan["faults"][number]): boolean =>
     fault.kind !== "operator" || design.actions.some(({ name }) => name === fault.action);
   let [hasOperations, hasFaults, canStrike] = [false, false, false];
   for (const plan of firstPlans(scenario, design.id)) {
-    // A load measures, and needs a way to fill the database that a design may lack without saying so.
+    // A load needs a prepared database, and a design does not declare whether it can prepare one.
     if (plan.load !== undefined) return false;
     if (plan.resentRequests !== undefined && design.isIdempotent === undefined) return false;
     hasOperations ||= missingOperations(plan, design).length === 0;
@@ -44,8 +44,8 @@ export function canRun(scenario: Scenario, design: Topology): boolean {
 }
 
 /**
- * Whether every plan of a scenario goes beyond a design's fault model: it insists on a fault that excuses the run, or all
- * its faults would be withheld. Plans without faults test nothing that the scenario is about, and do not count.
+ * Whether every plan of a scenario goes beyond a design's fault model: either the plan is `unbounded` and has a fault
+ * outside the model, or all its faults are outside and would be withheld. Plans without faults are ignored.
  */
 export function isBeyondModel(scenario: Scenario, { id, faultModel }: Topology): boolean {
   const isBeyond = ({ fault: { kind } }: Plan["faults"][number]): boolean =>

@@ -85,7 +85,7 @@ export function runService(host: Host, name: ServiceName, onStored: () => void):
   return host.stop.whenRequested;
 }
 
-/** Stories follow a client's value if it is stored by itself, or as the field `value` of a record. */
+/** Formats a stored value for the trace. A client's value, alone or in a field `value`, is shown by its label. */
 function describe(stored: unknown): string {
   const value = fieldsOf(stored)["value"] ?? stored;
   const text = typeof value === "string" ? valueLabel(value) : JSON.stringify(stored);

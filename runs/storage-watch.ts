@@ -14,7 +14,7 @@ export class StorageWatch {
     this.cluster = cluster;
   }
 
-  /** @param host the host whose code ran. What it writes before it is ready, such as an empty database, is no client's data. */
+  /** Call after each step with the host that ran. Writes before a node is ready hold no client data, so are ignored. */
   stepped(host: string | undefined): void {
     if (this.hasWritten) return;
     let calls = this.cluster.serviceWrites;
@@ -24,7 +24,10 @@ export class StorageWatch {
     this.hasWritten = host === undefined || this.cluster.sample().get(host)?.ready !== false;
   }
 
-  /** Whether a node wrote to a disk or service. Other nodes' memory counts if the design says that some never crash. */
+  /**
+   * Whether the data could have survived a crash: a node wrote to a disk or a service, or the fault model never crashes
+   * all nodes at once and the nodes exchanged messages.
+   */
   hasStored(network: SimulatedNetwork): boolean {
     if (this.hasWritten) return true;
     const { topology, machines } = this.cluster;

@@ -11,7 +11,10 @@ export interface SuiteEntry {
   readonly topologies?: readonly string[];
   /** Number of seeds for each topology. */
   readonly seeds: number;
-  /** The seeds on a user's design. By default, only a scenario for several of our designs runs there, with `seeds`. */
+  /**
+   * The number of seeds on a user's design. Without it, the entry runs on a user's design only if its scenario covers
+   * several built-in designs, and then with `seeds`.
+   */
   readonly ownSeeds?: number;
   /**
    * Whether the number of seeds that a user asks for applies to this entry. If a suite has such entries, all others keep their

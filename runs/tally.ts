@@ -30,7 +30,7 @@ export interface FindingCount {
 export interface Counts {
   readonly seeds: number;
   readonly verdicts: Readonly<Record<Verdict, number>>;
-  /** Most frequent first. */
+  /** Crashes of nodes come first, then the other findings from the most frequent to the rarest. */
   readonly findings: readonly FindingCount[];
   /** In order of class. */
   readonly faults: readonly FaultActivation[];
@@ -110,10 +110,7 @@ export function isUnexpected(run: Pick<CountedRun, "verdict" | "findings">, expe
   return run.verdict === "violated" && run.findings.some(({ kind }) => !isForeseen(expectation, kind));
 }
 
-/**
- * Chooses the finding to examine first: one that the expectation does not allow, else the one that it requires, else the most
- * frequent.
- */
+/** Chooses the finding to examine first: an unexpected one, else the expected one, else the first in the list. */
 export function worstFinding(
   { findings }: Pick<Counts, "findings">,
   expectation: Expectation,

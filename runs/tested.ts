@@ -85,9 +85,9 @@ export interface Tested {
   readonly operations: readonly OperationCount[];
   readonly errors: readonly ErrorCount[];
   readonly missedFaults: readonly MissedFaults[];
-  /** Only of runs that counted their messages, as those of a sweep do. */
+  /** Present only if the runs counted their messages, as the runs of a sweep do. */
   readonly messages?: readonly MessageCount[];
-  /** Of the same runs: every action that the design declares. */
+  /** One row for every action that the design declares. Present only together with `messages`. */
   readonly actions?: readonly ActionCount[];
   /** The nodes that acknowledged changes. Only of a user's design on several nodes, without `failover` or `leaderless`. */
   readonly writtenAt?: readonly string[];
@@ -161,7 +161,7 @@ export function testedBy({
   });
 }
 
-/** The built-in designs leave `failover` undefined, and users' designs get false by default. */
+/** Whether a user's design has several nodes and one fixed primary. Built-in designs leave `failover` undefined. */
 function hasFixedPrimary(topology: Topology, { cluster }: Plan): boolean {
   return topology.failover === false && topology.leaderless !== true && topology.place(cluster).nodes.length > 1;
 }

@@ -1,6 +1,6 @@
 import type { MemberChange } from "../../topologies/topology.ts";
 
-/** Hosts of which fewer than half may lose what they hold. */
+/** A set of voting hosts. The data is safe as long as fewer than half of them lose their copy. */
 export type Electorate = readonly string[];
 
 /** Whether fewer than half of each electorate are among some hosts. */

@@ -17,7 +17,7 @@ export function engineActions(cluster: Cluster): [string, RunnableAction][] {
   ]);
 }
 
-/** The operator works at the node's console, so no protocol needs a message for it. */
+/** Calls the node's databases directly, as if from its console, so that no design needs a message for this. */
 async function carryOut(
   action: (typeof ENGINE_ACTIONS)[number],
   operator: Host,

@@ -9,7 +9,7 @@ import { definitionOf } from "./fault-table.ts";
  */
 export type Excuse = "nothing" | "progress" | "harm";
 
-/** Whether a fault went beyond the fault model in a way against which a node could not have protected the data by stopping. */
+/** Whether a fault went beyond the fault model, and a node could not have protected the data by stopping. */
 export function excusesHarm({ beyond, planned: { fault } }: FaultReport): boolean {
   return beyond && definitionOf(fault.kind).isCleanFailure?.(fault) !== true;
 }

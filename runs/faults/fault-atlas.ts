@@ -20,7 +20,7 @@ export class FaultAtlas {
 
   /**
    * @param nodes the number of nodes
-   * @param electorates the present electorates, where the limit is a minority; if there are none, all nodes are one
+   * @param electorates returns the sets of voters to which a limit of "minority" applies; without any, all nodes vote
    */
   constructor(model: FaultModel, nodes: number, electorates: FaultAtlas["electorates"] = () => []) {
     this.model = model;

@@ -36,7 +36,7 @@ export interface Setting<Value = unknown> {
 
 export type SettingDefinitions = Readonly<Record<string, Setting>>;
 
-/** The values of settings, by name. A kind without settings has the type of any settings, and no values. */
+/** The values of a fault's settings, by name. A kind without settings has the default `Of`, which yields `unknown`. */
 export type ValuesOf<Of extends SettingDefinitions> = string extends keyof Of
   ? unknown
   : { readonly [Name in keyof Of as undefined extends ValueOf<Of[Name]> ? never : Name]: ValueOf<Of[Name]> } & {

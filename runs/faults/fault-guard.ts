@@ -108,7 +108,7 @@ export class KnownNodes {
       // A node that is still finding out its role may turn out to be what it was before.
       if (state.ready || state.role !== "none" || !this.states.has(host)) this.states.set(host, state);
     }
-    // A new map each time: whoever works something out for a map may keep the result as long as the map.
+    // Return a new map each time, because callers may cache their results by the identity of the map.
     return new Map(this.states);
   }
 

@@ -21,8 +21,8 @@ const REQUESTS = [
 const TRIES = 3;
 
 /**
- * What foreign hosts send. No node may understand it: a fault must not carry out an operation that no client asked for. Connections
- * deliver messages whole and undamaged, so there are no damaged ones of the cluster's own.
+ * Returns the messages that a foreign host sends. None may be a valid request, or the fault would carry out an
+ * operation that no client asked for. Damaged copies of real messages are left out, because connections damage nothing.
  */
 function greetings(random: RandomStream): readonly Uint8Array[] {
   const codec = new Codec();
@@ -46,9 +46,8 @@ function greetings(random: RandomStream): readonly Uint8Array[] {
 }
 
 /**
- * Has a program that does not belong to the cluster connect to each port of a host, once for each thing that it can say, and once
- * without a word, like a load balancer that checks whether a port is open.
- *
+ * Lets a program outside the cluster connect to each port of a host: once for each of its messages, and once without
+ * sending anything, like a load balancer that checks whether a port is open.
  * @param name of the program's machine
  */
 export function sendForeignMessages(simulation: Simulation<SimulatedNetwork>, name: string, host: string): Effect {

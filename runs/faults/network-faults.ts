@@ -45,7 +45,7 @@ export interface Hosts {
   readonly clients: readonly string[];
 }
 
-/** Only with this many servers can one be between two sides. */
+/** The shapes "halves", "bridge" and "ring" need at least this many servers. */
 const MIN_FOR_SIDES = 3;
 
 /**
@@ -206,7 +206,7 @@ export function worsen(
   );
 }
 
-/** Delivers what a host sends until the fault ends much later, so that what it sends afterwards arrives before. */
+/** Delays each packet that a host sends while the fault lasts, so that packets sent afterwards can overtake them. */
 export function delay(network: SimulatedNetwork, host: string, by: Duration): Effect {
   let delayed = 0;
   const late = deliverAfter(by);

@@ -41,7 +41,7 @@ export interface Population {
   readonly operators?: ReadonlySet<string>;
   /** The server of the shared disk. Default none. */
   readonly sharedDisk?: string | undefined;
-  /** No fault is addressed to them, but partitions count them among the servers. Default none. */
+  /** The machines of services. No fault targets them, but partitions count them among the servers. Default none. */
   readonly services?: readonly string[] | undefined;
   readonly roles: readonly RoleRule[];
   /** The state of the nodes that are up. */

@@ -24,7 +24,7 @@ function rollbacksOf({ bound, faults = LOSS_FAULTS }: LossBound, { strikes = [] 
   return strikes
     .filter(({ kind }) => faults.includes(kind))
     .map(({ kind, from, to }) => {
-      // A crash takes what it takes at once, however long the machine then stays down.
+      // A crash can lose data only at the moment when it strikes, however long the machine then stays down.
       return { kind, from, to: definitionOf(kind).crash === true ? from : to, bound };
     })
     .sort((a, b) => a.from - b.from);
@@ -67,8 +67,8 @@ export function lossesBeyondBound(promise: LossBound, evidence: Evidence): Findi
 }
 
 /**
- * Whether a loss beyond the bound would have shown: a fault that may cost data struck after a change that had to survive
- * it. A register shows only its last such change.
+ * Whether a loss beyond the bound could have been noticed: a fault that may lose data struck after a change that had to
+ * survive it. A write to a register does not count if it was overwritten after the last such fault.
  */
 export function testsLossBound(promise: LossBound, evidence: Evidence): boolean {
   const rollbacks = rollbacksOf(promise, evidence);
@@ -99,7 +99,7 @@ export function betweenRollbacks(evidence: Evidence): Evidence[] {
       const { invoked, returned, outcome, readOnly } = each;
       const ended = returned?.time ?? invoked;
       if (invoked > begin && ended < end) return each;
-      // Without its error, a refusal says nothing about the data that it met.
+      // Remove the error code, or a checker would take a refusal as evidence about the data in this part.
       if (readOnly || invoked >= end || outcome === "fail") return { ...each, outcome: "fail", error: undefined };
       return ended >= end || mayBeLost(each, past) ? uncertain(each) : each;
     });

@@ -53,7 +53,7 @@ export type UntestedReason = (typeof UNTESTED_REASONS)[number];
 
 /** One instance of a harm. */
 export interface HarmEvidence {
-  /** Says it in a sentence. */
+  /** The finding that describes this instance to the user. */
   readonly finding: Finding;
   /** The operation whose answer shows it, by its index. Diverged replicas have none. */
   readonly read: number | undefined;
@@ -71,7 +71,7 @@ export interface FoundHarm {
   readonly beyondModel?: true;
   /** With lost writes: nothing is left of what was written before the faults. */
   readonly all?: true;
-  /** How many writes were lost, how many keys were offline, or how many operations were answered so, at least. */
+  /** A lower bound on the number of lost writes, offline keys or affected answers, depending on the harm. */
   readonly count: number;
   /** True time of the first answer that shows it. */
   readonly since: number;
@@ -98,7 +98,7 @@ export const UNJUDGED: DataOutcome = { state: "untested", harms: [], reason: "un
 export function dataOutcomeOf(verdict: Verdict, found: readonly FoundHarm[], reason?: UntestedReason): DataOutcome {
   const harms = [...found].sort(worstFirst);
   if (verdict === "violated" || harms.some(({ allowed }) => !allowed)) return { state: "broken", harms };
-  // A cluster that was offline may also have lost data that nobody could read.
+  // If "offline" is the only harm and there is a `reason`, the run is untested: a loss may have gone unnoticed.
   if (harms.some(({ harm }) => harm !== "offline" || reason === undefined)) return { state: "allowed", harms };
   if (reason !== undefined) return { state: "untested", harms, reason };
   return verdict === "holds" ? { state: "safe", harms } : UNJUDGED;
@@ -114,7 +114,7 @@ export function withExcuse(found: FoundHarm, excuse: Excuse): FoundHarm {
 /** A harm, and whether the mode allows it. */
 export type JudgedHarm = Pick<FoundHarm, "harm" | "allowed" | "beyondModel" | "all">;
 
-/** Leaves out all but what runs are counted by. */
+/** Returns only the fields of a harm by which runs are grouped and counted. */
 export function judgedHarmOf({ harm, allowed, beyondModel, all }: JudgedHarm): JudgedHarm {
   return { harm, allowed, ...(beyondModel && { beyondModel }), ...(all && { all }) };
 }

@@ -71,7 +71,7 @@ function keepUnexplained(reads: readonly RecordedOperation[], evidence: Evidence
     }
     const ended = returned?.time ?? time;
     const hasWaited = ended - invoked >= SHORTEST_TIMEOUT;
-    // No timeout has ended a read if another read has taken longer and succeeded.
+    // A definite failure is not taken for a timeout if an undisturbed read took longer and still succeeded.
     const mayBeTimeout = hasWaited && (outcome !== "fail" || ended - invoked >= longestRead);
     // A measuring load may ask more than any cluster can do.
     if (mayBeTimeout && (isSlowed || request !== undefined || overlaps(strikes, invoked, ended))) return false;
@@ -88,7 +88,7 @@ function mayElect({ failover, leaderless, wasiProgram }: Evidence["topology"]): 
   return failover === true || (leaderless === true && wasiProgram !== undefined);
 }
 
-/** A node that serves as a replica may still refuse what is meant for the primary, so the two count separately. */
+/** Names a node together with the role that was asked for, since a working replica may refuse to act as primary. */
 function nameService({ node, readOnly, role }: RecordedOperation): string {
   return `${node} ${readOnly ? role : "primary"}`;
 }

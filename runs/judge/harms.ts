@@ -18,7 +18,7 @@ import { readFlaws } from "./read-flaws.ts";
 import { refusedRead } from "./refused-reads.ts";
 import { describeChange, registerHistory } from "./registers.ts";
 
-/** If fewer keys from before the faults are lost, they may just have been the last ones written. */
+/** A loss counts as total only if this many keys from before the faults are gone. Fewer may be just the newest. */
 const MIN_OLD_KEYS = 4;
 
 /** An instance of a harm. A load may have many thousands, so only the one that is shown becomes a finding. */
@@ -63,7 +63,7 @@ export function findHarms(evidence: Evidence, { registers, findings, disorder }:
     const covered = forbidden.get(harm) ?? instances[harm].find(({ read = -1 }) => isOrdered(operations[read]));
     if (covered !== undefined) forbidden.set(harm, covered);
   }
-  // Of the findings of this kind, only a missing takeover is about an operation.
+  // A "no-recovery" finding names an operation only if the other nodes failed to take over.
   const takeover = findings.find(({ kind, operation }) => kind === "no-recovery" && operation !== undefined);
   if (takeover !== undefined && instances.offline.length > 0)
     forbidden.set("offline", instanceOf(takeover, operations));
@@ -84,14 +84,15 @@ export function findHarms(evidence: Evidence, { registers, findings, disorder }:
 
 /** Returns whether the mode promises that a read has its place in one order of all operations. */
 function promisesOrder(evidence: Evidence, findings: readonly Finding[]): (read?: RecordedOperation) => boolean {
-  // Then only the search in each part of the run can tell a broken promise from an allowed loss.
+  // If faults may roll data back, only the separate searches between them can tell a violation from an allowed loss.
   if (allowedRollbacks(evidence).length > 0) return () => false;
   const scopes = evidence.topology.promises.flatMap((promise) =>
     promise.property === "linearizable" && promise.between === undefined && isBinding(promise, evidence)
       ? (promise.of ?? "all")
       : [],
   );
-  // A read of the primary may be flawed only next to one of a replica, which that promise leaves out.
+  // A primary's read may look stale only in comparison with a replica's read, which a promise about the primary does
+  // not cover. So it counts only if the search has also found that promise broken.
   const isPrimaryBroken = scopes.includes("primary") && findings.some(({ kind }) => kind === "nonlinearizable");
   return (read) => scopes.includes("all") || (isPrimaryBroken && read?.role === "primary");
 }
@@ -103,7 +104,7 @@ function shownByReads(evidence: Evidence, registers: readonly Operation[]): Inst
   const foreign = flaws.filter(({ kind }) => kind === "foreign");
   // Only a flawed read of the verifier can show that something is missing at the end.
   const isEndFlawed = flaws.some(({ read }) => operations[read.index]?.by === "verifier");
-  // A sum that is too high has a change twice, and has lost nothing.
+  // A sum that is too high means that a change was applied twice, so it is not counted as a loss.
   const tooHigh = new Set(foreign.flatMap(({ read, value }) => (typeof value === "number" ? read.index : [])));
   const lost = (
     isEndFlawed || evidence.healing?.hasReadRemains === true
@@ -138,7 +139,7 @@ function shownByReads(evidence: Evidence, registers: readonly Operation[]): Inst
   };
 }
 
-/** The checker's sentence would say that a final read returned nothing, where it has failed. */
+/** If a final read failed, reports its error. The checker's own message would say that the read found no value. */
 function withErrorOfRead(finding: Finding, operations: readonly RecordedOperation[]): Finding {
   const { error: code, key = "" } = operations[finding.operation ?? -1] ?? {};
   if (code === undefined) return finding;
@@ -178,7 +179,8 @@ function findingOfFlaw(flaw: ReadFlaw, operations: readonly RecordedOperation[])
 }
 
 /**
- * A register has one instance however many of its writes are lost; a counter, or all accounts together, count as one.
+ * Counts the lost writes. Registers are counted again, because each is one instance however many writes it lost. A
+ * counter counts as one lost write, and so do all accounts together.
  */
 function measureLoss(lost: readonly Instance[], evidence: Evidence): Pick<FoundHarm, "count" | "all"> {
   const { operations, healing } = evidence;
@@ -244,7 +246,7 @@ function placerOf(
         ]),
       ),
     );
-    // Operations that fit no order together do not say which of them is at fault.
+    // When several operations fit no order, any of them may be the flawed one, so try the related ones too.
     const suspects = kind === "nonlinearizable" || kind === "transaction-anomaly" ? related : [];
     for (const read of [operation, ...suspects]) {
       for (const harm of HARMS_OF[kind] ?? []) {

@@ -69,7 +69,7 @@ export function divergedReplicas({ healing, operations, time }: Evidence): Findi
       otherValue: describeValue(other.value),
       after: other.invoked - healing.at,
     });
-    // A proxy answers for the nodes behind it.
+    // If both answers name the same node, that node is a proxy for the nodes that differ.
     const id = one.node === other.node ? "finding-proxied-reads-differ" : "finding-reads-differ";
     return [{ ...finding, related: [other.index], message: { ...message, id } }];
   }

@@ -98,7 +98,7 @@ export function judge(evidence: Evidence): RunJudgement {
     findings.push(...divergedReplicas(evidence).filter(({ kind }) => kind === "divergence"));
   }
   if (excuse !== "harm") {
-    // A wrong value says more than the position that goes with it.
+    // Check the positions of answers only if nothing else is wrong, because a wrong value is the clearer finding.
     if (findings.length === 0) findings.push(...distinct(parts.flatMap(laggingAnswers)));
     findings.push(...incompleteAnswers(evidence));
   }
@@ -237,7 +237,7 @@ function brokenPromise(
   }
 }
 
-/** A change belongs to every later part of a run, so several parts may have the same finding. */
+/** Removes duplicates. When a run is split at rollbacks, several parts can report the same earlier change. */
 function distinct(findings: readonly Finding[]): Finding[] {
   return [...new Map(findings.map((each) => [JSON.stringify(each), each])).values()];
 }
@@ -297,9 +297,9 @@ function untruePositions({ operations, observed }: Evidence): Finding[] {
   for (const { data } of observed) {
     if (!isEvent(data, "epoch-began")) continue;
     const { epoch, after, follows } = data;
-    // In other designs, epochs have no common numbers for their entries.
+    // Only designs that report `follows` number their entries continuously across epochs.
     if (typeof epoch !== "number" || typeof after !== "number" || follows === undefined) continue;
-    // An epoch that was lost with its disk can begin again, elsewhere.
+    // An epoch that was lost with its primary's disk can begin again at another entry, so keep the earliest start.
     starts.set(epoch, Math.min(starts.get(epoch) ?? Infinity, after));
   }
   const untrue = operations.find(

@@ -17,10 +17,9 @@ interface Lag {
 }
 
 /**
- * Finds the first answer whose position lacks what it promises to cover: all earlier answers if it is linearizable, its
- * client's if it belongs to a session, and the changes before its limit on staleness. Unlike the checkers of values, this
- * judges every kind of operation, also if the missing writes are those of other keys. Only answers of the same epoch are
- * compared.
+ * Finds the first answer whose log position is too old. A linearizable answer must include all earlier answers, a
+ * session read those of its own client, and a bounded read all changes older than its bound. Unlike the checkers of
+ * values, this covers every kind of operation and missed writes to other keys. Only answers of one epoch are compared.
  */
 export function laggingAnswers(evidence: Evidence): Finding[] {
   const { topology, operations, observed } = evidence;
@@ -58,9 +57,10 @@ export function laggingAnswers(evidence: Evidence): Finding[] {
 }
 
 /**
+ * Finds the first answer whose position is lower than that of an earlier operation among `witnesses`.
  * @param answers in order of invocation
- * @param bound by how much more than this a witness must have ended before an answer's operation began
- * @param circleOf only operations for which this is the same are compared
+ * @param bound a witness counts only if it ended more than this long before the answer's operation began
+ * @param circleOf only operations for which this returns the same number are compared
  */
 function firstLag(
   answers: readonly Answered[],

@@ -12,7 +12,7 @@ import { IMPOSSIBLE } from "./service.ts";
 
 /** The faults after which a node cannot write, while the others and the network are as before. */
 const OUTAGES: ReadonlySet<FaultKind> = new Set(["kill", "power-loss", "pause", "suspend", "disk-stall", "disk-full"]);
-/** A new cluster may need all its nodes for this long. */
+/** An outage before this time is not judged, because a new cluster may need all its nodes to form. */
 const FOUNDING: Duration = SECOND;
 
 /** A time in which one node was out, and before which nothing had happened to the cluster. */
@@ -51,8 +51,8 @@ export function attemptsAfterTakeover({ outage, operations, patience = [] }: Evi
 }
 
 /**
- * Finds a client whose changes of the same keys fail twice when the other nodes must have taken over. The first failure
- * may be how it learns of that.
+ * Finds a client whose changes of the same keys fail twice after the other nodes should have taken over. One failure is
+ * allowed, because it may be how the client learns of the takeover.
  */
 export function missingTakeover(evidence: Evidence): Finding[] {
   const { outage, operations } = evidence;

@@ -7,7 +7,7 @@ import type { Violation } from "../../checkers/verdict.ts";
  * happened or not. Reads that began before the last acknowledged change had ended are not final.
  */
 
-/** What numbers may be at the end. */
+/** The lowest and highest final value that each counter or account may have. */
 class Ranges {
   private readonly ranges = new Map<string, { min: number; max: number }>();
 

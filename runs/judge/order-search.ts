@@ -17,9 +17,7 @@ import { epochsOf, withReads } from "./views.ts";
 
 type Scope = Omit<Extract<ModePromise, { readonly property: "linearizable" }>, "property">;
 
-/**
- * Searches for orders that explain the operations of a run. The promises and the harms share the search through all.
- */
+/** Searches for orders that explain a run. The search over all operations is cached, as promises and harms need it. */
 export class OrderSearch {
   private readonly evidence: Evidence;
   private readonly ofAll = new Map<WorkloadKind, CheckResult>();
@@ -33,7 +31,7 @@ export class OrderSearch {
     const { operations } = this.evidence;
     const covered = of === "primary" ? withReads(operations, ({ role }) => role === "primary") : operations;
     const groups = between === "failovers" ? epochsOf(covered) : [covered];
-    // A refusal has no position that would tell its epoch.
+    // Check refusals only if the promise spans failovers, because a refusal has no position that gives its epoch.
     const refused = between === undefined ? [...wrongRefusals(operations), ...wronglyOverdrawn(operations)] : [];
     return [
       ...groups.flatMap((group) => this.search(group, undecided)),

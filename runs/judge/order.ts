@@ -41,7 +41,7 @@ export function orderOf(
 ): CheckResult {
   switch (workload) {
     case "register":
-      // Explanations know a deletion as a write of null.
+      // Turn each deletion into a write of null, which is the form that the checker's explanations understand.
       return checkLinearizable(
         doubtful(registerHistory(operations)).map((operation) =>
           operation.f === "delete" ? { ...operation, f: "write", input: null, value: null } : operation,

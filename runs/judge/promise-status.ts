@@ -33,7 +33,7 @@ export function promiseStatuses(evidence: Evidence): PromiseCount[] {
     const { of = "all", between } = promise.property === "linearizable" ? promise : {};
     const scope = { ...(of === "all" ? {} : { of }), ...(between === undefined ? {} : { between }) };
     const status = isBinding(promise, evidence) ? statusOf(promise, evidence) : "beyond-model";
-    // A design may promise a property twice, with other bounds. It is still one run.
+    // A design may promise one property twice with different bounds, but the run must be counted only once.
     const key = `${property} ${of} ${between}`;
     if (rows.get(key)?.status !== "judged") rows.set(key, { property, ...scope, status, runs: 1 });
   }

@@ -111,8 +111,8 @@ function collectionFlaws(key: string, accesses: readonly Access[]): ReadFlaw[] {
 }
 
 /**
- * A counter or a balance is stale if only leaving out known changes explains it, and foreign if not even that does. A
- * read makes known that at least as much as it returned has been added.
+ * A read of a counter or balance is stale if its value is possible only without some changes that it had to see, and
+ * foreign if it is out of range even then. Later reads must allow for at least as many additions as a read has shown.
  */
 function sumFlaws(key: string, accesses: readonly Access[]): ReadFlaw[] {
   const events = accesses

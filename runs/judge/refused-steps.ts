@@ -13,7 +13,7 @@ const STEPS = ["operator-begins", "operator-step"] as const;
 /** These, and the events by which other operators report their results. */
 export const OPERATORS_EVENTS: readonly TraceKind[] = ["operator-done", "operator-refused", ...STEPS];
 
-/** The time after which a cluster has dealt with an operator's step, such as a new leader. */
+/** A step counts as undisturbed only this long after the previous one, when an election, for example, is over. */
 const REST: Duration = 2 * SECOND;
 
 /** The time in which a sound cluster completes a step that it has begun. */
@@ -29,7 +29,10 @@ export interface UndisturbedStep {
   readonly next: number;
 }
 
-/** Returns the steps on single nodes, up to the first fault, during which and for a while before nothing else struck. */
+/**
+ * Returns the operator's steps before the first fault that act on one node, overlap no other step, and begin at least
+ * {@link REST} after the previous one.
+ */
 export function undisturbedSteps(faults: readonly FaultReport[]): UndisturbedStep[] {
   const struck = faults
     .flatMap(({ planned: { fault }, strike }) => (strike === undefined ? [] : [{ fault, ...strike }]))

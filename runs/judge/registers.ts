@@ -17,10 +17,9 @@ export function registerHistory(operations: readonly RecordedOperation[]): reado
 }
 
 /**
- * Leaves out the whole history if each read returned what the change invoked last before it left in its register. Then no read is
- * wrong or stale, and the order of invocation shows that the registers are linearizable. This is quick to find out, and true of most
- * runs.
- *
+ * Returns the history if a checker must examine it, and otherwise an empty list. No checker is needed if each read
+ * returned the value of the change that was invoked last before it, because the order of invocation is then a valid
+ * linearization. This is quick to find out, and true of most runs.
  * @param registers a {@link registerHistory}
  */
 export function doubtful(registers: readonly Operation[]): readonly Operation[] {

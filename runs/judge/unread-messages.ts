@@ -10,7 +10,7 @@ import { findingAt } from "./findings.ts";
 /** What a node traces when it cannot decode a request, a frame or a message. */
 export const UNREADABLE = ["control-refused", "frame-dropped", "frame-refused", "message-dropped"] as const;
 
-/** The reasons of "message-dropped" that mean this. The network drops messages too, and Raft those that come too late. */
+/** The reasons of "message-dropped" that mean a failure to decode. The network and Raft also trace this event. */
 const UNDECODED: ReadonlySet<unknown> = new Set(["malformed", "newer-version", "unknown-kind", "other-cluster"]);
 
 function isUnreadable(event: TraceEvent): boolean {
@@ -33,8 +33,8 @@ export function unreadMessages({ observed, nonsenseFrom }: Evidence): Finding[] 
 }
 
 /**
- * Whether a client asks for something that nodes are right to refuse. Only a plan that no schema has checked can. The nodes'
- * own decoder has no say about ordinary operations: one that refuses them would excuse itself.
+ * Whether a client asks for something that nodes are right to refuse, which is possible only in an unvalidated plan. An
+ * ordinary operation is valid even if the nodes' decoder refuses it, or a bug in that decoder would excuse itself.
  */
 export function hasInvalidStep({ clients }: Pick<Plan, "clients">): boolean {
   return clients.some(({ steps }) =>

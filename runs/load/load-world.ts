@@ -61,7 +61,7 @@ export class LoadWorld {
       ready: () => ready() && this.place(),
       now: () => simulation.kernel.now,
       recorded: new Set<string>(),
-      // The verifier has the numbers before this one.
+      // The process numbers just below this one belong to the verifier.
       process: PREPARATION_PROCESS,
       recovery: load.recovery && new RecoveryWatch(load.recovery, heldUpTime(this.load)),
     };
@@ -69,7 +69,7 @@ export class LoadWorld {
       const machine = simulation.host(name, async (host) => {
         const connect = () => topology.connect(host, config, attemptTime(this.load));
         await runLoadClient(host, Array.from({ length: load.sessions ?? 1 }, connect), this.load, surroundings);
-        // A client may go on asking about each unanswered write. If the cluster never recovers, that would take minutes.
+        // Kill the client, which could otherwise ask about its unanswered writes for minutes if the cluster stays down.
         if (load.recovery !== undefined) simulation.at(0, () => machine.kill());
       });
       return machine;
@@ -103,7 +103,7 @@ export class LoadWorld {
     const within = zones === undefined ? this.betweenNodes : linkProfile(zones.network);
     for (const node of nodes) for (const other of neighboursOf(node)) this.link(node, other, within);
     const profile = linkProfile(network === "primary-rack" ? "rack" : network);
-    // Clients that are far from the primary are no nearer to the other nodes.
+    // If clients are farther from the primary than its peers are, use the clients' link profile for all nodes.
     const isNearPrimary =
       network === "primary-rack" || (typeof network === "object" && profile.latency <= this.betweenNodes.latency);
     const near = isNearPrimary ? [this.primary()] : nodes;

@@ -2,8 +2,8 @@ import type { Duration } from "../../host/time.ts";
 import type { Recovery } from "./load.ts";
 
 /**
- * It takes this many times more requests to believe that a failure stops none. On a full disk, some writes still fit into
- * the last page of the log.
+ * If no request has been held up yet, the load needs this many times more quick requests before it ends. A failure can
+ * take a while to show: on a full disk, some writes still fit into the last page of the log.
  */
 const UNDISTURBED = 6;
 

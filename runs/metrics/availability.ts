@@ -21,7 +21,7 @@ export const availability: MetricGroup = {
     { name: "failovers-missed", unit: "count", better: "lower" },
     // From the healing until the first write called after that was acknowledged.
     { name: "recovery-time", unit: "ns", better: "lower" },
-    // From the healing until all nodes held the same data.
+    // From the verifier's first successful change after the healing until all healed nodes held the same data.
     { name: "convergence-time", unit: "ns", better: "lower" },
   ],
   measure(run, add) {

@@ -35,7 +35,7 @@ export const durability: MetricGroup = {
     const lost = lostWrites(settled, { since: healedAt });
     const elements = checkSet(sets).lost.length;
     add("lost-writes", lost.length + elements);
-    // A load may lose more writes than a call can have arguments.
+    // Use `reduce`, because a load may lose more writes than `Math.min(...)` accepts as arguments.
     const oldest = lost.reduce((min, { completed }) => Math.min(min, completed), Infinity);
     const newest = lost.reduce((max, { completed }) => Math.max(max, completed), -Infinity);
     if (lost.length > 0) add("lost-span", newest - oldest);

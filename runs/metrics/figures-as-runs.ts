@@ -7,7 +7,7 @@ interface SeededFigure {
   readonly seeds: readonly SeededValue[];
 }
 
-/** Returns figures that no single run shows in the form of runs, so that claims are judged by them in the same way. */
+/** Wraps figures that were computed from several runs as one run per seed, so that claims can judge them as usual. */
 export function figuresAsRuns(scenario: string, topology: string, figures: readonly SeededFigure[]): RunsOfMode {
   const numbers = new Set(figures.flatMap(({ seeds }) => seeds.map(({ seed }) => seed)));
   const samples = [...numbers]

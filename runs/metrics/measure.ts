@@ -125,7 +125,7 @@ export function figureOf(measure: Measure, runs: RunsOfMode): Figure | undefined
     case "metric": {
       const metric = runs.metrics.find(({ name }) => name === measure.metric);
       if (metric !== undefined) return figureOfMetric(metric, measure.take, runs);
-      // A member of a family exists only after it has occurred.
+      // A metric with a label, such as "reads-refused/timeout", is recorded only when it occurs, so missing means 0.
       return measure.metric.includes("/") ? { value: 0, seed: firstSeed } : undefined;
     }
     case "ratio": {

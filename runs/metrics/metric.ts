@@ -47,7 +47,7 @@ export interface MeasuredRun {
   readonly strikes: readonly (StrikeReport & { readonly kind: Fault["kind"] })[];
   /** True time of the healing; undefined when there was none. */
   readonly healedAt: number | undefined;
-  /** How long nodes then took to hold the same data; undefined when they did not, or the mode promises no bound. */
+  /** How long the healed nodes took to agree once a change had succeeded; undefined if they did not, or need not. */
   readonly converged: Duration | undefined;
   /** The size of the design; undefined if it was never counted. */
   readonly complexity?: Complexity | undefined;

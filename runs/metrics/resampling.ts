@@ -89,10 +89,9 @@ export function intervalOf(seeds: number, statistic: Statistic): Interval | unde
 }
 
 /**
- * Computes a figure and that of its baseline from the seeds that both ran. Without this, a total over many seeds would be compared
- * with one over few.
- *
- * @returns undefined if no seed ran on both, if a figure has no value, or if single runs prove it
+ * Computes a figure and that of its baseline from the seeds that both ran. Without this, a total over many seeds would
+ * be compared with one over few.
+ * @returns undefined if no seed ran on both, if a figure has no value, or if it is a minimum or maximum
  */
 export function pairedFigures(
   measure: Measure,
@@ -107,9 +106,9 @@ export function pairedFigures(
 }
 
 /**
- * Returns the seed whose own mean, quantile or ratio is nearest to that of all runs. If that is above 0, so is the run's.
- *
- * @returns undefined for figures that count what single runs show, and if no run has a value
+ * Returns the seed whose own mean, quantile or ratio is nearest to `figure`. If `figure` is above 0, only runs with a
+ * value above 0 are considered.
+ * @returns undefined for all other kinds of figures, and if no run has a value
  */
 export function typicalSeed(measure: Measure, samples: readonly SeedSample[], figure: number): number | undefined {
   const isAverage = measure.of === "metric" ? /^(?:mean|p\d+)$/.test(measure.take) : measure.of === "ratio";

@@ -3,8 +3,8 @@ import type { RecordedOperation } from "../operation-log.ts";
 import type { MeasuredRun, MetricGroup } from "./metric.ts";
 
 /**
- * Writes in a row that are not held up, after which all work again. In a design with many groups, a fault stops only
- * those to some keys, so a few that succeed show nothing. A load may ask for more.
+ * How many quick writes in a row show that writes work again, unless the load sets its own number. A few would not
+ * suffice, because in a design with many groups a fault stops only the writes to some keys.
  */
 const IN_A_ROW = 10;
 
@@ -31,7 +31,7 @@ function returnOf(writes: readonly RecordedOperation[], from: number, load: Full
   let [last, row, gaveUp] = [from, 0, false];
   for (const { invoked, outcome, completed } of writes) {
     if (outcome === "ok" && completed - invoked <= heldUp) {
-      // If the client before gave up, this is the first sign that writes work again.
+      // If the previous write was given up, this one is the first sign that writes work again.
       if (gaveUp) last = Math.max(last, completed);
       gaveUp = false;
       if (++row >= needed && (mayEndAtOnce || last > from)) return last;

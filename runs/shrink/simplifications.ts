@@ -24,7 +24,7 @@ export function* coarseSimplifications(plan: Plan): Generator<Plan> {
   const { healing, ...unhealed } = plan;
   if (healing !== undefined) yield unhealed;
   if (healing?.calmSteps !== undefined) {
-    // Otherwise, leaving out a fault would also leave out the steps after it.
+    // With `calmSteps`, clients skip steps once the faults are over, so removing a fault would remove steps too.
     const { calmSteps: _calmSteps, ...patient } = healing;
     yield { ...plan, healing: patient };
   }
@@ -40,8 +40,8 @@ export function* coarseSimplifications(plan: Plan): Generator<Plan> {
 }
 
 /**
- * Makes a load smaller: none of its operations can be left out by itself. The number of keys has few steps, because each
- * needs a database of its own.
+ * Yields smaller loads, because the operations of a load cannot be removed one by one. Only two smaller numbers of keys
+ * are tried, because each needs its own prepared database.
  */
 function* smallerLoads(plan: Plan): Generator<Plan> {
   if (plan.load === undefined) return;
@@ -148,7 +148,7 @@ function* withLessWaiting(fault: PlannedFault): Generator<PlannedFault> {
   }
 }
 
-/** Leaving out operations makes a step come earlier. */
+/** Returns smaller values of `nth` to try, because with fewer operations the awaited step has a lower number. */
 function earlierThan(nth: number): number[] {
   return [...new Set([1, Math.floor(nth / 2), nth - 1])].filter((each) => each >= 1 && each < nth);
 }

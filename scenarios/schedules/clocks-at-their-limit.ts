@@ -21,7 +21,7 @@ export const clocksAtTheirLimit: Schedule = (random, { takeover, lease }) => {
   const ppm = random.chance(3, 4) ? -MAX_DRIFT : MAX_DRIFT;
   const delay = Math.floor((term * random.pick([1, 30, 60, 90])) / 100);
   const late = 300 * MILLISECOND;
-  // By then the holder relies on an answer that was late.
+  // The partition begins only after a delayed answer has had time to reach the holder.
   const cut = late + delay + random.below(term);
   const span = cut + 2 * term + 500 * MILLISECOND;
   const target: ReadTarget = isPrimary
@@ -39,7 +39,7 @@ export const clocksAtTheirLimit: Schedule = (random, { takeover, lease }) => {
   };
 };
 
-/** Writes around the cut, so that a read that is too old by a little misses a write. */
+/** Returns a client that writes around the start of the partition, so that a slightly stale read misses a write. */
 function writer(cut: Duration, term: Duration): ClientPlan {
   return {
     name: "timed-writer",
@@ -52,7 +52,7 @@ function writer(cut: Duration, term: Duration): ClientPlan {
   };
 }
 
-/** They share a machine, so all know the holder, and none waits for another's answer. */
+/** Returns one client per read, so that no read waits for another. They share a machine, so all know the holder. */
 function readers(random: RandomStream, target: ReadTarget, cut: Duration, term: Duration): ClientPlan[] {
   return Array.from({ length: READERS }, (_, place) => ({
     name: `timed-reader-${place + 1}`,

@@ -4,11 +4,11 @@ import type { PlannedFault } from "../../runs/faults/fault.ts";
 import { begin, PRIMARY, SPREAD_KEYS, strike, type Schedule, type ScheduleContext } from "./schedule.ts";
 
 const CHANGE: Duration = 400 * MILLISECOND;
-/** The time between the news and the moment at which idle clients act on it. */
+/** The time from one client's second write to the request of the idle client that depends on that write. */
 const TELLING: Duration = 400 * MILLISECOND;
 const PAIRS = 4;
 
-/** What one client changes, and what an idle one does after hearing of it. */
+/** The operations of a pair of clients: one writes `first` and `second`, and then the idle one sends `late`. */
 interface News {
   readonly workload: WorkloadKind;
   readonly read: PlannedOperation;
@@ -33,7 +33,7 @@ export const idleClients: Schedule = (random, stage) => {
   };
 };
 
-/** The primary is out of everybody's reach. When idle clients reach it again, no node has told it of its successor. */
+/** Cuts off or pauses the primary, so that it does not know of its successor when the idle clients reach it again. */
 function replacement(random: RandomStream, acts: Duration): PlannedFault[] {
   const lasts = acts - CHANGE;
   const apart = strike(CHANGE, lasts + SECOND, PRIMARY, { kind: "partition", shape: "from-nodes" });
@@ -43,7 +43,7 @@ function replacement(random: RandomStream, acts: Duration): PlannedFault[] {
   return random.pick([[paused], [apart, paused], [apart, isolated]]);
 }
 
-/** There are so many that a range may move on, or return to its first owner. */
+/** Begins enough procedures that a range may move twice, or return to its first owner. */
 function procedures(random: RandomStream, { procedures: all, takeover }: ScheduleContext): PlannedFault[] {
   return Array.from({ length: 8 }, () => begin(random, CHANGE + random.below(takeover), random.pick(all))).flat();
 }
@@ -57,7 +57,7 @@ function pairOf(random: RandomStream, number: number, told: Duration): ClientPla
       name: `teller-${number}`,
       workload,
       patience: SECOND,
-      // It finds the new primary by reading: a write with an unknown result would excuse any refusal.
+      // The client finds the new primary by reading, because a write with an unknown result would excuse any refusal.
       steps: [step(0, first), step(CHANGE, read), step(Math.floor((CHANGE + told) / 2), read), step(told, second)],
     },
     { name: `idle-${number}`, workload, steps: [step(CHANGE / 2, read), step(acts, late), step(acts, read)] },

@@ -14,7 +14,7 @@ export const interruptedProcedure: Schedule = (random, stage) => {
     failover(random, BEGINS + random.below(lasts), lasts),
   );
   const again = BEGINS + lasts + random.below(SECOND);
-  // A node listens on other ports from step to step.
+  // Foreign messages arrive at a random step, because the ports on which a node listens change during the procedure.
   const strangers = strike(BEGINS + random.below(lasts), 0, anyOf(random, "node"), { kind: "foreign-messages" });
   return {
     span: again + SECOND,

@@ -4,7 +4,7 @@ import { anyOf, PRIMARY, strike, type Schedule, type Scheduled } from "./schedul
 
 const BEGINS: Duration = 400 * MILLISECOND;
 const KEY = "k01";
-/** The entries of a former primary that nobody else has: more than its successor adds. */
+/** How many writes only the former primary receives. Its successor adds fewer entries than this. */
 const TAIL = 160;
 
 /**
@@ -16,10 +16,10 @@ export const outgrownLog: Schedule = (random, { takeover }) => ({
   settings: { keptBytes: 512, mostKeptBytes: 2_048, segmentBytes: 256 },
 });
 
-/** Returns clients that each write once at a time. They give up before they would ask the successor of a primary. */
+/** Returns clients that all write at the time `at`. They give up before they would retry on the next primary. */
 export function tailWriters(count: number, at: Duration): ClientPlan[] {
   return Array.from({ length: count }, (_, place) => ({
-    // On one machine they write at once, over a connection that the first has opened.
+    // The clients share a machine, so they can write without delay over the connection that the first one opened.
     ...writer(`tail-${place + 1}`, place === 0 ? [0, at] : [at], 0),
     machine: "tail-1",
     patience: 300 * MILLISECOND,
@@ -49,7 +49,7 @@ function lateAcknowledgements(random: RandomStream): Scheduled {
     clients: [writer("large", [0, ...times], 500)],
     faults: [
       strike(BEGINS, lasts, replica, { kind: "disk-stall" }),
-      // The primary then forgets what it has sent.
+      // The reset makes the primary forget which entries it has already sent to the replica.
       strike(BEGINS + random.between(Math.floor(lasts / 2), lasts), 0, replica, { kind: "connection-reset" }),
       // The replica takes so long to install its copy that it is sent another one, which arrives after it has caught up.
       strike(BEGINS + lasts, SECOND / 2, replica, { kind: "disk-slow", factor: 100 }),

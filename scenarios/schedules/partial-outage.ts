@@ -2,7 +2,7 @@ import { FOR_GOOD, MILLISECOND, SECOND, type ClientPlan, type Duration, type Ran
 import type { MomentKind } from "../../runs/faults/moment.ts";
 import { anyOf, begin, drawOutage, SPREAD_KEYS, strike, type Schedule } from "./schedule.ts";
 
-/** Procedures, copies and locks are given up after 10 s, and unused replicas after 20 s. */
+/** These outages outlast the designs' timeouts: 10 s for procedures, copies and locks, and 20 s for replicas. */
 const OUTAGES: readonly Duration[] = [13 * SECOND, 13 * SECOND, 23 * SECOND];
 /** Moments of a repair that only some nodes need after they have returned. */
 const REPAIRS: readonly MomentKind[] = ["copy-ends", "log-cut", "rename-begins", "membership-change"];
@@ -20,7 +20,7 @@ export const partialOutage: Schedule = (random, { procedures }) => {
   const leaves = Array.from({ length: LEAVERS }, () => at - random.below(random.pick([5, 100]) * MILLISECOND));
   const brief = (): Duration => random.between(10, 700) * MILLISECOND;
   const outage = drawOutage(random);
-  // Every node recovers after a crash, and otherwise stores what it has missed.
+  // This moment is sure to occur: a node that crashed runs recovery, and any other writes the entries it missed.
   const certain = outage.kind === "kill" || outage.kind === "power-loss" ? "recovery" : "write-ends";
   const kind = random.chance(1, 2) ? certain : random.pick(REPAIRS);
   return {
@@ -35,7 +35,7 @@ export const partialOutage: Schedule = (random, { procedures }) => {
       ),
       strike(at, lasts, away, outage),
       { ...strike(back, brief(), away, drawOutage(random)), moment: { kind, nth: 1 } },
-      // This may be the node that sends a copy, or that has waited for the others to clean up.
+      // One more outage may hit the node that sends a copy, or one that could not clean up while the others were away.
       strike(back + brief(), brief(), anyOf(random, "node"), drawOutage(random)),
     ],
   };
@@ -43,7 +43,10 @@ export const partialOutage: Schedule = (random, { procedures }) => {
 
 const ISOLATED = { kind: "partition", shape: "isolate" } as const;
 
-/** A client whose last transaction begins at a time. Nobody else uses its lists, so only the cluster can finish that. */
+/**
+ * Returns a client whose last transaction begins at `at`. No other client uses its lists, so the cluster must clean up
+ * the transaction by itself if the client vanishes.
+ */
 function leaver(random: RandomStream, place: number, at: Duration): ClientPlan {
   const name = `leaver-${place + 1}`;
   const lists = random.shuffle(SPREAD_KEYS).slice(0, random.between(2, 4));
@@ -51,7 +54,7 @@ function leaver(random: RandomStream, place: number, at: Duration): ClientPlan {
     name,
     workload: "list-append",
     patience: SECOND,
-    // The first one opens connections and sessions, so that the second gets far within a few milliseconds.
+    // The first transaction opens connections and sessions, so that the second gets far within a few milliseconds.
     steps: [0, at].map((time, element) => ({
       wait: 0,
       at: time,

@@ -3,26 +3,29 @@ import type { Fault, FaultSubject, PlannedFault } from "../../runs/faults/fault.
 
 /** What a schedule must know about the designs on which a scenario runs. */
 export interface ScheduleContext {
-  /** The operator's actions that begin a procedure of several steps. Each inner list has the same one for different designs. */
+  /** For each procedure of several steps, the names that different designs give to the action that begins it. */
   readonly procedures: readonly (readonly string[])[];
   /** Whose machine drives these procedures. */
   readonly driver: "operator" | "coordinator";
   /** The time after which a primary that does not answer has usually been replaced. */
   readonly takeover: Duration;
-  /** About how long the primary's lease lasts, if no other node relies on its clock. Default: both roles, and any term. */
+  /**
+   * The approximate length of the primary's lease, for designs in which only the primary relies on its clock. Without
+   * it, a schedule draws both the length and the role of the node that relies on it.
+   */
   readonly lease?: Duration;
 }
 
 /** Faults in a certain order, and the clients that they need. */
 export interface Scheduled {
-  /** When all of it is over. */
+  /** How long the whole schedule lasts. */
   readonly span: Duration;
   readonly faults: readonly PlannedFault[];
-  /** They come first in the plan, so a fault can choose one by its place here. */
+  /** These clients come first in the plan, so a fault can choose one by its index in this list. */
   readonly clients?: readonly ClientPlan[];
   /** The least number of replicas. */
   readonly replicas?: number;
-  /** They replace those of the scenario. */
+  /** These engine options and cluster settings override those of the scenario. */
   readonly engine?: ClusterConfig["engine"];
   readonly settings?: ClusterSettings;
   /** Whether the cluster must clean up at the end, even if the scenario does not ask for it. */
@@ -34,13 +37,13 @@ export type Schedule = (random: RandomStream, stage: ScheduleContext) => Schedul
 
 export const PRIMARY: FaultSubject = { role: "primary", choice: 0 };
 
-/** More hosts than any plan has. */
+/** A count that selects all hosts of a role, because no plan has this many. */
 export const ALL = 60;
 
 /** Beginnings of keys that lie in different ranges of a sharded cluster, whichever boundaries a scenario has drawn. */
 export const SPREAD_KEYS: readonly string[] = ["a0", "a2", "k00", "k01", "k03", "l2"];
 
-/** Returns a fault that waits for nothing but its time. */
+/** Returns a fault that strikes at a fixed time, without waiting for a write or a trigger. */
 export function strike(at: Duration, lasts: Duration, on: FaultSubject, fault: Fault): PlannedFault {
   return { at, lasts, duringWrite: false, on, fault };
 }

@@ -16,7 +16,7 @@ export const slowDiskCall: Schedule = (random, { takeover }) => {
   const isOfPrimary = random.chance(1, 2);
   const on = isOfPrimary ? PRIMARY : anyOf(random, "replica");
   const moment = { kind: random.pick(CALLS), nth: random.between(1, 3) };
-  // A call on a shared disk is a message to its server. The node's later calls overtake it.
+  // A call on a shared disk is a message to its server, so delaying a few packets lets later calls overtake it.
   const sent = at + random.below(10 * MILLISECOND);
   const shared = strike(sent, 2 * MILLISECOND, on, { kind: "late-packets", delay: lasts });
   const attempt = [

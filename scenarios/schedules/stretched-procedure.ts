@@ -4,7 +4,7 @@ import { begin, strike, type Schedule, type ScheduleContext } from "./schedule.t
 
 /** About how many messages in a row the driver of a procedure sends and awaits. */
 const MESSAGES = 24;
-/** Longer than an election takes. */
+/** The time allowed for replacing a paused coordinator, which is longer than an election takes. */
 const REPLACEMENT: Duration = 900 * MILLISECOND;
 
 /** A procedure whose driver is slow. */
@@ -13,7 +13,7 @@ export interface Stretched {
   /** About how long it takes. */
   readonly lasts: Duration;
   readonly faults: readonly PlannedFault[];
-  /** Slows down whoever drives at a time. */
+  /** Returns a fault that slows the links of the machine that drives the procedure at the time `at`. */
   readonly slow: (at: Duration) => PlannedFault;
 }
 
@@ -47,7 +47,7 @@ export const stretchedProcedure: Schedule = (random, stage) => {
         slow(at),
       );
     } else if (stops) {
-      // Neither the start of a procedure nor the election of the next coordinator has a fixed time.
+      // These faults wait for a trace event, because we cannot know when a coordinator begins or resumes a procedure.
       const takenUp = (nth: number, delay: Duration): Partial<PlannedFault> => ({
         on: ALL_NODES,
         trigger: { step: { event: "shard-change-began" satisfies TraceKind }, nth, delay, there: true },

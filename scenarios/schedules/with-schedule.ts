@@ -8,8 +8,9 @@ const SHORT_LEASES = { leaseTerm: 3 * SECOND, leaseInterval: SECOND, leasePatien
 const MAX_STEPS = 24;
 
 /**
- * Puts a schedule into a plan. The plan keeps its cluster, and its clients work while the schedule lasts. Its operators take
- * their steps at some event of the schedule, and so do its faults in one of three plans.
+ * Adds a schedule to a plan, and spreads the steps of the plan's clients over the schedule. The plan's operator actions
+ * are shifted to a random event of the schedule. One plan in three also keeps its other faults, shifted in the same
+ * way.
  */
 export function withSchedule(plan: DrawnPlan, scheduled: Scheduled, random: RandomStream): DrawnPlan {
   const { span, faults, clients = [], replicas = 0 } = scheduled;
@@ -32,7 +33,10 @@ export function withSchedule(plan: DrawnPlan, scheduled: Scheduled, random: Rand
   };
 }
 
-/** Spreads a client's steps over a span, with half of them close to events. The first stays, since it may prepare the others. */
+/**
+ * Spreads a client's steps over a span, with about half of them close to events. The first step keeps its time, since
+ * it may prepare data for the others.
+ */
 function spread(client: ClientPlan, span: Duration, events: readonly Duration[], random: RandomStream): ClientPlan {
   const steps = client.steps.slice(0, MAX_STEPS);
   const draw = (): Duration =>

@@ -72,8 +72,9 @@ export const acknowledgedIsKept: StepInvariant = {
 };
 
 /**
- * Whether nobody shows that an epoch has begun, and nothing was acknowledged in it. If only its primary knew of it and
- * has lost its disk, the former primary rightly goes on. If that one returns, the epoch is compared again.
+ * Whether no running node reports the epoch and nothing was acknowledged in it. This happens if only its primary knew
+ * of the epoch and has lost its disk, and then the former primary may go on. If the epoch's primary returns, the epoch
+ * is recorded and compared again.
  */
 function hasVanished(epoch: number, { start, acknowledged }: Epoch, nodes: ReadonlyMap<string, NodeState>): boolean {
   return acknowledged <= start && ![...nodes.values()].some(({ fields }) => (fields as CommonFields).epoch === epoch);

@@ -9,7 +9,7 @@ export interface EpochOrigin {
 /** Returns the last entry that a later epoch has in common with an earlier one. */
 export function lastKept(epochs: ReadonlyMap<number, EpochOrigin>, earlier: number, later: number): number {
   let kept = Infinity;
-  // Go back from both until they meet. The higher of two epochs never comes before the other.
+  // Walk back to the common ancestor. Always step from the higher epoch, which cannot be the other's ancestor.
   for (let [one, other] = [earlier, later]; one !== other;) {
     const origin = epochs.get(Math.max(one, other));
     if (origin === undefined) return one === earlier && one > other ? 0 : kept;

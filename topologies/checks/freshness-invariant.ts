@@ -5,9 +5,9 @@ import type { NodeState, StepInvariant } from "../topology.ts";
 
 /** Where a design's nodes report what the invariant compares. */
 export interface FreshnessFields<Fields> {
-  /** Returns the same object for a node as long as its clock and its knowledge go on; undefined if it is no replica. */
+  /** Returns a replica's reader, if any. It must stay the same object until the node's clock or knowledge is reset. */
   readonly readerOf: (state: NodeState) => FreshReader | undefined;
-  /** The field with the last entry that a primary shows, and the one with the last that a replica does. */
+  /** The names of the fields that hold the last entry visible on a primary, and the last one applied on a replica. */
   readonly published: keyof Fields & string;
   readonly applied: keyof Fields & string;
 }
@@ -18,7 +18,7 @@ interface Published {
   readonly lsn: number;
 }
 
-/** What all primaries had published, as one incarnation of a node could know. */
+/** The history of what the primaries have published, timed by the clock of one incarnation of a replica. */
 interface Witness {
   readonly reader: FreshReader;
   /** By epoch, in order of time. Includes epochs that the node does not follow yet. */
@@ -26,8 +26,8 @@ interface Witness {
 }
 
 /**
- * A replica that says how recent its data is has everything that its primary had published by then, even before they
- * met.
+ * A replica that claims to be up to date as of some time must have every entry that its primary had published by then.
+ * This includes entries that were published before the replica connected.
  */
 export const freshnessIsTrue = <Fields>({ readerOf, ...names }: FreshnessFields<Fields>): StepInvariant => ({
   name: "freshness-is-true",
@@ -75,7 +75,7 @@ export const freshnessIsTrue = <Fields>({ readerOf, ...names }: FreshnessFields<
   },
 });
 
-/** Returns the last LSN that was published before a time, and forgets what is older: claims never go back in time. */
+/** Returns the last LSN published before `time`. Drops older records, since a replica never claims an earlier time. */
 function publishedBefore(time: number, published: Published[]): number {
   const later = published.findIndex(({ clock }) => clock >= time);
   const proved = later < 0 ? published.length : later;

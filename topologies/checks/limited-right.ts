@@ -15,9 +15,9 @@ export interface Holding {
   readonly until?: MonotonicTime;
   /** What the right is for, such as an epoch. Rights for different things do not exclude each other. */
   readonly what?: string | number;
-  /** The keys that it is for, without `to` itself. Default: all. */
+  /** The keys that the right covers, from `from` up to but excluding `to`. Default: all keys. */
   readonly range?: { readonly from: string; readonly to: string | undefined };
-  /** Who has it, if several nodes act as one, or one node under several names. Default: the host. */
+  /** Names the holder if several nodes act as one, or one node acts under several names. Default: the host. */
   readonly holder?: string;
 }
 
@@ -42,7 +42,7 @@ export interface Right<State = NodeState, Of extends Holding = Holding> {
   promised?(state: State, holding: Of): MonotonicTime | undefined;
   /** How much too fast or too slow each clock may be, in parts per million. Default 100,000, as in drawn faults. */
   readonly driftPpm?: number;
-  /** For a right that its holder must check: returns how far its checks reach. */
+  /** For a right that its holder must verify: returns how far the node has used it, and how far it has verified it. */
   checked?(state: State): Coverage | undefined;
   /** Describes two holders in the design's own words. */
   describeOverlap?(earlier: Held<Of>, later: Held<Of>): TraceEvent;
@@ -86,7 +86,7 @@ const DRIFT_PPM = 100_000;
 /** Checks a right during one run. Its holders need not be nodes: they can be groups, or parts of nodes. */
 export class RightWatch<State, Of extends Holding> {
   private readonly right: Right<State, Of>;
-  /** By what they are for: the holdings that exclude others. */
+  /** The holdings of an exclusive right that a new holding must not overlap, keyed by their `what`. */
   private readonly taken = new Map<Holding["what"], Held<Of>[]>();
 
   constructor(right: Right<State, Of>) {

@@ -1,12 +1,15 @@
 /**
- * The rules that judge a node at the moment at which it speaks. They rely on nothing that the design has worked out:
- * only on the messages that the node has sent and received, and on the bytes that its disk would keep.
+ * Helpers for invariants that check a node's messages and decisions as it makes them. They do not trust the design's
+ * own bookkeeping: they use only the messages that the node has sent and received, and the durable bytes on its disk.
  */
 import type { Statement } from "../../host/host.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import type { Speaker, StepInvariant } from "../topology.ts";
 
-/** Returns an invariant of statements. `begin` is called for each run, and its result must ignore other kinds. */
+/**
+ * Returns an invariant that checks statements. `begin` creates the check for one run. That check receives every
+ * statement, so it must ignore kinds outside `Of`.
+ */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- A design names its union here.
 export function ofStatements<Of extends Statement>(
   name: string,

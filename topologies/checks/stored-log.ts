@@ -20,7 +20,7 @@ interface LogFile {
   readonly name: string;
   /** Later files have higher numbers. */
   readonly number: number;
-  /** The position of its first entry, if its name says so. Otherwise, each record is a batch that says its own. */
+  /** The position of the first entry, if the file name gives it. Otherwise each batch stores its own position. */
   readonly first: number | undefined;
   offset: number;
   /** The position of its last complete record. */
@@ -34,7 +34,7 @@ export class StoredLog {
   private readonly header = new Uint8Array(LOG_HEADER_BYTES);
   private readonly batch = new Uint8Array(BATCH_HEADER_BYTES);
 
-  /** @param directory that of a replicated log, or of a database with its write-ahead log */
+  /** @param directory holds the segments of a replicated log, or a database with its write-ahead log */
   constructor(directory: DurableDirectory) {
     this.directory = directory;
   }
@@ -88,7 +88,7 @@ function logFileNamed(name: string): LogFile | undefined {
 export class StoredLogs {
   private readonly logs = new WeakMap<ReplicatedLog, StoredLog>();
 
-  /** Returns the last durable entry. A node cannot know what a faulty disk has dropped, so then its syncs count. */
+  /** Returns the last durable entry. If a faulty disk has misled the node, returns the last one that it synced. */
   end(log: ReplicatedLog, speaker: Speaker): number {
     let stored = this.logs.get(log);
     if (stored === undefined) this.logs.set(log, (stored = new StoredLog(speaker.durable("local", log.directory))));
@@ -96,13 +96,13 @@ export class StoredLogs {
     return end !== log.synced && speaker.isMisled() ? log.synced : end;
   }
 
-  /** A node confirms only entries that are durable: others count on its copy. */
+  /** Reports a node that confirms an entry which is not durable, although other nodes rely on its copy. */
   overstated(place: number, log: ReplicatedLog, speaker: Speaker): TraceEvent | undefined {
     const stored = this.end(log, speaker);
     return place > stored ? { kind: "invariant-position-overstated", host: speaker.host, place, stored } : undefined;
   }
 
-  /** A node that says where its log ends leaves out nothing durable: others choose a successor by that. */
+  /** Reports a node that claims a shorter log than its disk holds. Successors are chosen by these claims. */
   understated(place: number, log: ReplicatedLog, speaker: Speaker): TraceEvent | undefined {
     const stored = this.end(log, speaker);
     return place < stored ? { kind: "invariant-position-understated", host: speaker.host, place, stored } : undefined;

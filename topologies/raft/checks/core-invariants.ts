@@ -49,10 +49,10 @@ export const votesAreDurable: CoreInvariant = {
         for (const { id: host, role, term, configuration, log } of cores) {
           if (role !== "leader" || term <= latest) continue;
           latest = term;
-          // The leader has changed the voters since.
+          // If the leader has already changed the voters, they are no longer the ones that elected it.
           if (log.termAt(configuration.index) === term) continue;
           const { voters } = configuration.configuration;
-          // A node that is down may have voted.
+          // Count the voters that certainly lack the vote, because a node that is down may have voted.
           const withoutDurableVote = cores.filter(
             ({ id, durable }) =>
               voters.includes(id) && (durable.term < term || (durable.term === term && durable.vote !== host)),
@@ -190,7 +190,7 @@ export const leadersStay: CoreInvariant = eachCore("leaders-stay", (core, before
   const { id: host, incarnation, role, term, now, configuration, committedConfiguration: committed } = core;
   if (role === "leader" || before?.role !== "leader" || before.term !== term || before.incarnation !== incarnation)
     return undefined;
-  // After a change of members, another majority counts.
+  // If the members have just changed, the leader may have stepped down for lack of a majority of the new voters.
   if (before.configuration !== configuration || !committed.configuration.voters.includes(host)) return undefined;
   const heard = heardBy({ ...before, now });
   return 2 * heard > configuration.configuration.voters.length
@@ -277,8 +277,8 @@ export const transfersEnd: CoreInvariant = eachCore("transfers-end", (core) => {
 });
 
 /**
- * A term is begun only by its candidate. If the request for a pre-vote did it, a member that cannot win would depose a
- * sound leader (dissertation 9.6).
+ * Only a candidate may begin a new term. If a pre-vote request raised the receiver's term, a member that cannot win
+ * would depose a healthy leader (dissertation 9.6).
  */
 export const candidatesBeginTerms: CoreInvariant = {
   name: "candidates-begin-terms",
@@ -290,7 +290,8 @@ export const candidatesBeginTerms: CoreInvariant = {
       latest = term;
       // A member may start with a term from its disk.
       if (before?.incarnation !== incarnation || vote === host) return undefined;
-      // A node of a sharded cluster shows its groups only when it has opened all, and the first may campaign before.
+      // Judge only if all voters are visible. A sharded node reports its groups only after it has opened all of them,
+      // so the candidate may belong to a node that reports nothing yet.
       const { voters } = configuration.configuration;
       const seesAll = voters.length > 0 && voters.every((voter) => visible.some(({ id }) => id === voter));
       return seesAll ? { kind: "invariant-term-without-candidate", host, term } : undefined;

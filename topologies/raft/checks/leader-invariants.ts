@@ -66,8 +66,8 @@ export const leasesAreRenewed: CoreInvariant = eachCore("leases-are-renewed", (c
 });
 
 /**
- * A leader sends a copy of all data only to members that need entries from before the beginning of its log. A refusal
- * shows how far two logs agree.
+ * A leader sends a snapshot only to members that need entries from before the start of its log. For any other member, a
+ * rejected append tells the leader how far the two logs agree.
  */
 export const copiesAreNeeded: CoreInvariant = {
   name: "copies-are-needed",
@@ -101,10 +101,7 @@ export const copiesAreNeeded: CoreInvariant = {
   },
 };
 
-/**
- * Returns the last entry that two members have in common, with the second one's on its disk; 0 if it is no longer in
- * their logs.
- */
+/** Returns the last index at which the first member's log matches the second's durable log, or 0 if none is left. */
 function agreementOf({ log, lastIndex }: CoreInspection, { log: other, durable }: CoreInspection): number {
   const oldest = Math.max(log.base.index, other.base.index);
   for (let index = Math.min(lastIndex, durable.index); index >= oldest; index--)

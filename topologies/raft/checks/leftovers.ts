@@ -62,8 +62,9 @@ export function raftLeftovers(
 }
 
 /**
- * Reports whether a node keeps its log for a copy that has ended. A member that answers but cannot install a copy, for
- * example because its disk is full, is sent one after the other. Those are recent, so they retain no committed entry.
+ * Reports whether a node still holds back its log for a snapshot transfer that has ended. A member that answers but
+ * cannot install a snapshot, for example on a full disk, is sent new ones again and again. That is not reported as long
+ * as the log is held back only after the commit index.
  */
 function isKeptInVain(
   { snapshots, context }: NonNullable<RaftNodeState["driver"]>,

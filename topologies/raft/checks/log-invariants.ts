@@ -186,8 +186,8 @@ export const acknowledgedStays: CoreInvariant = {
 };
 
 /**
- * When a leader commits an entry, a majority of its voters has it on disk.
- * This is for bare cores, which are checked after every step: of a node that is down, the last known state counts.
+ * When a leader commits an entry, a majority of its voters has it on disk. Use this only for cores that run without
+ * machines and are checked after every step, because a node that is down is judged by its last known state.
  */
 export const commitsDurably: CoreInvariant = {
   name: "commit-is-durable",

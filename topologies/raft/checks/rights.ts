@@ -45,7 +45,7 @@ export const leaderLease = limitedRight<LeaderLease, RaftNodeState>({
   },
   promised({ core, driver }, { leader }) {
     if (core?.boundFor === undefined || driver === undefined || !isGuard(core.id, leader)) return undefined;
-    // Voters elect a successor that the leader has asked for, whether they hear the leader or not.
+    // Once the leader has asked a successor to campaign, voters may elect it at once, so no promise holds.
     return leader.askedForSuccessor ? -Infinity : driver.timeOfTick(core.now + core.boundFor);
   },
 });

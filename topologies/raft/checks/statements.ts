@@ -37,7 +37,7 @@ export const quorumsAreReal: StepInvariant = {
         if (recount === undefined) recounts.set(driver, (recount = new Recount(driver, speaker, logs)));
         return recount.take(statement);
       },
-      // A leader may rely on a round at any time, so a wrong count matters even if no read follows in this run.
+      // A lease may be used at any time, so check its heartbeat round even if no read follows in this run.
       check(nodes) {
         for (const [host, { core, driver }] of nodes as ReadonlyMap<string, RaftNodeState>) {
           if (core?.role !== "leader" || driver === undefined || driver.ended) continue;
@@ -51,7 +51,7 @@ export const quorumsAreReal: StepInvariant = {
   },
 };
 
-/** What a member has sent and received in one term. A moment is the number of one of its statements. */
+/** What a member has sent and received in one term. A "moment" is the sequence number of one of its statements. */
 class TermMessages {
   readonly votes = new Set<string>();
   /** By member: the last entry that it has confirmed, and the latest round that it has answered. */
@@ -63,12 +63,12 @@ class TermMessages {
   readonly requests = new Map<string, number>();
   /** The latest round that a majority has answered. */
   round = 0;
-  /** Whether it has been the only voter, which needs no answers. */
+  /** Whether the member has been the only voter in this term, so that its heartbeats needed no answers. */
   wasAlone = false;
   hasLed = false;
 }
 
-/** Counts the majorities of one running member again. */
+/** Counts the majorities of one running member from its messages, independently of the member's own counts. */
 class Recount {
   private readonly driver: RaftDriver;
   private readonly speaker: Speaker;

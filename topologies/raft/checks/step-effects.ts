@@ -18,8 +18,8 @@ export function membersChange(members: MemberChange): NonNullable<OperatorAction
 }
 
 /**
- * Returns how a node shows that it has taken over; see {@link OperatorAction.completedBy}. With another election
- * timeout, an election may take longer than a second, or be given up before its votes arrive.
+ * Returns the event that shows a completed leadership transfer; see {@link OperatorAction.completedBy}. Returns none if
+ * the election timeout is customised, because an election may then take over a second or time out too early.
  */
 export function handOverShows({ settings = {} }: ClusterConfig): RaftEvent["kind"] | undefined {
   return "tick" in settings || "electionTicks" in settings ? undefined : "became-leader";
@@ -33,12 +33,12 @@ function hasChanged({ core }: RaftNodeState, host: string, joins: boolean): bool
   return joins ? configuration.voters.some((voter) => hostOf(voter) === host) : !hostsOf(configuration).includes(host);
 }
 
-/** Watches whether a host gets a vote that was no member when the watch began. */
+/** Watches whether a host that was not a member when the watch began becomes a voter. */
 function newcomerShows(): (nodes: ReadonlyMap<string, NodeState>) => boolean {
   let before: readonly string[] | undefined;
   let shown = false;
   return (nodes) => {
-    // A node that lags behind may still count a host that has left, and that returns now.
+    // Use the latest members: a lagging node may still list a host that has left and is now joining again.
     const latest = latestMembers(nodes);
     if (latest === undefined) return shown;
     const former = (before ??= hostsOf(latest));

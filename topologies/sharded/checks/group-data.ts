@@ -32,7 +32,7 @@ export class GroupData {
     return [...this.known.keys()];
   }
 
-  /** Call at each check. @returns for each group that may have changed, a replica whose state is that of the rows */
+  /** Updates the rows; call it at each check. @returns for each changed group, a replica that matches the rows */
   follow(nodes: ReadonlyMap<string, NodeState>, before?: ReadonlyMap<string, NodeState>): Map<number, StateMachine> {
     const current = new Map<number, StateMachine>();
     for (const [group, { states }] of tracedGroups(nodes, before)) {
@@ -59,7 +59,10 @@ export class GroupData {
   }
 }
 
-/** Replicas combine entries differently, but to repeat some changes in order does no harm. @returns whether it was new */
+/**
+ * Applies a replica's last write to the known rows, and returns whether it was new. Replicas batch entries differently,
+ * so the write may overlap earlier ones. That is harmless, because its changes are applied in order.
+ */
 function repeatWrite(known: Known, { store }: StateMachine): boolean {
   const { lsn } = store.applied;
   const { lastWrite } = store;

@@ -12,7 +12,7 @@ export interface GroupView {
 type Nodes = ReadonlyMap<string, NodeState>;
 type Groups = ReadonlyMap<number, GroupView>;
 
-/** The groups of some nodes, and those in which somebody has traced an event since the nodes' states before. */
+/** All groups of the nodes, and the groups in which a replica has traced an event since the previous check. */
 interface Found {
   readonly groups: Groups;
   readonly traced: Groups;
@@ -32,7 +32,7 @@ export function groupsIn(nodes: Nodes): Groups {
   return find(nodes, NOBODY).groups;
 }
 
-/** The groups in which a replica has traced an event, appeared or vanished since the nodes had other states. */
+/** Returns the groups in which a replica has traced an event, appeared or vanished since the states `before`. */
 export function tracedGroups(nodes: Nodes, before: Nodes = NOBODY): Groups {
   return nodes === before ? NOTHING.groups : find(nodes, before).traced;
 }

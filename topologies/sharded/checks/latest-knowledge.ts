@@ -3,7 +3,7 @@ import type { ShardedNodeState } from "../inspection.ts";
 import type { Ownership } from "../shard/ownership.ts";
 import { ShardMachine } from "../shard/shard-machine.ts";
 
-/** Tracks the latest knowledge of each group, and ignores replicas that lag behind. */
+/** Tracks each group's newest view of who owns which range, and ignores replicas that lag behind. */
 export class LatestOwnerships {
   readonly latest = new Map<number, Ownership>();
   private readonly seen = new Map<string, ReadonlyMap<number, Ownership>>();
@@ -26,7 +26,7 @@ export class LatestOwnerships {
   }
 }
 
-/** The data of the most advanced replica of each group that is up; if possible, of one that applies nothing now. */
+/** Returns the state machine of each group's most advanced running replica. On a tie, it prefers an idle one. */
 export function latestMachines(nodes: ReadonlyMap<string, NodeState>): Map<number, ShardMachine> {
   const latest = new Map<number, ShardMachine>();
   for (const { groups } of nodes.values() as Iterable<ShardedNodeState>) {

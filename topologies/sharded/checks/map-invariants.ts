@@ -21,7 +21,7 @@ const RANGES: Right<readonly [group: number, Ownership], { readonly range: Route
   }),
 };
 
-/** Whole groups own ranges. A replica that lags behind holds nothing, because it must catch up before it answers. */
+/** Compares groups by their newest state. A lagging replica is ignored, because it must catch up before it answers. */
 const oneOwner: StepInvariant = {
   name: RANGES.name,
   watch() {

@@ -53,8 +53,8 @@ const movesAreComplete: StepInvariant = {
     const compared = new Set<number>();
     const moving = new MovingRanges();
     /**
-     * What the former owners had finished when they stopped serving a range, by procedure. They go on with other
-     * ranges.
+     * By procedure, the commands that the former owner had finished when it froze the range. They are recorded at that
+     * moment, because the group goes on to finish commands for its other ranges.
      */
     const finished = new Map<number, readonly CommandId[]>();
     return {
@@ -138,7 +138,7 @@ const frozenLocksStay: StepInvariant = {
   },
 };
 
-/** The ranges on their way that nobody serves, by group. */
+/** The ranges that no group serves because they are being moved, each with the group that reports it. */
 interface Moving {
   /** Those that their former owner has stopped serving. */
   readonly frozen: readonly (readonly [group: number, range: OutgoingRange])[];
@@ -194,17 +194,17 @@ const decisionsOutliveLocks: StepInvariant = {
         if (decided.size === 0 && !haveDecided(nodes)) return undefined;
         const latest = latestMachines(nodes);
         for (const [group, { store }] of latest) known.set(group, Math.max(known.get(group) ?? 0, store.applied.lsn));
-        // If the replicas that know the latest state of a group are down, the others may still have its old locks. One
-        // that applies entries already remembers what they change.
+        // Skip the check if a group's most advanced replicas are down, because the others may still have old locks.
+        // Also skip it while a replica applies entries, because its memory is then ahead of its applied position.
         for (const [group, applied] of known) {
           const machine = latest.get(group);
           if (machine === undefined || machine.applying || machine.store.applied.lsn < applied) return undefined;
         }
         const machines = [...latest.values()];
-        // Only entries change what a replica remembers.
+        // Locks and decisions change only when entries are applied, so without new entries there is nothing to check.
         if (machines.every((machine) => compared.get(machine) === machine.store.applied)) return undefined;
         compared = new Map(machines.map((machine) => [machine, machine.store.applied]));
-        // The copy of a lock stays with a move's target until that learns that the move was called off.
+        // Count only the locks of a range's owner. The target of a cancelled move keeps copies until it is told.
         const table = machines
           .map(({ ownership }) => ownership.table)
           .reduce((some, { routes }) => some.joined(routes));
@@ -223,8 +223,8 @@ const decisionsOutliveLocks: StepInvariant = {
 };
 
 /**
- * Changes that write a key exclude each other, and a group forgets locks, decisions and changed keys with the range or
- * the copy that they belong to.
+ * No two changes hold conflicting locks on a key. A group forgets the locks and decisions of a range that it no longer
+ * owns, and its list of changed keys once no range is being copied.
  */
 const memoryIsInOrder: StepInvariant = {
   name: "memory-is-in-order",
@@ -282,7 +282,7 @@ function revivedSession(
 ): number | undefined {
   if (before === undefined) return undefined;
   if (clients.expiredBelow < before.expiredBelow) return before.expiredBelow - 1;
-  // Old sessions can only come back with a range.
+  // An expired session can only come back with a range that moves here, so look only if the ownership has changed.
   const returned = ownership === before.ownership ? undefined : clients.returned;
   if (returned !== undefined) return returned;
   const { oldest = 0 } = before;
@@ -295,7 +295,7 @@ function haveDecided(nodes: ReadonlyMap<string, NodeState>): boolean {
   return false;
 }
 
-/** For groups that serve only their own ranges. Others change a range while it moves. */
+/** These hold only if groups serve just their own ranges. A group that serves any key can change a moving range. */
 export const moveInvariants: readonly StepInvariant[] = [
   movesKeepData,
   movesAreComplete,

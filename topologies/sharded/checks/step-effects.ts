@@ -18,10 +18,10 @@ export const rangeHasMoved: Effect = () =>
     [...startsOf(before), ...startsOf(now)].some((token) => before.at(token).group !== now.at(token).group),
   );
 
-/** A group has another replica instead of the node's. */
+/** The node has left at least one of its groups. */
 export const replicaHasLeft: Effect = (host) => groupsChange(host, ({ left }) => left.size > 0);
 
-/** All groups of the node have other replicas instead. */
+/** The node has left every group in which it had a replica at first. */
 export const nodeIsEmpty: Effect = (host) =>
   groupsChange(host, ({ first, left }) => [...first].every((group) => left.has(group)));
 
@@ -31,11 +31,11 @@ export const nodeHasJoined: Effect = (host) => groupsChange(host, ({ joined }) =
 /** Watches whether a change of the shard map ends, and whether the routes have differed from those seen before. */
 function mapChanges(differs: (before: RouteTable, now: RouteTable) => boolean): ReturnType<Effect> {
   let first: { readonly table: RouteTable; readonly ended: number } | undefined;
-  /** The operator may change a range that somebody else has made since the first check. */
+  /** Also compare with the previous table, because the operator may change a range created after the first check. */
   let last: RouteTable | undefined;
   /** The last log entry of the coordinator's group that changed the map. */
   let seen = -1;
-  // Somebody else may undo the change before the operator who has asked for it reports success.
+  // Remember any difference, because another procedure may undo the change before the operator reports success.
   let differed = false;
   return (nodes) => {
     const stored = newerMap(nodes, seen);

@@ -40,7 +40,7 @@ export const replicasAreFresh = freshnessIsTrue<SharedDiskFields>({
   applied: "sequence",
 });
 
-/** In an epoch, no node's position falls behind one that it has shown: what is visible is durable. */
+/** Within an epoch, a primary's position never decreases, because every visible write is durable. */
 export const positionsRiseWithinEpoch: StepInvariant = {
   name: "positions-rise-within-epoch",
   watch() {

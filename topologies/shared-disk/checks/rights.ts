@@ -16,8 +16,8 @@ interface TableLease extends Holding {
 }
 
 /**
- * What a replica holds a lease on is there: its primary has pinned it for longer, and no later one deletes its whole
- * epoch before.
+ * The tables that a replica has leased stay on the disk until the lease ends. Its primary pins them for longer than the
+ * lease, and no later primary deletes the files of their epoch before then.
  */
 export const tableLeases = limitedRight<TableLease, State>({
   name: "leased-tables-stay",
@@ -29,7 +29,7 @@ export const tableLeases = limitedRight<TableLease, State>({
   },
 });
 
-/** A primary checks its fence after a write is on the disk, and before it acknowledges it. A successor then finds it. */
+/** A primary checks its fence between storing a write and acknowledging it, so any successor will find the write. */
 export const fenceAfterWrites = ofStatements<FenceStatement>("fence-follows-writes", () => {
   const logs = new WeakMap<Primary, StoredLog>();
   /** The last write on the disk when a check began, and the last one that a primary's successful checks cover. */

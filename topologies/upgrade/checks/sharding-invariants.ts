@@ -6,7 +6,7 @@ import type { StepInvariant } from "../../topology.ts";
 import type { UpgradeFields } from "../events.ts";
 import { GROUP_NUMBER } from "../sharding-node.ts";
 
-/** When the group moves its clients to the shards, these have all data. */
+/** By the time the original Raft group redirects its clients to the shards, every shard has received its data. */
 const shardsHaveData: StepInvariant = {
   name: "shards-have-the-data",
   watch() {
@@ -27,7 +27,7 @@ const shardsHaveData: StepInvariant = {
   },
 };
 
-/** When the group moves its clients to the shards, these together store exactly what the group does. */
+/** When the original Raft group redirects its clients to the shards, the shards together store exactly its data. */
 const shardingKeepsData: StepInvariant = {
   name: "sharding-keeps-data",
   watch() {

@@ -6,8 +6,8 @@ import type { Metadata } from "../metadata.ts";
 import type { NodeRoles } from "../node-roles.ts";
 
 /**
- * A node that begins an epoch continues the epochs of its data, and no node forgets any by itself. Otherwise sessions
- * would be refused because of positions that the data includes, and logs would seem to diverge where they do not.
+ * A node that begins an epoch keeps the earlier epochs of its data in its history, and no node drops any on its own.
+ * Otherwise it would refuse sessions whose positions its data includes, and matching logs would seem to diverge.
  */
 export const epochsAreRemembered: StepInvariant = {
   name: "epochs-are-remembered",
@@ -38,14 +38,15 @@ export const epochsAreRemembered: StepInvariant = {
 };
 
 /**
- * An operator begins no round twice, even if no node that knows of it answers. Otherwise changes of a lost primary
- * would share their positions with others. Two operators may not know of each other.
+ * An operator never uses one epoch number for two failovers, even if no node that knows the number answers. Otherwise
+ * the changes of a lost primary would share their positions with other changes. Each operator is checked separately,
+ * because two operators may not know of each other.
  */
 export const roundsAreNew: StepInvariant = {
   name: "rounds-are-new",
   watch() {
     const known = new Map<string, Metadata>();
-    /** The failover of each operator's rounds. */
+    /** The failover that first used each pair of operator and epoch. */
     const begun = new Map<string, string>();
     return {
       check(nodes): TraceEvent | undefined {
@@ -72,14 +73,11 @@ function includes({ starts }: EpochHistory, epoch: number, after: number): boole
   return starts.some((start) => start.epoch === epoch && start.after === after);
 }
 
-/**
- * A primary that restarts goes on, unless another node knows a later epoch. Otherwise it would take a failover each
- * time.
- */
+/** A restarted primary resumes its role unless a later epoch exists. Otherwise each restart would need a failover. */
 export const restartedGoOn: StepInvariant = {
   name: "restarted-go-on",
   watch() {
-    /** What each node's metadata said when it last was the primary by them, and whether that incarnation has led. */
+    /** By host, the last metadata that named the node as primary, and whether that incarnation has acted as one. */
     const terms = new Map<string, { readonly roles: NodeRoles; readonly metadata: Metadata; readonly led: boolean }>();
     return {
       check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
@@ -108,8 +106,8 @@ export const restartedGoOn: StepInvariant = {
 };
 
 /**
- * A replica that restarts has consistent data if its log has all that it takes: without a primary, only such a node can
- * be promoted. A power loss can undo what it had applied since a rewind.
+ * A power loss can undo what a replica had applied since a rewind. If its log has the entries that make its data
+ * consistent, it must apply them when it restarts, because only a consistent node can be promoted.
  */
 export const restartsAreWhole: StepInvariant = {
   name: "restarts-are-whole",
@@ -119,7 +117,7 @@ export const restartsAreWhole: StepInvariant = {
       check(nodes: ReadonlyMap<string, NodeState>): TraceEvent | undefined {
         for (const [host, state] of nodes) {
           const roles = rolesOf(state);
-          // Later, the log may have entries that the primary has not published yet.
+          // Check each incarnation only once. Later, its log may have unpublished entries, which it must not apply.
           if (state.role !== "replica" || roles === undefined || checked.has(roles)) continue;
           checked.add(roles);
           const { copy, history, replica } = roles;

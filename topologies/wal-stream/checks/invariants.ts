@@ -5,7 +5,7 @@ import type { NodeRoles } from "../node-roles.ts";
 import type { WalStreamNodeState } from "../node.ts";
 import type { Primary } from "../primary.ts";
 
-/** Returns the inside of a node; undefined for one that runs another protocol. */
+/** Returns a node's internal state, or undefined if the node runs another protocol. */
 export function rolesOf(state: NodeState): NodeRoles | undefined {
   return (state as Partial<WalStreamNodeState>).roles;
 }
@@ -44,9 +44,9 @@ export const positionsNeverRegress: StepInvariant = {
 };
 
 /**
- * Entries are durable in a node's log before they are applied to its data. Otherwise a crash could leave the data
- * ahead. And a node counts on its data to survive a crash only up to where it is, even after a rewind. Otherwise it
- * could drop a part of its log that it needs.
+ * Entries are durable in a node's log before they are applied to its data. Otherwise a crash could leave the data ahead
+ * of the log. Also, the position up to which a node considers its data durable never exceeds the applied position, even
+ * after a rewind. Otherwise the node could drop a part of its log that it still needs.
  */
 export const appliedIsDurable: StepInvariant = {
   name: "applied-is-durable",
@@ -143,7 +143,7 @@ export const replicasStayBehind: StepInvariant = {
   }),
 };
 
-/** A node that no longer is the primary has that on its disk. Otherwise it would be the primary again after a crash. */
+/** A primary stores its new role before it acts as a replica. Otherwise a crash would make it the primary again. */
 export const endedTermsStayOver: StepInvariant = {
   name: "ended-terms-stay-over",
   watch: () => ({
@@ -182,8 +182,8 @@ export const replacedStayReplaced: StepInvariant = {
 };
 
 /**
- * A node keeps its promise to follow no primary of an earlier epoch, even after a crash, and serves in none. One that
- * has changed to the timeline of an epoch has promised that, too.
+ * A node that has promised an epoch never follows or serves an earlier one, even after a crash. A node must have
+ * promised an epoch by the time it switches to that epoch's timeline.
  */
 export const promisesAreKept: StepInvariant = {
   name: "promises-are-kept",
@@ -194,7 +194,8 @@ export const promisesAreKept: StepInvariant = {
         for (const [host, { ready, fields }] of nodes) {
           const { copy, epoch, promised, branch = 0 } = fields as WalStreamFields;
           if (typeof copy !== "number" || typeof epoch !== "number" || typeof promised !== "number") continue;
-          // It has removed what it had acknowledged to earlier primaries, or is about to.
+          // Switching timelines may remove entries that the node acknowledged to earlier primaries, so it needs the
+          // promise.
           if (branch > promised) {
             return { kind: "invariant-promise-broken", host, before: branch, now: promised };
           }

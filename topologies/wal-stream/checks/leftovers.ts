@@ -32,7 +32,7 @@ export function streamLeftovers(nodes: ReadonlyMap<string, NodeState>, namesIn: 
   });
 }
 
-/** Reports whether a replica follows nobody. One that has agreed to change to Raft must not. */
+/** Reports whether a replica streams from no primary. A replica that has agreed to upgrade to Raft is exempt. */
 function isLeftBehind(state: NodeState): boolean {
   const isSealed = (state.fields as UpgradeFields).foundation !== undefined;
   return state.role === "replica" && !isSealed && rolesOf(state)?.replica?.receiver?.streaming !== true;

@@ -38,8 +38,8 @@ function untrueStatus(
 }
 
 /**
- * What clients were told, or could read, is as safe as they asked for: one replica or all have confirmed it to this
- * primary, with consistent data, so that they can be promoted.
+ * Every entry that is acknowledged or readable has been confirmed to this primary by one replica or by all, as the sync
+ * mode demands. Only replicas with consistent data count, because only they can be promoted.
  */
 export const quorumsAreReal: StepInvariant = {
   name: "quorums-are-real",
@@ -68,7 +68,7 @@ export const quorumsAreReal: StepInvariant = {
         confirmed.set(primary, places);
         return undefined;
       },
-      // Readers also see entries whose clients have given up, and those of earlier terms.
+      // Also check what readers can see, which includes entries of earlier terms and of clients that have given up.
       check(nodes) {
         for (const state of nodes.values()) {
           const primary = rolesOf(state)?.primary;

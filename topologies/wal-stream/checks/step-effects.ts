@@ -13,11 +13,11 @@ export function beginsToLead(
   let before: ReadonlyMap<string, number> | undefined;
   return (nodes) => {
     const known = new Map([...nodes].map(([host, { fields }]) => [host, (fields as WalStreamFields).epoch ?? 0]));
-    // Others may lead a later epoch of which neither the node nor the operator can know.
+    // Compare each node with its own earlier epoch, because neither it nor the operator may know of the newest one.
     const former = (before ??= known);
     return [...known].some(
       ([host, epoch]) =>
-        // Another operator may replace the primary before it has shown its role.
+        // Derive the leader from the epoch number: another operator may replace it before it reports its role.
         names[leaderOf(epoch, names.length)] === host &&
         epoch > (former.get(host) ?? 0) &&
         host !== without &&

@@ -6,10 +6,7 @@ import { rolesOf } from "./invariants.ts";
 import type { NodeRoles } from "../node-roles.ts";
 import type { Sender } from "../sender.ts";
 
-/**
- * How often a node may do its periodic work before it tells its replicas what it has published: a process may have been
- * stopped.
- */
+/** How many ticks a primary may take to tell replicas what it has published. Time alone would blame a paused one. */
 const MAX_TICKS = 2;
 
 /** A primary that has published more than it has told its replicas. */
@@ -59,10 +56,7 @@ export const progressIsSent: StepInvariant = {
   },
 };
 
-/**
- * The log is kept for a replica only from the last entry on that it has acknowledged. Otherwise it grows as long as
- * they are connected.
- */
+/** A primary keeps no log for a replica before its last acknowledged entry. Otherwise the log would grow for ever. */
 export const holdsMoveOn: StepInvariant = {
   name: "holds-move-on",
   watch: () => ({

@@ -10,15 +10,15 @@ function leaseOf(state: NodeState): LeaseState | undefined {
 }
 
 /**
- * One node at a time relies on the lease, and for less time than the others wait before they take it. It counts the
- * lease from before its request: counted from the answer, it would last longer here than for the others.
+ * Only one node at a time relies on the lease, and for less time than the others wait before they take it. The holder
+ * must count the lease from before its request. Counted from the answer, the lease could outlast the others' wait.
  */
 export const primaryLease = limitedRight<Holding & Pick<LeaseState, "seen">, SupervisedNodeState>({
   name: "lease-excludes-others",
   exclusive: "at-a-time",
   held: ({ lease }) =>
     lease?.renewed === undefined ? undefined : [{ until: lease.renewed + lease.usable, seen: lease.seen }],
-  // A node that knows another value cannot take the lease. Its wait begins now at the earliest.
+  // A node that has not seen the lease's current value cannot take it, so its wait begins now at the earliest.
   promised: ({ lease }, { seen }) =>
     lease && lease.wait + (lease.seen.value === seen.value ? lease.seen.since : lease.now),
   checked: ({ lease }) =>
@@ -65,9 +65,7 @@ export const leaseEndsPrimary = ofStatements<StreamStatement>("lease-ends-primar
 export const leaseIsRenewed: StepInvariant = {
   name: "lease-is-renewed",
   watch() {
-    /**
-     * How often a primary has done its periodic work since its renewal was found to be late, and when last, by host.
-     */
+    /** By host, the time of a primary's last tick, and the number of ticks since its renewal became overdue. */
     const late = new Map<string, { readonly ticked: number; readonly ticks: number }>();
     return {
       check(nodes) {

@@ -9,8 +9,8 @@ import type { NodeRoles } from "../node-roles.ts";
 import { longestSearch, type Replica } from "../replica.ts";
 
 /**
- * How often a node may do its periodic work and write to its log in between, before it has deleted a part that is too
- * old. Only this counts, and no time, because a disk may be slow or not answer.
+ * How many ticks a node may take to trim a log that is too long. A tick counts only if the node has synced new entries
+ * since the previous one. A time limit would blame the node for a slow or stalled disk.
  */
 const MAX_TICKS = 4;
 
@@ -89,8 +89,8 @@ export const searchesGoOn: StepInvariant = {
           }
           const before = searches.get(host);
           const ticks = before?.replica === replica && before.search === search ? before.ticks + 1 : 0;
-          // A process that was stopped does all overdue work at once, so its periodic work, which it does twice within
-          // the time between two heartbeats, measures how long it has run.
+          // Measure the search in ticks, because the clock also advances while a process is paused. A node ticks twice
+          // per heartbeat interval.
           if ((ticks * context.settings.heartbeat) / 2 > 2 * longestSearch(context.config))
             return { kind: "invariant-search-stuck", host };
           searches.set(host, { replica, search, ticks });
