@@ -26,7 +26,9 @@ const declarationsIn = oncePerFile((file) => {
 
 /** Returns the first such type as it is written. */
 export function findUncertainType(file: string, source: string, tsconfig: string): string | undefined {
-  const isStrict = /^[^/\n]*"strict(NullChecks)?"\s*:\s*true/m.test(readFileSync(tsconfig, "utf8"));
+  const options = readFileSync(tsconfig, "utf8");
+  const valueOf = (name: string) => new RegExp(`^[^/\\n]*"${name}"\\s*:\\s*(true|false)`, "m").exec(options)?.[1];
+  const isStrict = (valueOf("strictNullChecks") ?? valueOf("strict")) === "true";
   const names = new Set<string>();
   const files = new Set([file]);
   for (const each of files) {

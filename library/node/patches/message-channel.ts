@@ -36,6 +36,10 @@ class Port extends EventEmitter {
     });
   }
 
+  get onmessage(): Listener | null {
+    return this.#onmessage;
+  }
+
   set onmessage(listener: Listener | null) {
     this.removeEventListener("message", this.#onmessage);
     this.addEventListener("message", (this.#onmessage = listener));

@@ -153,6 +153,7 @@ export class LateWork {
     const reactions: unknown[] = (this.reactions = []);
     exit.pretend?.();
     await this.advance(MILLISECOND);
+    this.reactions = undefined;
     return reactions.some((error) => {
       const { actual, expected } = Object(error) as Record<string, unknown>;
       return actual === undefined && expected === undefined;

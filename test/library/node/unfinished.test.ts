@@ -146,6 +146,13 @@ test.for<[string, Story]>([
   ["failed", async () => void (await connected(net.connect(8, "a"))).on("data", compare).write("x")],
   ["failed", async () => void (await connected()).resume().on("close", check).end()],
   ["failed", () => void setTimeout(() => new EventEmitter().emit("error", new Error("wrong")), 100)],
+  [
+    "failed",
+    (sim) => {
+      void sim.exited("a").then(() => Promise.reject(new Error("a has exited")));
+      setTimeout(() => expect.soft(1).toBe(2), 5);
+    },
+  ],
   ["called sim.kill()", (sim) => void sleepOften(sim, 25).then(() => sim.kill("a"))],
   ["called sim.partition()", (sim) => void flap(sim)],
   ["called sim.kill()", (sim) => void setTimeout(sim.kill, HOUR, "a")],
