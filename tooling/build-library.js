@@ -1,16 +1,13 @@
-import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { buildDeclarations } from "./build-declarations.js";
 import { computeBuildHash } from "./build-hash.js";
-import { joinDeclarations } from "./join-declarations.js";
 import { replaceFolder } from "./replace-folder.js";
 import { SHARED_MODULES } from "./shared-modules.js";
 import { withStatementLines } from "./statement-lines.js";
-import { trimDeclarations } from "./trim-declarations.js";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const COMPILER = join(dirname(fileURLToPath(import.meta.resolve("typescript-native/package.json"))), "bin/tsc");
 
 /** The sources of the modules that programs import as "faultline/NAME". package.json must export each of them too. */
 const ENTRIES = {
@@ -18,10 +15,6 @@ const ENTRIES = {
   messages: "report/messages/index.ts",
   scenarios: "scenarios/index.ts",
   topologies: "topologies/index.ts",
-};
-
-/** The same for modules that need Node. */
-const NODE_ENTRIES = {
   "abstract-level": "library/abstract-level/faultline-level.ts",
   engine: "library/engine/index.ts",
   node: "library/node/index.ts",
@@ -38,16 +31,6 @@ const REQUIRED_ENTRIES = { crash: "library/crash/index.ts" };
 /** Packages that the user installs, and that are not bundled. */
 const PEERS = ["abstract-level", "fast-check"];
 
-/** Declarations of the platform and of packages without types. No module imports them, so the compiler must be given them. */
-const SEEDRANDOM = "sim/seedrandom-tychei.d.ts";
-const AMBIENT = ["host/platform-globals.d.ts", SEEDRANDOM];
-
-/** The folder of the library that holds the declarations of all modules which the entries refer to. */
-const DECLARATIONS = "types";
-
-/** Matches relative imports of TypeScript sources in a declaration. */
-const SOURCE_SPECIFIER = /((?:from|import)\s*\(?\s*"\.[^"]*)\.ts"/g;
-
 /**
  * Imports the shared modules from the bundle of the command line.
  *
@@ -63,30 +46,21 @@ const SHARE_MODULES = {
   },
 };
 
-/** Thrown if the declarations cannot be generated. The message is the compiler's. */
-export class DeclarationError extends Error {
-  /** @override */
-  name = "DeclarationError";
-}
-
 /**
  * Bundles the library into dist/lib: NAME.js, which includes all packages except the user's, and NAME.d.ts for each entry.
  * It takes the shared modules from dist/cli.
  *
- * @throws {DeclarationError} if the sources do not compile
+ * @throws {Error} if the sources do not compile
  */
 export async function buildLibrary() {
   await replaceFolder(join(root, "dist/lib"), async (folder) => {
-    await bundle(folder, { ...ENTRIES, ...NODE_ENTRIES }, "es");
+    await bundle(folder, ENTRIES, "es");
     await bundle(folder, { ...REQUIRED_ENTRIES, node: "library/node/required.ts" }, "cjs");
     for (const name of readdirSync(folder).filter((each) => /\.c?js$/.test(each))) {
       writeFileSync(join(folder, name), withStatementLines(readFileSync(join(folder, name), "utf8")));
     }
     for (const [name, source] of Object.entries(REQUIRED_ENTRIES)) await forward(folder, name, source);
-    declare(folder, ENTRIES, AMBIENT, []);
-    declare(folder, { ...NODE_ENTRIES, ...REQUIRED_ENTRIES }, [SEEDRANDOM], ["node"]);
-    trimDeclarations(folder, DECLARATIONS, PEERS);
-    joinDeclarations(folder, DECLARATIONS, Object.keys(ENTRIES));
+    await buildDeclarations(folder, { ...ENTRIES, ...REQUIRED_ENTRIES }, PEERS);
     copyLicenseOfSeedrandom(folder);
   });
 }
@@ -148,7 +122,7 @@ async function bundle(outDir, entries, format) {
 }
 
 /**
- * Writes the ES module that passes on what a CommonJS module exports.
+ * Writes the ES module that passes on what a CommonJS module exports, and gives both the same declarations.
  *
  * @param {string} folder
  * @param {string} name
@@ -160,43 +134,7 @@ async function forward(folder, name, source) {
   const names = Object.keys(exported).join(", ");
   if (names === "") throw new Error(`${source} exports nothing`);
   writeFileSync(join(folder, `${name}.js`), `import all from "./${name}.cjs";\nexport const { ${names} } = all;\n`);
-}
-
-/**
- * Writes the declarations with the native compiler, which takes a fraction of the time of the one written in JavaScript.
- *
- * @param {string} folder
- * @param {Readonly<Record<string, string>>} entries
- * @param {readonly string[]} ambient
- * @param {readonly string[]} types packages that declare global names
- */
-function declare(folder, entries, ambient, types) {
-  const outDir = join(folder, DECLARATIONS);
-  const configuration = join(folder, "tsconfig.json");
-  const emitted = { noEmit: false, declaration: true, emitDeclarationOnly: true, rootDir: root, outDir };
-  const settings = {
-    extends: join(root, "tsconfig.base.json"),
-    compilerOptions: { ...emitted, allowJs: true, types },
-    files: [...Object.values(entries), ...ambient].map((source) => join(root, source)),
-  };
-  writeFileSync(configuration, JSON.stringify(settings));
-  const { status, stdout, error } = spawnSync(process.execPath, [COMPILER, "--project", configuration], {
-    cwd: root,
-    encoding: "utf8",
-  });
-  rmSync(configuration);
-  if (error !== undefined) throw error;
-  if (status !== 0) throw new DeclarationError(stdout);
-  for (const path of readdirSync(outDir, { recursive: true, encoding: "utf8" })) {
-    if (!path.endsWith(".d.ts")) continue;
-    const text = readFileSync(join(outDir, path), "utf8");
-    writeFileSync(join(outDir, path), text.replaceAll(SOURCE_SPECIFIER, '$1.js"'));
-  }
-  for (const [name, source] of Object.entries(entries)) {
-    const declared = `./${DECLARATIONS}/${source.replace(/\.ts$/, ".js")}`;
-    writeFileSync(join(folder, `${name}.d.ts`), `export * from "${declared}";\n`);
-    if (name in REQUIRED_ENTRIES) writeFileSync(join(folder, `${name}.d.cts`), `export * from "${declared}";\n`);
-  }
+  writeFileSync(join(folder, `${name}.d.cts`), `export * from "./${name}.js";\n`);
 }
 
 if (process.argv[1] !== undefined && pathToFileURL(process.argv[1]).href === import.meta.url) await buildLibrary();

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { LAYERS } from "../../.dependency-cruiser.js";
@@ -51,6 +51,14 @@ describe("the library", () => {
       execFileSync(process.execPath, [program("program.mjs", PROGRAM)], { encoding: "utf8" }),
     ) as unknown;
     expect(answer).toMatchObject({ verdict: "invalid", sentences: [expect.stringContaining("2")] });
+  });
+
+  test("has the comment of each field on its own line, where editors look for it", () => {
+    const lines = readdirSync(join(ROOT, "dist/lib"))
+      .filter((name) => name.endsWith(".d.ts"))
+      .flatMap((name) => readFileSync(join(ROOT, "dist/lib", name), "utf8").split("\n"));
+    expect(lines.some((line) => /^ +\/\*\*/.test(line))).toBe(true);
+    expect(lines.filter((line) => line.includes("; /**"))).toEqual([]);
   });
 
   test("has declarations for strict TypeScript", { tags: ["slow"] }, () => {
