@@ -27,7 +27,7 @@ export interface HarmResult {
   readonly beyondModel?: true;
   /** With lost writes: nothing is left of what was written before the faults. */
   readonly all?: true;
-  /** How many writes were lost, how many keys were offline, or how many operations were answered so, at least. */
+  /** A lower bound on the number of lost writes, offline keys or affected answers, depending on the harm. */
   readonly count: number;
   /** The instance, in a sentence. */
   readonly text: string;
