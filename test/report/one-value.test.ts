@@ -144,11 +144,24 @@ function inOverview(text: string): Found[] {
 }
 
 function inPageChoice(page: Drawn): Found[] {
-  const itemsOf = (part: Drawn | undefined): string => (part?.all("li") ?? []).map(({ text }) => text).join("; ");
+  const heads = page.all(".candidates")[0].all("tr")[0].all("th").slice(1);
+  const inCells = (row: Drawn): Found[] =>
+    row.all("td").flatMap((cell, column): Found[] => {
+      const [design, head] = [row.attributes.get("data-topology"), heads[column].text.replace("\n", "|")];
+      const [, figure, withReplicas = figure] = WORDINGS.find(([, id]) => say(`head-measured-${id}`) === head) ?? [];
+      const value = new RegExp(VALUE).exec((cell.all("summary")[0] ?? cell).text)?.[1];
+      const byReplicas = row.text.includes(say("choice-fact-replicas"));
+      return figure && value ? [[design, byReplicas ? withReplicas : figure, value]] : [];
+    });
+  const itemsOf = (row: Drawn): string =>
+    [...row.all("th"), ...row.all("details").flatMap(({ childNodes }) => childNodes.slice(1))]
+      .map(({ text }) => text)
+      .join("; ");
   const rows = page.all(".candidate");
   const chosen = [...topologies.keys()].find((id) => page.all("h2")[0]?.text.includes(fullName(id, "en")));
   return [
     ["all", "recommendation", chosen ?? "none"],
+    ...rows.flatMap(inCells),
     ...rows.flatMap((row) => inSentences(row.attributes.get("data-topology") ?? "", itemsOf(row))),
   ];
 }

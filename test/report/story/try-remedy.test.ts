@@ -98,7 +98,7 @@ test("advice is given only for a cause that it cures", () => {
     repairsFor("raft:as-written", { finding: "nonlinearizable", harm: "stale-reads", causes: [cause] }).map(
       ({ message }) => message.id,
     );
-  expect(adviceFor("former-leader")).toEqual(["story-remedy-commit-and-confirm"]);
+  expect(adviceFor("read-without")).toEqual(["story-remedy-commit-and-confirm"]);
   expect(adviceFor("threw")).toEqual(["story-remedy-careful"]);
 });
 
