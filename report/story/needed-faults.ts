@@ -1,9 +1,10 @@
 import type { FaultReport, StrikeReport } from "../../runs/faults/fault-report.ts";
 import { definitionOf } from "../../runs/faults/fault-table.ts";
+import { cutsLink, partitionRules } from "../../runs/faults/network-faults.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { eventAt, storyMessage, Weight, type Clue } from "./clues.ts";
-import { is, isDown } from "./events.ts";
+import { is, isDown, type StoryRecord } from "./events.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 import { harmShownBy, withEvidence } from "./topic.ts";
 
@@ -43,15 +44,23 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
     ...(calm === "same" && struck.length > 0 && { needless: true as const }),
   };
   // Hide a message that was lost to a partition which the story omits, or a reader would blame another fault.
-  const isOfOmittedFault = ({ record: { time, data } }: Clue): boolean =>
-    data.cause === "rule" && isPartitioned(struck, time) && !isPartitioned(shown, time);
+  const isOfOmittedFault = ({ record }: Clue): boolean =>
+    isLostTo(run, record, struck) && !isLostTo(run, record, shown);
   const strikes = needed.map(({ strike }) => strike);
   return { faults, strikes, clues: shown.flatMap((fault) => faultClue(run, fault)), isOfOmittedFault };
 }
 
-function isPartitioned(faults: readonly Struck[], time: number): boolean {
+/** Whether a record is the loss of a message on a link that one of the faults had cut. */
+function isLostTo({ machines }: ToldRun, record: StoryRecord, faults: readonly Struck[]): boolean {
+  if (!is(record, "message-dropped") || record.data.cause !== "rule") return false;
+  const { time, data } = record;
+  const hosts = { servers: [...machines.nodes, ...machines.disks], clients: machines.clients };
   return faults.some(
-    ({ planned, strike: { from, to } }) => planned.fault.kind === "partition" && from <= time && time <= to,
+    ({ planned: { fault }, strike }) =>
+      fault.kind === "partition" &&
+      strike.from <= time &&
+      time <= strike.to &&
+      cutsLink(partitionRules(fault.shape, strike.hosts, hosts), data.from, data.to),
   );
 }
 

@@ -61,7 +61,7 @@ export function cut(
   hosts: Hosts,
   lifted: (from: string, to: string) => boolean,
 ): Effect {
-  const rules = rulesOf(shape, subjects, hosts);
+  const rules = partitionRules(shape, subjects, hosts);
   let dropped = 0;
   const guards = rules.map((rule) =>
     network.addRule((packet) => {
@@ -74,14 +74,23 @@ export function cut(
   return {
     hosts: subjects,
     fired: () => dropped > 0,
-    blocks: (from, to) => !lifted(from, to) && rules.some((rule) => rule({ from, to, kind: "raw", size: 0 }) !== PASS),
+    blocks: (from, to) => !lifted(from, to) && cutsLink(rules, from, to),
     end() {
       for (const guard of guards) guard.remove();
     },
   };
 }
 
-function rulesOf(shape: PartitionShape, subjects: readonly string[], { servers, clients }: Hosts): Rule[] {
+/** Whether the rules of a partition drop what one host sends to another. */
+export function cutsLink(rules: readonly Rule[], from: string, to: string): boolean {
+  return rules.some((rule) => rule({ from, to, kind: "raw", size: 0 }) !== PASS);
+}
+
+export function partitionRules(
+  shape: PartitionShape,
+  subjects: readonly string[],
+  { servers, clients }: Hosts,
+): Rule[] {
   const others = servers.filter((host) => !subjects.includes(host));
   switch (shape) {
     case "isolate":

@@ -9,13 +9,14 @@ import { focusOf } from "../../../report/picture/story-focus.ts";
 import type { Story } from "../../../report/story/story.ts";
 import { tellFinding } from "../../../report/story/tell.ts";
 import { storyOfRun, toldRunOf } from "../../../report/story/story-of-run.ts";
+import type { FaultReport } from "../../../runs/faults/fault-report.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { Plan } from "../../../runs/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import { completeTopology } from "../../../topologies/design.ts";
 import { openDatabase, OperationExecutor, serveClients } from "../../../topologies/index.ts";
-import { firstTold, plainPlansOf, told } from "./told.ts";
+import { firstRun, firstTold, plainPlansOf, textOf, told } from "./told.ts";
 
 /** node-1 keeps a log, and deletes its last entry at a restart. A node that has restarted takes itself for the primary. */
 const topology = completeTopology({
@@ -136,4 +137,26 @@ test("a message that a partition has cut off is a step only after that partition
   const finding = report.findings.find(({ kind }) => kind === "lost-write");
   const calm = await tellFinding({ ...run, recursWith: () => Promise.resolve("same") }, finding, undefined, true);
   expect(kindsIn(calm)).not.toContain("message-dropped");
+});
+
+test("a client's lost message is not shown beside a partition that cuts only servers", { tags: ["slow"] }, async () => {
+  const run = await firstRun(plainPlansOf("primary-partition", "shared-disk:as-written"), { kind: "offline" });
+  const tellWith = async (needed: string) => {
+    const isNeeded = ({ planned: { fault } }: FaultReport) => fault.kind === "partition" && fault.shape === needed;
+    const recursWith = (kept: FaultReport[]) => Promise.resolve(kept.some(isNeeded) ? "same" : "no");
+    const searched = { ...toldRunOf(run, { drain: new NodeDrain() }), recursWith };
+    return textOf(await tellFinding(searched, run.finding, undefined, false));
+  };
+  expect(await tellWith("isolate")).toMatch(/cut off from all machines.*the link is cut/s);
+  const text = await tellWith("from-nodes");
+  expect(text).toContain("cut off from the other servers");
+  expect(text).not.toContain("the link is cut");
+});
+
+test("the loss of the only disk is not said to be uncounted, even if its files have an unknown format", async () => {
+  const run = await firstRun(plainPlansOf("primary-disk-lost", "single"), { kind: "lost-writes" });
+  const compiled = { ...toldRunOf(run, { drain: new NodeDrain(), searchEvents: 0 }), isCompiled: true };
+  const text = textOf(await tellFinding(compiled, run.finding, run.report.data.harms[0], false));
+  expect(text).toContain("only one durable copy");
+  expect(text).not.toContain("The copies are not counted");
 });
