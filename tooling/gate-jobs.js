@@ -124,7 +124,8 @@ export const SECOND_TIER = [
   },
   {
     name: "wasi-full",
-    covers: "hunts in etcd's Raft and goleveldb, more seeds of their rows of the table, and all versions of Node",
+    covers:
+      "hunts and stories of etcd's Raft and goleveldb, more seeds of their rows of the table, and all versions of Node",
     commands: ["node test/wasi/run.js second-tier"],
   },
   {

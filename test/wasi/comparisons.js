@@ -5,7 +5,7 @@ import { run } from "../support/run.js";
 
 /** @typedef {import("../../report/suite-report.ts").SuiteReport["entries"][number]} Entry */
 
-const COLUMNS = {
+export const COLUMNS = {
   A: "hazard-compaction",
   B: "hazard-manifest",
   C: "primary-partition",

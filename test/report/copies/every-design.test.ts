@@ -1,7 +1,7 @@
 // @module-tag slow
 /**
  * Checks the stories of all built-in modes, examples and templates. It runs only in thorough mode. The WASI examples
- * need a Go compiler, so ../story/program-steps.test.ts checks that the copies of a WASI program are not counted.
+ * need a Go compiler, so test/wasi/stories.js checks their stories.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
