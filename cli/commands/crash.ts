@@ -54,8 +54,8 @@ export const crash = defineCommand({
       usage: "[--workload] [--model] [--bound] [--seed] [--workers]",
       help: "help-crash",
       options: {
-        workload: { value: "W" },
-        model: { value: "M" },
+        workload: { value: "W", help: "help-crash-workload" },
+        model: { value: "M", help: "help-crash-model" },
         bound: { value: "N" },
         seed: { value: "S" },
         workers: { value: "N" },
