@@ -12,7 +12,8 @@ export function severityOfHarm(harm: Parameters<typeof nameHarm>[0]): Severity {
 
 export function severityOfData(data: CountedData): Severity {
   const harm = mainHarm(data);
-  return withSeverity(harm ? nameHarm(harm) : data.state === "allowed" ? "untested" : data.state).severity;
+  if (harm !== undefined) return severityOfHarm(harm);
+  return withSeverity(data.state === "allowed" ? "untested" : data.state).severity;
 }
 
 /**

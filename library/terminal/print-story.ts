@@ -4,6 +4,7 @@ import type { MessageId } from "../../report/messages/english.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../../report/story/copies/lifelines.ts";
 import { decisiveStep, timeInStory, type Story, type StoryStep } from "../../report/story/story.ts";
+import { paintOfSeverity } from "./print-data.ts";
 import { wrap, printWrapped, type Terminal } from "./terminal.ts";
 
 /** Prints a story: its title, its steps beside a line for each machine, the cause and the remedy. */
@@ -12,7 +13,7 @@ export function printStory(out: Terminal, story: Story, hasTwin = false): void {
   const why = story.harm?.beyondModel ? "story-beyond-model" : "story-allowed";
   const notes = [...(isAllowed(story) ? [out.say(why)] : []), ...(claim === undefined ? [] : [claim])];
   out.write(`\n  ${[out.bold(out.render(title)), ...notes].join(" · ")}\n\n`);
-  const paint = severityOfStory(story) === "mild" ? out.yellow : out.red;
+  const paint = paintOfSeverity(out, severityOfStory(story) ?? "severe");
   const moments = steps.map(({ time }) => timeInStory(steps, time));
   const width = Math.max(0, ...moments.map(({ length }) => length));
   const digits = String(steps.length).length;
