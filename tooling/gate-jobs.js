@@ -22,6 +22,7 @@ const LONG_TESTS = [
   "test/report/story/every-story.test.ts",
   "test/report/story/planted-bugs.test.ts",
   "test/report/story/planted-shard-bugs.test.ts",
+  "test/report/story/tell.test.ts",
   "test/report/twin/modes.test.ts",
   "test/runs/crash/engine/bugs.test.ts",
   "test/scenarios/aims/aims.test.ts",
