@@ -73,7 +73,8 @@ test.each([
   { topology: singleToWalStream, steps: ["start-replication"] },
   { topology: raftToSharded, steps: ["upgrade-to-shards"] },
 ])("$topology.id refuses requests of the wrong form, and goes on", async ({ topology, steps }) => {
-  const settings = { placement: "ranges", shards: 2, boundaries: "m" } as const;
+  // The election timeout decides which groups the second node leads, and so whether the steps are possible there.
+  const settings = { placement: "ranges", shards: 2, boundaries: "m", electionTicks: 20 } as const;
   const story = new Story(topology, { settings, replicas: 3, sentences: {} });
   const forms = distortRequests();
   await story.run(async ({ cluster }) => {

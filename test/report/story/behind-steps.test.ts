@@ -6,14 +6,14 @@ import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { NodeCaller, openDatabase, OperationExecutor } from "../../../topologies/index.ts";
-import { firstTold, plansOf, told } from "./told.ts";
+import { firstTold, planOf, told, withOwnTimeout } from "./told.ts";
 
 const slow = { tags: ["slow"] };
 
 /** Tells the first run in which a planted bug breaks this invariant. */
 function toldOf(bug: string, invariant: string) {
   const planted = plantedDesignBugs.get(bug);
-  return firstTold(plansOf(planted.hunt.scenario, planted.topology.id), {
+  return firstTold((seed) => withOwnTimeout(planOf(planted.hunt.scenario, planted.topology.id, seed)), {
     where: ({ finding }) => finding.message.id === `invariant-${invariant}`,
   });
 }

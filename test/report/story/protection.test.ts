@@ -10,7 +10,7 @@ import { untruths } from "./untruths.ts";
 
 /** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
 function protectedBy(why: string, scenario: string, topology: string) {
-  const tellSeed = (seed: number) => told(planOf(scenario, topology, seed), null);
+  const tellSeed = (seed: number) => told(withOwnTimeout(planOf(scenario, topology, seed)), null);
   return findSeed(tellSeed, ({ story }) => story?.why.id === `story-${why}`);
 }
 

@@ -12,7 +12,7 @@ import type { NodeStatus } from "../../../topologies/wal-stream/control-protocol
 import { WalStreamNode } from "../../../topologies/wal-stream/node.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "../../../topologies/wal-stream/parts.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
-import { planOf } from "../../report/story/told.ts";
+import { planOf, withOwnTimeout } from "../../report/story/told.ts";
 
 const { Quorum, Replicator } = defaultRaftParts.core;
 const { Acknowledgements, LogAppender } = defaultWalStreamParts;
@@ -126,7 +126,7 @@ test.each<[string, Topology, string, string]>([
 
 test("a leader that renews its lease alone is noticed although nobody reads", { tags: ["slow"] }, async () => {
   const wrong = plantedInRaft("wrong", { mode: "lease", core: { Replicator: ConfirmsItself } });
-  const plan = planOf("failover", "raft:lease", 1);
+  const plan = withOwnTimeout(planOf("failover", "raft:lease", 1));
   const clients = plan.clients.map((client) => ({
     ...client,
     steps: client.steps.filter(({ operation }) => operation.op === "write"),
