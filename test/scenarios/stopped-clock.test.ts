@@ -5,7 +5,7 @@ import { runPlanOn } from "../../runs/run.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { withLeases } from "../../topologies/fault-model.ts";
-import { firstTold, planOf, plansOf } from "../report/story/told.ts";
+import { planOf, told, withOwnTimeout } from "../report/story/told.ts";
 import { findSeed } from "../support/find-seed.ts";
 
 const run = (plan: Plan) => runPlan(plan, { drain: new NodeDrain(), unmeasured: true });
@@ -39,10 +39,7 @@ describe("a machine whose clock has stopped", { tags: ["slow"] }, () => {
     ["shared-disk:careful", OF_REPLICA],
     ["wal-stream:semi", OF_REPLICA],
   ])("returns old data in %s, and the story says why", async (topology, seed) => {
-    const { report, story, text } = await firstTold(plansOf("stopped-clock", topology), {
-      kind: "stale-reads",
-      from: seed,
-    });
+    const { report, story, text } = await told(withOwnTimeout(stopped(topology, seed)), "stale-reads");
     const suspended = report.faults.find(({ planned }) => planned.fault.kind === "suspend")?.strike?.hosts[0];
     expect(report.data.harms).toMatchObject([{ harm: "stale-reads", allowed: true }]);
     expect(text).toContain(`The monotonic clock of ${suspended} had stopped for 9 s`);
